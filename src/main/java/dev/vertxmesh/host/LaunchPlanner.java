@@ -254,7 +254,9 @@ final class LaunchPlanner {
             request.epoch(),
             request.controller(),
             request.lease(),
-            settings);
+            settings,
+            request.service(),
+            request.fastFailover());
     LaunchPlan launch =
         LaunchPlan.of(id, options.logs(), command)
             .withEnvironment(Map.of(ProcBootstrap.VARIABLE, Json.toJson(bootstrap).encode()))

@@ -22,6 +22,7 @@ public enum Action {
   READ_JAR,
   // to proc agents
   SPAWN_ACTORS,
+  REPLACE_ACTORS,
   STOP_ACTORS,
   KILL_ACTORS,
   STOP_ALL,

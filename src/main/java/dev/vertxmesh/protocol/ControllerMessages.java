@@ -2,6 +2,7 @@ package dev.vertxmesh.protocol;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.KeyMapping;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.NameRules;
@@ -9,6 +10,7 @@ import dev.vertxmesh.model.Notice;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Region;
 import dev.vertxmesh.model.Restart;
+import dev.vertxmesh.model.UpdateOrder;
 import dev.vertxmesh.protocol.Audit.Order;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.settings.EscapeAction;
@@ -143,6 +145,8 @@ public final class ControllerMessages {
    * @param config replaces all of it
    * @param atMost how many ranks may be away at once; 1 unless given
    * @param back whether to return to what all ranks had before, which takes no other change
+   * @param service replaces the whole definition
+   * @param minHealthy as {@link SpawnMesh#minHealthy}, for this and later updates
    */
   public record RollMesh(
       String mesh,
@@ -154,7 +158,9 @@ public final class ControllerMessages {
       Integer atMost,
       Boolean back,
       String reason,
-      @JsonProperty("deadline-ms") Duration deadline)
+      @JsonProperty("deadline-ms") Duration deadline,
+      Optional<ServiceDefinition> service,
+      @JsonProperty("min-healthy-ms") Optional<Duration> minHealthy)
       implements Order {
 
     public RollMesh {
@@ -168,16 +174,47 @@ public final class ControllerMessages {
             "field 'jar' is '" + jar.get() + "': name it as the host did that has taken it");
       }
       boolean changes =
-          Stream.of(classPath, jar, jvmOptions, type, config).anyMatch(Optional::isPresent);
+          Stream.of(classPath, jar, jvmOptions, type, config, service)
+              .anyMatch(Optional::isPresent);
       if (back && changes) {
         throw new IllegalArgumentException(
             "field 'back' returns to what the ranks had before: name no change beside it");
       }
     }
 
+    /** Creates a request with only the fields that every release reads. */
+    public RollMesh(
+        String mesh,
+        Optional<List<String>> classPath,
+        Optional<String> jar,
+        Optional<String> jvmOptions,
+        Optional<String> type,
+        Optional<JsonObject> config,
+        Integer atMost,
+        Boolean back,
+        String reason,
+        Duration deadline) {
+      this(
+          mesh,
+          classPath,
+          jar,
+          jvmOptions,
+          type,
+          config,
+          atMost,
+          back,
+          reason,
+          deadline,
+          Optional.empty(),
+          Optional.empty());
+    }
+
     /** Whether it changes what only procs have. */
     public boolean ofProcs() {
-      return classPath.isPresent() || jar.isPresent() || jvmOptions.isPresent();
+      return classPath.isPresent()
+          || jar.isPresent()
+          || jvmOptions.isPresent()
+          || service.isPresent();
     }
 
     private List<String> entries(List<String> present) {
@@ -206,7 +243,7 @@ public final class ControllerMessages {
 
     public ScaleMesh {
       NameRules.require("mesh", mesh);
-      size = Checks.atLeast(1, "size", size);
+      size = Checks.atLeast(0, "size", size);
       reason = Checks.line("reason", Checks.orElse(reason, "no reason given"));
     }
   }
@@ -300,6 +337,15 @@ public final class ControllerMessages {
    * @param onEscape what an uncaught exception does to its actor; the setting of the procs if
    *     absent
    * @param inbox how many messages may wait for each actor
+   * @param updateOrder stop-first if absent; start-first suits procs only if all their actors are
+   *     start-first
+   * @param minHealthy how long an updated rank must stay healthy before a rolling update continues
+   * @param replicas how many procs to spread over any hosts, instead of an extent per host
+   * @param service what the procs deploy as {@link ServiceDefinition#ACTOR_TYPE}
+   * @param persistent whether the mesh is restored after a restart of the whole cluster
+   * @param fastFailover whether a host without quorum kills the procs, so that they can be replaced
+   *     before their lease expires
+   * @param keyMapping how keys select ranks; modulo if absent
    */
   public record SpawnMesh(
       String mesh,
@@ -320,7 +366,14 @@ public final class ControllerMessages {
       Map<String, String> settings,
       Optional<Restart> restart,
       Optional<EscapeAction> onEscape,
-      Optional<Integer> inbox)
+      Optional<Integer> inbox,
+      Optional<UpdateOrder> updateOrder,
+      @JsonProperty("min-healthy-ms") Optional<Duration> minHealthy,
+      Optional<Integer> replicas,
+      Optional<ServiceDefinition> service,
+      Optional<Boolean> persistent,
+      Optional<Boolean> fastFailover,
+      Optional<KeyMapping> keyMapping)
       implements Order {
 
     /**
@@ -356,20 +409,43 @@ public final class ControllerMessages {
           actors,
           "actors",
           Map.of(
-              "type", !type.isEmpty(),
-              "config", !config.isEmpty(),
-              "threading", threading != SpawnActors.Threading.EVENT_LOOP));
+              "type",
+              !type.isEmpty(),
+              "key-mapping",
+              keyMapping.isPresent(),
+              "config",
+              !config.isEmpty(),
+              "threading",
+              threading != SpawnActors.Threading.EVENT_LOOP));
       requireUse(
           starts && !actors,
           "procs that are started",
           Map.of(
-              "class-path", !classPath.isEmpty(),
-              "jvm-options", !jvmOptions.isEmpty(),
-              "settings", !settings.isEmpty()));
+              "class-path",
+              !classPath.isEmpty(),
+              "replicas",
+              replicas.isPresent(),
+              "service",
+              service.isPresent(),
+              "fast-failover",
+              fastFailover.isPresent(),
+              "jvm-options",
+              !jvmOptions.isEmpty(),
+              "settings",
+              !settings.isEmpty()));
       requireUse(
           starts,
           "procs and actors that are started",
-          Map.of("on", on.isPresent(), "extent", !extent.equals(Extent.unity())));
+          Map.of(
+              "on", on.isPresent(),
+              "extent", !extent.equals(Extent.unity()),
+              "update-order", updateOrder.isPresent(),
+              "min-healthy-ms", minHealthy.isPresent()));
+      replicas.ifPresent(count -> Checks.atLeast(0, "replicas", count));
+      requireUse(
+          replicas.isEmpty(),
+          "a mesh without 'replicas'",
+          Map.of("extent", !extent.equals(Extent.unity())));
       requireUse(
           on.isPresent(), "a mesh that stands 'on' another", Map.of("slice", slice.isPresent()));
       requireUse(!actors, "hosts and procs", Map.of("members", !members.isEmpty()));
@@ -393,6 +469,61 @@ public final class ControllerMessages {
       }
     }
 
+    /** Creates a specification with only the fields that every release reads. */
+    public SpawnMesh(
+        String mesh,
+        MeshKind kind,
+        Optional<String> on,
+        List<String> members,
+        Integer hosts,
+        Optional<Region> slice,
+        Extent extent,
+        String type,
+        JsonObject config,
+        SpawnActors.Threading threading,
+        List<String> classPath,
+        String jvmOptions,
+        Optional<Duration> lease,
+        Optional<Duration> poll,
+        Optional<Owner> owner,
+        Map<String, String> settings,
+        Optional<Restart> restart,
+        Optional<EscapeAction> onEscape,
+        Optional<Integer> inbox) {
+      this(
+          mesh,
+          kind,
+          on,
+          members,
+          hosts,
+          slice,
+          extent,
+          type,
+          config,
+          threading,
+          classPath,
+          jvmOptions,
+          lease,
+          poll,
+          owner,
+          settings,
+          restart,
+          onEscape,
+          inbox,
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
+    }
+
+    /** Whether a new instance of a rank becomes ready before the old one stops. */
+    public boolean startsFirst() {
+      return updateOrder.equals(Optional.of(UpdateOrder.START_FIRST));
+    }
+
     /** The same mesh with the changes of {@code roll}; refuses those that its kind ignores. */
     public SpawnMesh with(RollMesh roll) {
       return new SpawnMesh(
@@ -414,11 +545,27 @@ public final class ControllerMessages {
           settings,
           restart,
           onEscape,
-          inbox);
+          inbox,
+          updateOrder,
+          roll.minHealthy().or(() -> minHealthy),
+          replicas,
+          roll.service().or(() -> service),
+          persistent,
+          fastFailover,
+          keyMapping);
     }
 
     /** The same mesh with other ranks on each member, or on other members. */
     public SpawnMesh resized(Extent each, int hostCount) {
+      return resized(each, hostCount, replicas);
+    }
+
+    /** The same mesh with another number of replicas. */
+    public SpawnMesh withReplicas(int count) {
+      return resized(extent, hosts, Optional.of(count));
+    }
+
+    private SpawnMesh resized(Extent each, int hostCount, Optional<Integer> replicaCount) {
       return new SpawnMesh(
           mesh,
           kind,
@@ -438,7 +585,14 @@ public final class ControllerMessages {
           settings,
           restart,
           onEscape,
-          inbox);
+          inbox,
+          updateOrder,
+          minHealthy,
+          replicaCount,
+          service,
+          persistent,
+          fastFailover,
+          keyMapping);
     }
 
     /** Refuses fields that were given, and would be ignored. */

@@ -7,6 +7,7 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.Audit.Order;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -220,7 +221,9 @@ public final class HostMessages {
       long incarnation,
       List<String> classPath,
       String jvmOptions,
-      Map<String, String> settings)
+      Map<String, String> settings,
+      Optional<ServiceDefinition> service,
+      Optional<Boolean> fastFailover)
       implements Order {
 
     public SpawnProcs {
@@ -232,6 +235,58 @@ public final class HostMessages {
       classPath = List.copyOf(Checks.orElse(classPath, List.of()));
       jvmOptions = Checks.line("jvm-options", Checks.orElse(jvmOptions, ""));
       settings = Map.copyOf(Checks.orElse(settings, Map.of()));
+    }
+
+    /** Creates a request for procs without a service or fast failover. */
+    public SpawnProcs(
+        String mesh,
+        long epoch,
+        String controller,
+        Duration lease,
+        Extent extent,
+        Ranks ranks,
+        long incarnation,
+        List<String> classPath,
+        String jvmOptions,
+        Map<String, String> settings) {
+      this(
+          mesh,
+          epoch,
+          controller,
+          lease,
+          extent,
+          ranks,
+          incarnation,
+          classPath,
+          jvmOptions,
+          settings,
+          Optional.empty(),
+          Optional.empty());
+    }
+
+    /** Creates the request that starts {@code ranks} as {@code spec} describes them. */
+    public static SpawnProcs of(
+        SpawnMesh spec,
+        long epoch,
+        String controller,
+        Duration lease,
+        Extent extent,
+        Ranks ranks,
+        long incarnation,
+        Map<String, String> settings) {
+      return new SpawnProcs(
+          spec.mesh(),
+          epoch,
+          controller,
+          lease,
+          extent,
+          ranks,
+          incarnation,
+          spec.classPath(),
+          spec.jvmOptions(),
+          settings,
+          spec.service(),
+          spec.fastFailover());
     }
   }
 

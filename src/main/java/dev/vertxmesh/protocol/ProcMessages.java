@@ -5,7 +5,9 @@ import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.UpdateOrder;
 import dev.vertxmesh.protocol.Audit.Order;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.settings.EscapeAction;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
@@ -156,8 +158,10 @@ public final class ProcMessages {
    *
    * @param backlogs the actors for which much waits, or for long; at most 20, the longest first
    * @param metrics as Prometheus reads them; absent if not wanted, or if the proc has none
+   * @param traffic one entry for each actor mesh
    */
-  public record ProcState(String proc, List<Backlog> backlogs, Optional<String> metrics) {
+  public record ProcState(
+      String proc, List<Backlog> backlogs, Optional<String> metrics, List<Traffic> traffic) {
 
     /**
      * What waits for one actor.
@@ -168,8 +172,36 @@ public final class ProcMessages {
     public record Backlog(
         String mesh, int rank, int messages, @JsonProperty("idle-ms") Duration idle) {}
 
+    /**
+     * What the current incarnation of a mesh's actors serves in this proc.
+     *
+     * @param addresses the event-bus addresses that they consume
+     * @param requests the total of HTTP requests and messages
+     * @param failures how many of the requests failed
+     * @param unhealthy why the health path fails now
+     */
+    public record Traffic(
+        String mesh,
+        List<Integer> ports,
+        List<String> addresses,
+        long requests,
+        long failures,
+        Optional<String> unhealthy) {
+
+      public Traffic {
+        ports = List.copyOf(Checks.orElse(ports, List.of()));
+        addresses = List.copyOf(Checks.orElse(addresses, List.of()));
+      }
+    }
+
     public ProcState {
+      traffic = List.copyOf(Checks.orElse(traffic, List.of()));
       backlogs = List.copyOf(Checks.orElse(backlogs, List.of()));
+    }
+
+    /** Describes a proc without traffic. */
+    public ProcState(String proc, List<Backlog> backlogs, Optional<String> metrics) {
+      this(proc, backlogs, metrics, List.of());
     }
   }
 
@@ -184,7 +216,9 @@ public final class ProcMessages {
       long epoch,
       String controller,
       @JsonProperty("lease-ms") Duration lease,
-      Map<String, String> settings) {
+      Map<String, String> settings,
+      Optional<ServiceDefinition> service,
+      Optional<Boolean> fastFailover) {
 
     public static final String VARIABLE = "MESH_PROC_BOOTSTRAP";
 
@@ -200,6 +234,33 @@ public final class ProcMessages {
       settings = Map.copyOf(Checks.orElse(settings, Map.of()));
     }
 
+    /** Describes a proc without a service or fast failover. */
+    public ProcBootstrap(
+        String id,
+        String host,
+        String mesh,
+        int rank,
+        long incarnation,
+        Extent extent,
+        long epoch,
+        String controller,
+        Duration lease,
+        Map<String, String> settings) {
+      this(
+          id,
+          host,
+          mesh,
+          rank,
+          incarnation,
+          extent,
+          epoch,
+          controller,
+          lease,
+          settings,
+          Optional.empty(),
+          Optional.empty());
+    }
+
     public static ProcBootstrap from(Map<String, String> environment) {
       return Json.readNews(ProcBootstrap.class, environment.get(VARIABLE));
     }
@@ -213,6 +274,7 @@ public final class ProcMessages {
    * @param config its {@code config()}, without the entry {@code "mesh"}
    * @param onEscape what an uncaught exception does to its actor; the proc's setting if absent
    * @param inbox how many messages may wait for each actor; {@value #LARGEST_INBOX} if absent
+   * @param updateOrder stop-first if absent
    */
   public record SpawnActors(
       String mesh,
@@ -226,7 +288,8 @@ public final class ProcMessages {
       JsonObject config,
       Threading threading,
       Optional<EscapeAction> onEscape,
-      Optional<Integer> inbox)
+      Optional<Integer> inbox,
+      Optional<UpdateOrder> updateOrder)
       implements Order {
 
     /** No program that works reaches it. */
@@ -246,6 +309,61 @@ public final class ProcMessages {
       type = Checks.line("type", type);
       config = Checks.orElse(config, new JsonObject());
       threading = Checks.orElse(threading, Threading.EVENT_LOOP);
+    }
+
+    /** Creates a request for stop-first actors. */
+    public SpawnActors(
+        String mesh,
+        long epoch,
+        String controller,
+        Duration lease,
+        Extent extent,
+        Ranks ranks,
+        long incarnation,
+        String type,
+        JsonObject config,
+        Threading threading,
+        Optional<EscapeAction> onEscape,
+        Optional<Integer> inbox) {
+      this(
+          mesh,
+          epoch,
+          controller,
+          lease,
+          extent,
+          ranks,
+          incarnation,
+          type,
+          config,
+          threading,
+          onEscape,
+          inbox,
+          Optional.empty());
+    }
+
+    /** Creates the request that starts {@code ranks} as {@code spec} describes them. */
+    public static SpawnActors of(
+        SpawnMesh spec,
+        long epoch,
+        String controller,
+        Duration lease,
+        Extent extent,
+        Ranks ranks,
+        long incarnation) {
+      return new SpawnActors(
+          spec.mesh(),
+          epoch,
+          controller,
+          lease,
+          extent,
+          ranks,
+          incarnation,
+          spec.type(),
+          spec.config(),
+          spec.threading(),
+          spec.onEscape(),
+          spec.inbox(),
+          spec.updateOrder());
     }
 
     /**
