@@ -1,7 +1,6 @@
 package dev.vertxmesh.agent;
 
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
@@ -23,17 +22,7 @@ public final class Deadlines {
           ? Future.succeededFuture(future.result())
           : Future.failedFuture(future.cause());
     }
-    Promise<T> promise = Promise.promise();
-    long timer =
-        vertx.setTimer(
-            Math.max(1, limit.toMillis()),
-            fired ->
-                promise.tryFail(
-                    new TimeoutException(what + " took longer than " + limit.toMillis() + " ms")));
-    future
-        .onComplete(done -> vertx.cancelTimer(timer))
-        .onComplete(promise::tryComplete, promise::tryFail);
-    return promise.future();
+    return Scheduler.of(vertx).within(limit, what, future);
   }
 
   /** How much of its deadline an actor may spend on earlier asks; the rest is for its own stop. */

@@ -1,14 +1,7 @@
 package dev.vertxmesh.agent;
 
 import dev.vertxmesh.agent.LocalHealth.Change;
-import dev.vertxmesh.agent.PeriodicTask.Ticker;
-import io.vertx.core.Context;
-import io.vertx.core.Vertx;
-import io.vertx.core.shareddata.LocalMap;
-import io.vertx.core.shareddata.Shareable;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,85 +15,39 @@ public final class LocalHealthMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(LocalHealthMonitor.class);
   private static final int PULSES_PER_LIMIT = 2;
 
-  private final Ticker ticker;
+  private final Scheduler scheduler;
   private final String observer;
   private final LocalHealth health;
   private final BiConsumer<Change, String> listener;
   private final Duration interval;
-  private final Vertx vertx;
-  private final Pulse pulse;
+  private Runnable stopBeats = () -> {};
   private Duration due = Duration.ZERO;
-
-  /** The timer of all observers of a node that look equally often, with the context of each. */
-  private static final class Pulse implements Shareable {
-    private final Map<LocalHealthMonitor, Context> observers = new LinkedHashMap<>();
-    private final Context context;
-    private final PeriodicTask timer;
-
-    Pulse(Vertx vertx, Duration interval) {
-      // A timer that is set on the context of a verticle would end with that.
-      context = Contexts.eventBus(vertx);
-      timer = new PeriodicTask(vertx, Ticker.system(), () -> interval, (due, now) -> beat());
-    }
-
-    static Pulse of(Vertx vertx, Duration interval) {
-      LocalMap<String, Pulse> pulses = vertx.sharedData().getLocalMap(Pulse.class.getName());
-      return pulses.computeIfAbsent(interval.toString(), absent -> new Pulse(vertx, interval));
-    }
-
-    void add(LocalHealthMonitor observer, Context its) {
-      Contexts.dispatch(
-          context,
-          () -> {
-            observers.put(observer, its);
-            timer.start();
-          });
-    }
-
-    void remove(LocalHealthMonitor observer) {
-      Contexts.dispatch(
-          context,
-          () -> {
-            observers.remove(observer);
-            if (observers.isEmpty()) {
-              timer.stop();
-            }
-          });
-    }
-
-    private void beat() {
-      Map.copyOf(observers).forEach((observer, its) -> Contexts.dispatch(its, observer::beat));
-    }
-  }
 
   /** Calls {@code listener} when it becomes degraded or recovers, with the reason. */
   public LocalHealthMonitor(
-      Vertx vertx,
-      Ticker ticker,
+      Scheduler scheduler,
       String observer,
       LocalHealth.Limits limits,
       BiConsumer<Change, String> listener) {
-    this.ticker = ticker;
+    this.scheduler = scheduler;
     this.observer = observer;
     this.health = new LocalHealth(limits);
     this.listener = listener;
     this.interval = limits.late().dividedBy(PULSES_PER_LIMIT);
-    this.vertx = vertx;
-    this.pulse = Pulse.of(vertx, interval);
   }
 
   public void start() {
-    due = ticker.now().plus(interval);
+    due = scheduler.now().plus(interval);
     health.expect(due);
-    pulse.add(this, vertx.getOrCreateContext());
+    stopBeats = scheduler.every(interval, this::beat);
   }
 
   public void stop() {
-    pulse.remove(this);
+    stopBeats.run();
   }
 
   private void beat() {
-    Duration now = ticker.now();
+    Duration now = scheduler.now();
     Duration late = now.minus(due);
     due = now.plus(interval);
     health.expect(due);
@@ -109,25 +56,25 @@ public final class LocalHealthMonitor {
 
   /** It has checked everything that it watches, and so many are missing. */
   public void sight(int lost, int watched) {
-    tell(health.sight(lost, watched, ticker.now()));
+    tell(health.sight(lost, watched, scheduler.now()));
   }
 
   public boolean mayJudge() {
-    return health.mayJudge(ticker.now());
+    return health.mayJudge(scheduler.now());
   }
 
   public void merged() {
-    health.merged(ticker.now());
+    health.merged(scheduler.now());
   }
 
   /** Whether a node that it sees leave the cluster has left. */
   public boolean maySeeDepartures() {
-    return health.maySeeDepartures(ticker.now());
+    return health.maySeeDepartures(scheduler.now());
   }
 
   /** Whether an answer that did not come is really missing, and not only unread. */
   public boolean isInTime() {
-    return health.isInTime(ticker.now());
+    return health.isInTime(scheduler.now());
   }
 
   public LocalHealth.Limits limits() {

@@ -12,8 +12,7 @@ public final class PeriodicTask {
 
   private static final long NONE = -1;
 
-  private final Vertx vertx;
-  private final Ticker ticker;
+  private final Scheduler scheduler;
   private final Supplier<Duration> interval;
   private final Round round;
   private long timer = NONE;
@@ -27,8 +26,11 @@ public final class PeriodicTask {
 
   /** Reads {@code interval}, which is at least 1 ms, before each round: it may change. */
   public PeriodicTask(Vertx vertx, Ticker ticker, Supplier<Duration> interval, Round round) {
-    this.vertx = vertx;
-    this.ticker = ticker;
+    this(Scheduler.of(vertx, ticker), interval, round);
+  }
+
+  public PeriodicTask(Scheduler scheduler, Supplier<Duration> interval, Round round) {
+    this.scheduler = scheduler;
     this.interval = interval;
     this.round = round;
   }
@@ -44,7 +46,7 @@ public final class PeriodicTask {
   public void stop() {
     running = false;
     if (timer != NONE) {
-      vertx.cancelTimer(timer);
+      scheduler.cancel(timer);
       timer = NONE;
     }
   }
@@ -55,11 +57,11 @@ public final class PeriodicTask {
 
   private void arm() {
     Duration wait = interval.get();
-    Duration due = ticker.now().plus(wait);
+    Duration due = scheduler.now().plus(wait);
     timer =
-        vertx.setTimer(
-            Math.max(1, wait.toMillis()),
-            fired -> {
+        scheduler.after(
+            wait,
+            () -> {
               timer = NONE;
               runThenArm(due);
             });
@@ -67,7 +69,7 @@ public final class PeriodicTask {
 
   private void runThenArm(Duration due) {
     try {
-      round.run(due, ticker.now());
+      round.run(due, scheduler.now());
     } finally {
       if (running && timer == NONE) {
         arm();

@@ -1,8 +1,8 @@
 package dev.vertxmesh.agent;
 
-import dev.vertxmesh.agent.PeriodicTask.Ticker;
-import dev.vertxmesh.protocol.ActionConsumer;
+import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.settings.MeshSettings;
@@ -26,8 +26,8 @@ public final class RegistrationKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(RegistrationKeeper.class);
 
   private final String who;
-  private final ActionConsumer consumer;
-  private final EventBusClient client;
+  private final Endpoint consumer;
+  private final Transport client;
   private final AgentMetrics meters;
   private final Supplier<Future<Integer>> entries;
   private final Function<Handler<MembershipChange>, Registration> watch;
@@ -46,17 +46,37 @@ public final class RegistrationKeeper {
       Vertx vertx,
       Settings settings,
       String who,
-      ActionConsumer consumer,
+      Endpoint consumer,
+      Supplier<Future<Integer>> entries,
+      Function<Handler<MembershipChange>, Registration> watch) {
+    this(
+        Scheduler.of(vertx),
+        new EventBusClient(vertx),
+        AgentMetrics.of(vertx),
+        settings,
+        who,
+        consumer,
+        entries,
+        watch);
+  }
+
+  public RegistrationKeeper(
+      Scheduler scheduler,
+      Transport client,
+      AgentMetrics meters,
+      Settings settings,
+      String who,
+      Endpoint consumer,
       Supplier<Future<Integer>> entries,
       Function<Handler<MembershipChange>, Registration> watch) {
     Duration interval = settings.get(MeshSettings.REGISTRY_RECONCILE_INTERVAL);
     this.who = who;
     this.consumer = consumer;
-    this.client = new EventBusClient(vertx);
-    this.meters = AgentMetrics.of(vertx);
+    this.client = client;
+    this.meters = meters;
     this.entries = entries;
     this.watch = watch;
-    this.rounds = new PeriodicTask(vertx, Ticker.system(), () -> interval, (due, now) -> look());
+    this.rounds = new PeriodicTask(scheduler, () -> interval, (due, now) -> look());
   }
 
   public void begin() {

@@ -6,6 +6,7 @@ import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.EventBusClient.EncodedMessage;
+import dev.vertxmesh.protocol.Transport;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
@@ -27,7 +28,7 @@ public final class StateReporter {
   private static final Logger LOG = LoggerFactory.getLogger(StateReporter.class);
   private static final int LOOKED_AFTER = 2;
 
-  private final EventBusClient client;
+  private final Transport client;
   private final Duration timeout;
   private final int mostMisses;
   private final BiFunction<String, Ranks, StateReport> states;
@@ -51,7 +52,7 @@ public final class StateReporter {
 
   /** A receiver that leaves {@code mostMisses} in a row unanswered is next told of a change. */
   public StateReporter(
-      EventBusClient client,
+      Transport client,
       Duration timeout,
       int mostMisses,
       BiFunction<String, Ranks, StateReport> states) {
@@ -126,7 +127,7 @@ public final class StateReporter {
     stream.busy = true;
     underWay++;
     client
-        .send(stream.receiver, Action.REPORT, report.bytes(), timeout)
+        .tell(stream.receiver, Action.REPORT, report, timeout)
         .onComplete(
             done -> {
               underWay--;

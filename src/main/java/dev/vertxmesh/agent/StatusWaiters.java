@@ -18,12 +18,16 @@ public final class StatusWaiters {
 
   private record PendingStatus(Status least, Promise<StateReport> answer) {}
 
-  private final Vertx vertx;
+  private final Scheduler scheduler;
   private final Function<String, StateReport> present;
   private final Map<String, List<PendingStatus>> waiters = new HashMap<>();
 
   public StatusWaiters(Vertx vertx, Function<String, StateReport> present) {
-    this.vertx = vertx;
+    this(Scheduler.of(vertx), present);
+  }
+
+  public StatusWaiters(Scheduler scheduler, Function<String, StateReport> present) {
+    this.scheduler = scheduler;
     this.present = present;
   }
 
@@ -35,10 +39,8 @@ public final class StatusWaiters {
     }
     PendingStatus waiter = new PendingStatus(question.status(), Promise.promise());
     waiters.computeIfAbsent(question.mesh(), first -> new ArrayList<>()).add(waiter);
-    long timer =
-        vertx.setTimer(
-            Math.max(1, question.timeout().toMillis()), late -> giveUp(question, waiter));
-    return waiter.answer().future().onComplete(done -> vertx.cancelTimer(timer));
+    long timer = scheduler.after(question.timeout(), () -> giveUp(question, waiter));
+    return waiter.answer().future().onComplete(done -> scheduler.cancel(timer));
   }
 
   /** Answers the requests whose wait for {@code mesh} is over; called after each change. */

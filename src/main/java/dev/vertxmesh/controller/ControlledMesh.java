@@ -1,6 +1,5 @@
 package dev.vertxmesh.controller;
 
-import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.agent.LocalHealth;
 import dev.vertxmesh.agent.LocalHealthMonitor;
 import dev.vertxmesh.controller.RankStates.Update;
@@ -15,7 +14,7 @@ import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
-import dev.vertxmesh.registry.Majority;
+import dev.vertxmesh.registry.Quorum;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
@@ -88,8 +87,7 @@ final class ControlledMesh implements Poller.Listener {
     this.onSuperseded = onSuperseded;
     this.health =
         new LocalHealthMonitor(
-            scope.vertx(),
-            scope.ticker(),
+            scope.scheduler(),
             "controller of " + scope.mesh(),
             scope.healthLimits(),
             this::onHealth);
@@ -134,7 +132,7 @@ final class ControlledMesh implements Poller.Listener {
   /** In a turn of its own, so that the caller can prepare for the answer. */
   void takeLater(List<Update> updates) {
     if (!updates.isEmpty()) {
-      scope.vertx().runOnContext(turn -> take(updates));
+      scope.scheduler().execute(() -> take(updates));
     }
   }
 
@@ -216,7 +214,7 @@ final class ControlledMesh implements Poller.Listener {
       return;
     }
     if (!up) {
-      publisher.log().record(end, scope.ticker().now());
+      publisher.log().record(end, scope.now());
       return;
     }
     Notice notice = publisher.publish(end);
@@ -269,7 +267,7 @@ final class ControlledMesh implements Poller.Listener {
    * its ranks there: those here end with their lease.
    */
   boolean isSuspended() {
-    Majority.Verdict majority = Majority.of(scope.vertx()).verdict();
+    Quorum majority = scope.node().quorum();
     boolean now = scope.resident() && restarter.isEnabled() && !majority.holds();
     if (now != suspended) {
       suspended = now;
@@ -388,7 +386,7 @@ final class ControlledMesh implements Poller.Listener {
       return Future.succeededFuture();
     }
     if (phase == Phase.STOPPING) {
-      return Deadlines.within(scope.vertx(), deadline, "the stop", ended()).otherwiseEmpty();
+      return scope.scheduler().within(deadline, "the stop", ended()).otherwiseEmpty();
     }
     poller.discardPending();
     restarter.close();

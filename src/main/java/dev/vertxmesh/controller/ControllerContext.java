@@ -2,20 +2,18 @@ package dev.vertxmesh.controller;
 
 import dev.vertxmesh.agent.AgentMetrics;
 import dev.vertxmesh.agent.LocalHealth;
-import dev.vertxmesh.agent.PeriodicTask.Ticker;
+import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.GetStates.Renewal;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
-import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.Term;
-import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Handler;
-import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.HashMap;
@@ -24,10 +22,8 @@ import java.util.Optional;
 
 /** What the parts of a controller share. */
 record ControllerContext(
-    Vertx vertx,
-    EventBusClient client,
-    Registry registry,
-    Ticker ticker,
+    ControllerNode node,
+    Transport client,
     Settings settings,
     MeshOrder order,
     Optional<Handler<MeshEvent>> owner,
@@ -64,12 +60,10 @@ record ControllerContext(
   }
 
   /** For a mesh whose name is not claimed yet. */
-  static ControllerContext of(Vertx vertx, Order order, Term term) {
+  static ControllerContext of(ControllerNode node, Order order, Term term) {
     return new ControllerContext(
-        vertx,
-        new EventBusClient(vertx, term.takeovers()),
-        Registry.of(vertx),
-        Ticker.system(),
+        node,
+        node.transport(term.takeovers()),
         order.settings(),
         new MeshOrder(order.spec()),
         order.owner(),
@@ -81,21 +75,31 @@ record ControllerContext(
   /** The same, counted by the meters of the node from now on. */
   ControllerContext counted() {
     return new ControllerContext(
-        vertx,
+        node,
         client,
-        registry,
-        ticker,
         settings,
         order,
         owner,
         term,
         resident,
-        AgentMetrics.of(vertx).mesh(mesh(), spec().owner().isEmpty() && owner.isEmpty()));
+        node.metrics().mesh(mesh(), spec().owner().isEmpty() && owner.isEmpty()));
   }
 
   /** What new ranks start by. */
   SpawnMesh spec() {
     return order.latest();
+  }
+
+  Scheduler scheduler() {
+    return node.scheduler();
+  }
+
+  Duration now() {
+    return scheduler().now();
+  }
+
+  MeshRegistry registry() {
+    return node.registry();
   }
 
   long epoch() {
@@ -127,7 +131,7 @@ record ControllerContext(
 
   /** Does {@code task} after {@code delay}, unless the timer that is returned is cancelled. */
   long after(Duration delay, Runnable task) {
-    return vertx.setTimer(Math.max(1, delay.toMillis()), fired -> task.run());
+    return scheduler().after(delay, task);
   }
 
   /** The limits of local health; failures are reported at most a quarter of the lease later. */

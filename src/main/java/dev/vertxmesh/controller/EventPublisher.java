@@ -11,7 +11,6 @@ import dev.vertxmesh.model.Notice;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Action;
-import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.Form;
@@ -22,14 +21,13 @@ import dev.vertxmesh.protocol.EventBusClient.EncodedMessage;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
-import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +44,7 @@ final class EventPublisher {
   private final EventLog log;
   private final Duration timeout;
   private final String topic;
+  private final Consumer<EncodedMessage> topicPublisher;
   private final String hubHere;
   private boolean quiet = true;
   private Ranks stalled = Ranks.none();
@@ -66,8 +65,7 @@ final class EventPublisher {
     this.timeout = scope.settings().get(MeshSettings.NOTICE_TIMEOUT);
     this.topic = Addresses.events(scope.mesh());
     this.hubHere = Addresses.hub(scope.registry().membership().localNode());
-    // Without a consumer here, Vert.x would ask the cluster for consumers at each notice.
-    scope.vertx().eventBus().localConsumer(topic, heard -> {});
+    this.topicPublisher = scope.client().topic(topic, Action.NOTICE);
   }
 
   EventLog log() {
@@ -80,7 +78,7 @@ final class EventPublisher {
 
   void restore(List<Subscriber> known, EventLog.Saved events, long unsaved) {
     known.forEach(subscribers::add);
-    log.restore(events, unsaved, scope.ticker().now());
+    log.restore(events, unsaved, scope.now());
     scope.meters().subscribers(subscribers.count());
   }
 
@@ -140,7 +138,7 @@ final class EventPublisher {
     } else if (event.isEnd() || event.kind() == MeshEvent.Kind.ANSWERS_AGAIN) {
       stalled = stalled.minus(event.ranks());
     }
-    Notice notice = log.record(event, scope.ticker().now());
+    Notice notice = log.record(event, scope.now());
     quiet = false;
     send(notice);
     return notice;
@@ -206,7 +204,7 @@ final class EventPublisher {
             byHub.get(true).stream()
                 .map(hub -> send(hub, notice, encoded).otherwiseEmpty())
                 .toList());
-    later(() -> sendPlain(byHub.get(false), notice, encoded.json()));
+    later(() -> sendPlain(byHub.get(false), notice, encoded));
   }
 
   /**
@@ -214,16 +212,22 @@ final class EventPublisher {
    * turn, and they the one after it.
    */
   private void later(Runnable task) {
-    Vertx vertx = scope.vertx();
-    vertx.runOnContext(hub -> vertx.runOnContext(handlers -> task.run()));
+    scope.scheduler().execute(() -> scope.scheduler().execute(task));
   }
 
-  private void sendPlain(List<Subscriber> receivers, Notice notice, JsonObject plain) {
-    for (Subscriber receiver : receivers) {
-      bodyFor(receiver, notice, plain).ifPresent(body -> send(receiver, body));
+  private void sendPlain(List<Subscriber> receivers, Notice notice, EncodedMessage encoded) {
+    if (!receivers.isEmpty()) {
+      JsonObject plain = encoded.json();
+      for (Subscriber receiver : receivers) {
+        bodyFor(receiver, notice, plain)
+            .ifPresent(
+                body ->
+                    track(
+                        receiver,
+                        scope.client().send(receiver.address(), Action.NOTICE, body, timeout)));
+      }
     }
-    DeliveryOptions options = new DeliveryOptions().addHeader(Headers.ACTION, Action.NOTICE.text());
-    scope.vertx().eventBus().publish(topic, plain, options);
+    topicPublisher.accept(encoded);
   }
 
   private static Optional<JsonObject> bodyFor(
@@ -253,21 +257,20 @@ final class EventPublisher {
   }
 
   private Future<?> send(Subscriber hub, Notice notice, EncodedMessage encoded) {
-    Optional<LocalHub> here =
-        hub.address().equals(hubHere) ? LocalHub.of(scope.vertx()) : Optional.empty();
+    Optional<LocalHub> here = hub.address().equals(hubHere) ? scope.node().hub() : Optional.empty();
     if (here.isEmpty()) {
-      return send(hub, encoded.bytes());
+      return track(hub, scope.client().tell(hub.address(), Action.NOTICE, encoded, timeout));
     }
-    Duration sentAt = scope.ticker().now();
+    Duration sentAt = scope.now();
     here.get().take(notice);
     onAcknowledged(hub.address(), sentAt);
     return Future.succeededFuture();
   }
 
-  private Future<?> send(Subscriber receiver, Object body) {
+  private Future<?> track(Subscriber receiver, Future<?> reply) {
     String address = receiver.address();
-    Duration sentAt = scope.ticker().now();
-    Future<?> reply = scope.client().send(address, Action.NOTICE, body, timeout);
+    Duration sentAt = scope.now();
+
     reply
         .onSuccess(done -> onAcknowledged(address, sentAt))
         .onFailure(failure -> onNotAcknowledged(address, sentAt, failure));
@@ -276,7 +279,7 @@ final class EventPublisher {
 
   private void onAcknowledged(String address, Duration sentAt) {
     subscribers.acknowledged(address);
-    scope.meters().acknowledged(scope.ticker().now().minus(sentAt));
+    scope.meters().acknowledged(scope.now().minus(sentAt));
   }
 
   /**
@@ -300,7 +303,7 @@ final class EventPublisher {
       subscribers.acknowledged(address);
     } else if (health.mayJudge()) {
       subscribers
-          .timedOut(address, sentAt, scope.ticker().now())
+          .timedOut(address, sentAt, scope.now())
           .ifPresent(gone -> removed(gone, "it does not answer"));
     } else {
       LOG.debug(

@@ -4,14 +4,14 @@ import dev.vertxmesh.agent.RegistrationKeeper;
 import dev.vertxmesh.controller.ControlledMesh.Phase;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.protocol.Action;
-import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.registry.MeshRecord;
-import dev.vertxmesh.registry.RecordMap;
+import dev.vertxmesh.registry.Records;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,7 +30,7 @@ final class MeshRegistration {
 
   private final ControllerContext scope;
   private final MeshStrategy strategy;
-  private final RecordMap<MeshRecord> meshes;
+  private final Records<MeshRecord> meshes;
   private final Instant startedAt;
 
   /** What the entry contains once the writes under way are done. */
@@ -127,10 +127,12 @@ final class MeshRegistration {
   }
 
   /** Keeps the entry, and the address of the controller, in the registry from now on. */
-  RegistrationKeeper keep(ActionConsumer consumer, Consumer<String> onSuperseded) {
+  RegistrationKeeper keep(Endpoint consumer, Consumer<String> onSuperseded) {
     RegistrationKeeper keeper =
         new RegistrationKeeper(
-            scope.vertx(),
+            scope.scheduler(),
+            scope.client(),
+            scope.node().metrics(),
             scope.settings(),
             "the controller of " + scope.mesh(),
             consumer,

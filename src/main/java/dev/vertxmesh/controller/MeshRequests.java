@@ -1,7 +1,5 @@
 package dev.vertxmesh.controller;
 
-import dev.vertxmesh.agent.Contexts;
-import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.controller.ControlledMesh.Phase;
 import dev.vertxmesh.controller.MeshStrategy.Relocation;
 import dev.vertxmesh.model.Cause;
@@ -13,7 +11,6 @@ import dev.vertxmesh.model.Notice;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Action;
-import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.GetStates;
@@ -32,10 +29,12 @@ import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
 import dev.vertxmesh.protocol.ControllerMessages.Subscribe;
 import dev.vertxmesh.protocol.ControllerMessages.SubscriberCount;
 import dev.vertxmesh.protocol.ControllerMessages.Unsubscribe;
+import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -65,9 +64,10 @@ final class MeshRequests {
     this.restarter = mesh.restarter;
   }
 
-  ActionConsumer consumer() {
-    return ActionConsumer.at(scope.vertx(), scope.address())
-        .atMost(scope.settings().get(MeshSettings.MESSAGE_LIMIT))
+  Endpoint consumer() {
+    return scope
+        .client()
+        .endpoint(scope.address(), scope.settings().get(MeshSettings.MESSAGE_LIMIT))
         .on(Action.REPORT, StateReport.class, this::onReport)
         .on(Action.SUBSCRIBE, Subscribe.class, this::onSubscribe)
         .on(
@@ -133,7 +133,9 @@ final class MeshRequests {
   private Future<Ack> onReport(StateReport report) {
     mesh.take(strategy.read(report));
     restarter.startThoseDue();
-    return Contexts.on(scope.vertx().getOrCreateContext(), () -> Future.succeededFuture(Ack.YES));
+    Promise<Ack> answer = Promise.promise();
+    scope.scheduler().execute(() -> answer.complete(Ack.YES));
+    return answer.future();
   }
 
   private Future<Notices> onSubscribe(Subscribe request) {
@@ -144,9 +146,7 @@ final class MeshRequests {
 
   private EventPage events(EventsQuery query) {
     EventLog.Page page =
-        publisher
-            .log()
-            .page(query.before().orElse(Long.MAX_VALUE), query.limit(), scope.ticker().now());
+        publisher.log().page(query.before().orElse(Long.MAX_VALUE), query.limit(), scope.now());
     return new EventPage(page.events(), Optional.of(page.earlier()).filter(earlier -> earlier > 0));
   }
 
@@ -176,7 +176,7 @@ final class MeshRequests {
         states.forced(),
         publisher.subscribers().count(),
         mesh.poller.stalls(),
-        log.latestEnds(MOST_ENDS, scope.ticker().now()),
+        log.latestEnds(MOST_ENDS, scope.now()),
         log.forgotten(),
         mesh.poller.lease(),
         restarter.state(),
@@ -231,7 +231,7 @@ final class MeshRequests {
   private Future<MeshState> onRestart(RestartRanks request) {
     requireMine(request.mesh(), request.ranks());
     if (mesh.phase() == Phase.ENDED) {
-      return MeshSpawnService.spawn(scope.vertx(), scope.spec(), scope.settings(), scope.owner())
+      return Controller.spawn(scope.node(), scope.spec(), scope.settings(), scope.owner())
           .map(MeshSpawnService.SpawnedMesh::state);
     }
     requireRunning();
@@ -255,7 +255,9 @@ final class MeshRequests {
     requireRunning();
     requireOwnRanks("start other versions");
     Future<Void> rolled = mesh.roller.roll(request, mesh.strength.allButResting(states));
-    return Deadlines.within(scope.vertx(), request.deadline(), "the roll", rolled)
+    return scope
+        .scheduler()
+        .within(request.deadline(), "the roll", rolled)
         .recover(
             failure ->
                 failure instanceof TimeoutException

@@ -1,17 +1,13 @@
 package dev.vertxmesh.controller;
 
-import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer;
-import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
-import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
-import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.Majority;
 import dev.vertxmesh.registry.Majority.Voter;
 import dev.vertxmesh.registry.Membership;
@@ -21,19 +17,13 @@ import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
-import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
-import io.vertx.core.shareddata.LocalMap;
-import io.vertx.core.shareddata.Shareable;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -50,6 +40,7 @@ public final class MeshSpawnService extends VerticleBase {
   private final Optional<Settings> given;
   private final String host;
   private final List<ActionConsumer> consumers = new ArrayList<>();
+  private Optional<Failover> failover = Optional.empty();
   private Optional<Voter> voter = Optional.empty();
   private Optional<Registration> membership = Optional.empty();
 
@@ -84,52 +75,9 @@ public final class MeshSpawnService extends VerticleBase {
    */
   public static Future<SpawnedMesh> spawn(
       Vertx vertx, SpawnMesh spec, Settings settings, Optional<Handler<MeshEvent>> owner) {
-    boolean resident = spec.owner().isEmpty() && owner.isEmpty();
-    ControllerContext.Order order = new ControllerContext.Order(spec, settings, owner, resident);
-    MeshController controller = new MeshController(config -> order);
-    return Contexts.deploy(vertx, () -> controller, new DeploymentOptions())
-        .map(deployed -> controller.spawned());
-  }
-
-  /** The controllers of ended meshes on one node, with the timer that undeploys each. */
-  private static final class Retained implements Shareable {
-    private final Map<String, Long> timers = new LinkedHashMap<>();
-
-    private static Retained of(Vertx vertx) {
-      LocalMap<String, Retained> shared = vertx.sharedData().getLocalMap(Retained.class.getName());
-      return shared.computeIfAbsent("", key -> new Retained());
-    }
-  }
-
-  /** Undeploys the controller of an ended mesh later, so that it can answer late subscribers. */
-  static void retain(ControllerContext scope, String deployment) {
-    Vertx vertx = scope.vertx();
-    Settings settings = scope.settings();
-    Retained retained = Retained.of(vertx);
-    Duration retention = settings.get(MeshSettings.ENDED_RETENTION);
-    Optional<String> oldest = Optional.empty();
-    synchronized (retained) {
-      long timer = scope.after(retention, () -> retire(vertx, deployment));
-      retained.timers.put(deployment, timer);
-      if (retained.timers.size() > settings.get(MeshSettings.ENDED_LIMIT)) {
-        oldest = Optional.of(retained.timers.keySet().iterator().next());
-      }
-    }
-    oldest.ifPresent(one -> retire(vertx, one));
-  }
-
-  private static void retire(Vertx vertx, String deployment) {
-    release(vertx, deployment);
-    vertx
-        .undeploy(deployment)
-        .onFailure(failure -> LOG.debug("{} was undeployed already", deployment, failure));
-  }
-
-  static void release(Vertx vertx, String deployment) {
-    Retained retained = Retained.of(vertx);
-    synchronized (retained) {
-      Optional.ofNullable(retained.timers.remove(deployment)).ifPresent(vertx::cancelTimer);
-    }
+    return Future.succeededFuture(vertx)
+        .map(VertxNode::new)
+        .compose(node -> Controller.spawn(node, spec, settings, owner));
   }
 
   @Override
@@ -154,29 +102,19 @@ public final class MeshSpawnService extends VerticleBase {
   /** From now on this host takes over controllers, and counts when it is decided who does. */
   private Future<?> vote(Registry registry, Settings settings) {
     Membership cluster = registry.membership();
+    Failover controllers = new Failover(new VertxNode(vertx), settings);
+    failover = Optional.of(controllers);
     Voter record = new Voter(host, cluster.localNode(), cluster.localAddress(), Instant.now());
     ActionConsumer orders =
         ActionConsumer.at(vertx, Addresses.spawn(cluster.localNode()))
             .on(Action.SPAWN_MESH, SpawnMesh.class, spec -> spawn(spec, settings))
-            .on(Action.TAKE_OVER, MeshQuery.class, query -> takeOver(registry, settings, query));
+            .on(Action.TAKE_OVER, MeshQuery.class, controllers::onHandover);
     voter = Optional.of(record);
     consumers.add(orders);
-    return orders.open().compose(open -> Majority.of(vertx).join(record));
-  }
-
-  private Future<?> takeOver(Registry registry, Settings settings, MeshQuery query) {
-    return Future.all(registry.meshes().get(query.mesh()), registry.controllers().get(query.mesh()))
-        .compose(
-            found -> {
-              Optional<MeshRecord> mesh = found.resultAt(0);
-              Optional<ControllerRecord> left = found.resultAt(1);
-              if (mesh.isEmpty() || left.isEmpty()) {
-                throw ErrorCode.NOT_FOUND.because(
-                    "there is no mesh '" + query.mesh() + "' to take over");
-              }
-              return Takeover.goOn(vertx, settings, mesh.get(), left.get());
-            })
-        .map(Ack.YES);
+    return orders
+        .open()
+        .compose(open -> Majority.of(vertx).join(record))
+        .compose(joined -> controllers.start());
   }
 
   /** The cluster may have forgotten the address. */
@@ -198,6 +136,7 @@ public final class MeshSpawnService extends VerticleBase {
   @Override
   public Future<?> stop() {
     membership.ifPresent(Registration::close);
+    failover.ifPresent(Failover::stop);
     return Future.join(
         Stream.concat(
                 consumers.stream().map(ActionConsumer::close),

@@ -5,7 +5,7 @@ import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.AgentMessages.GetStates;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.AttachMessages;
-import dev.vertxmesh.registry.Membership;
+import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
 import java.util.HashSet;
@@ -24,7 +24,7 @@ final class NodeMonitor {
   private final ControlledMesh mesh;
   private final ControllerContext scope;
   private final LocalHealthMonitor health;
-  private final Membership membership;
+  private final Members membership;
   private final Departures departures;
   private final Registration watch;
 

@@ -9,9 +9,9 @@ import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh.Owner;
 import dev.vertxmesh.protocol.EventBusClient.EncodedMessage;
 import dev.vertxmesh.settings.MeshSettings;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +26,7 @@ final class OwnerNotifier {
   private final Optional<Owner> owner;
   private final Duration lease;
   private final PeriodicTask leaseCheck;
-  private final Set<Long> retryTimers = new HashSet<>();
+  private final Map<Runnable, Long> retryTimers = new HashMap<>();
   private Duration renewedAt;
   private boolean closed;
 
@@ -36,15 +36,15 @@ final class OwnerNotifier {
     this.onGone = onGone;
     this.owner = scope.spec().owner();
     this.lease = owner.map(Owner::lease).orElse(Duration.ZERO);
-    this.renewedAt = scope.ticker().now();
+    this.renewedAt = scope.now();
     this.leaseCheck =
         new PeriodicTask(
-            scope.vertx(), scope.ticker(), () -> lease.dividedBy(4), (due, now) -> checkLease(now));
+            scope.scheduler(), () -> lease.dividedBy(4), (due, now) -> checkLease(now));
   }
 
   /** The mesh runs: from now on the owner must renew it. */
   void start() {
-    renewedAt = scope.ticker().now();
+    renewedAt = scope.now();
     if (!lease.isZero()) {
       leaseCheck.start();
     }
@@ -58,12 +58,12 @@ final class OwnerNotifier {
   void close() {
     closed = true;
     leaseCheck.stop();
-    retryTimers.forEach(scope.vertx()::cancelTimer);
+    retryTimers.values().forEach(scope.scheduler()::cancel);
     retryTimers.clear();
   }
 
   Ack renew() {
-    renewedAt = scope.ticker().now();
+    renewedAt = scope.now();
     return Ack.YES;
   }
 
@@ -110,15 +110,14 @@ final class OwnerNotifier {
   }
 
   private void retryLater(Runnable attempt) {
-    long delay = Math.max(1, scope.settings().get(MeshSettings.OWNER_RETRY_DELAY).toMillis());
-    retryTimers.add(
-        scope
-            .vertx()
-            .setTimer(
-                delay,
-                fired -> {
-                  retryTimers.remove(fired);
-                  attempt.run();
-                }));
+    Duration delay = scope.settings().get(MeshSettings.OWNER_RETRY_DELAY);
+    retryTimers.put(
+        attempt,
+        scope.after(
+            delay,
+            () -> {
+              retryTimers.remove(attempt);
+              attempt.run();
+            }));
   }
 }

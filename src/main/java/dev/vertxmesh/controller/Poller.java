@@ -101,17 +101,17 @@ final class Poller {
     this.requests = requests;
     this.listener = listener;
     this.agents = new PolledAgents(interval, scope.lease());
-    this.rounds = new PeriodicTask(scope.vertx(), scope.ticker(), () -> interval, this::round);
+    this.rounds = new PeriodicTask(scope.scheduler(), () -> interval, this::round);
   }
 
   void start() {
-    agents.begin(Set.of(), scope.ticker().now());
+    agents.begin(Set.of(), scope.now());
     rounds.start();
   }
 
   /** Begins with a round, and has the agents of an earlier controller report to this one. */
   void goOn() {
-    Duration now = scope.ticker().now();
+    Duration now = scope.now();
     start();
     requests.get().forEach(this::streamAgain);
     round(now, now);
@@ -135,7 +135,7 @@ final class Poller {
             .map(
                 request ->
                     new LeaseStatus.Left(
-                        request.name(), agents.leaseLeft(request.agent(), scope.ticker().now())))
+                        request.name(), agents.leaseLeft(request.agent(), scope.now())))
             .toList();
     return scope.lease().isZero() || left.isEmpty()
         ? Optional.empty()
@@ -205,7 +205,7 @@ final class Poller {
   }
 
   private void answered(PollRequest request, StateReport report, long askedIn, Duration askedAt) {
-    scope.meters().answered(scope.ticker().now().minus(askedAt));
+    scope.meters().answered(scope.now().minus(askedAt));
     if (request.renews()) {
       agents.renewed(request.agent(), askedAt);
     }
@@ -239,7 +239,7 @@ final class Poller {
       return;
     }
     boolean gone = EventBusClient.isNobodyThere(failure);
-    Duration now = scope.ticker().now();
+    Duration now = scope.now();
     if (agents.missed(request.agent(), askedAt, gone, now) && askedIn == generation) {
       listener.onUnreachable(request, failure);
     } else {

@@ -1,5 +1,7 @@
 package dev.vertxmesh.controller;
 
+import dev.vertxmesh.controller.MeshOrder.Saved;
+import dev.vertxmesh.controller.MeshStrategy.Startable;
 import dev.vertxmesh.controller.Placement.Member;
 import dev.vertxmesh.controller.RankStates.Update;
 import dev.vertxmesh.model.Extent;
@@ -152,7 +154,7 @@ final class ProcStrategy extends MeshStrategy {
 
   @Override
   Future<Void> replace(int rank, long incarnation) {
-    Successor successor = new Successor(incarnation, scope.ticker().now());
+    Successor successor = new Successor(incarnation, scope.now());
     successors.put(rank, successor);
     return scope
         .client()
@@ -200,7 +202,7 @@ final class ProcStrategy extends MeshStrategy {
 
   @Override
   List<Update> nodeEnded(String node) {
-    lost.add(node, scope.ticker().now());
+    lost.add(node, scope.now());
     return super.nodeEnded(node);
   }
 
@@ -328,7 +330,7 @@ final class ProcStrategy extends MeshStrategy {
       return Optional.of(
           "host " + gone.name() + " is gone, and without a lease its procs may live on");
     }
-    return lost.isOver(gone.node(), scope.ticker().now())
+    return lost.isOver(gone.node(), scope.now())
         ? Optional.empty()
         : Optional.of(
             "host " + gone.name() + " is gone, and the lease of its procs has not lapsed");
@@ -341,7 +343,7 @@ final class ProcStrategy extends MeshStrategy {
 
   @Override
   void frozen(Duration late) {
-    lost.frozen(late, scope.ticker().now());
+    lost.frozen(late, scope.now());
   }
 
   /** Whether the mesh may use it: if it stands on a mesh of hosts, only those of its slice. */
@@ -372,7 +374,7 @@ final class ProcStrategy extends MeshStrategy {
       polls.add(renewal(rank, id(rank), true, timeout));
     }
     // A lease begins with its JVM, which does not answer while it starts.
-    Duration soon = scope.ticker().now().minus(scope.lease().dividedBy(3));
+    Duration soon = scope.now().minus(scope.lease().dividedBy(3));
     successors.forEach(
         (rank, next) -> {
           if (next.begun().compareTo(soon) < 0) {

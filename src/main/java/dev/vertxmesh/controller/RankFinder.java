@@ -70,7 +70,7 @@ final class RankFinder {
         .future()
         .onComplete(
             done -> {
-              scope.vertx().cancelTimer(timer);
+              scope.scheduler().cancel(timer);
               searches.remove(search);
             });
   }

@@ -86,7 +86,7 @@ final class RankStopper {
         .future()
         .onComplete(
             done -> {
-              scope.vertx().cancelTimer(timer);
+              scope.scheduler().cancel(timer);
               waiters.remove(waiter);
             });
   }
@@ -117,7 +117,7 @@ final class RankStopper {
   }
 
   void close() {
-    scope.vertx().cancelTimer(deadlineTimer);
+    scope.scheduler().cancel(deadlineTimer);
     List.copyOf(waiters).forEach(waiter -> waiter.over().tryComplete());
   }
 }

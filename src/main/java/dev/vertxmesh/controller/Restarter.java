@@ -26,7 +26,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import org.slf4j.event.Level;
 
 /** Starts ranks again, as its {@link RestartPolicy} decides, each time in a new incarnation. */
@@ -117,18 +116,16 @@ final class Restarter {
   Optional<MeshState.Restarts> state() {
     return Optional.of(restart)
         .filter(Restart::isEnabled)
-        .map(
-            policed ->
-                new MeshState.Restarts(policed, policy.restarts(scope.ticker().now()), pending()));
+        .map(policed -> new MeshState.Restarts(policed, policy.restarts(scope.now()), pending()));
   }
 
   RestartPolicy.Saved save() {
-    return policy.save(scope.ticker().now());
+    return policy.save(scope.now());
   }
 
   /** Goes on with what a controller before this one has begun. */
   void restore(RestartPolicy.Saved saved) {
-    policy.restore(saved, scope.ticker().now());
+    policy.restore(saved, scope.now());
     states
         .lives(policy.starting(), status -> true)
         .forEach((begun, ranks) -> awaitProgress(ranks, begun, ranks.size()));
@@ -165,12 +162,12 @@ final class Restarter {
         return Decision.NOTHING;
       }
       trial.placed = false;
-      policy.move(trial.ranks, scope.ticker().now());
+      policy.move(trial.ranks, scope.now());
       return Decision.moving(
           trial.ranks, "back, because one did not start: " + end.cause().message());
     }
-    double random = ThreadLocalRandom.current().nextDouble(-1, 1);
-    return closed ? Decision.NOTHING : policy.onEnd(end, scope.ticker().now(), random);
+    double random = scope.scheduler().jitter();
+    return closed ? Decision.NOTHING : policy.onEnd(end, scope.now(), random);
   }
 
   void carryOut(Decision decision) {
@@ -197,7 +194,7 @@ final class Restarter {
 
   /** Gives these ranks new lives, whether they run, have failed, were stopped or given up. */
   void restart(Ranks ranks, String reason) {
-    policy.restart(ranks, scope.ticker().now());
+    policy.restart(ranks, scope.now());
     begin(Kind.RESTARTING, ranks, "asked to: " + reason);
   }
 
@@ -208,7 +205,7 @@ final class Restarter {
    *     ends afterwards
    */
   void move(Ranks ranks, boolean overlapping, String reason) {
-    policy.move(ranks, scope.ticker().now());
+    policy.move(ranks, scope.now());
     if (overlapping) {
       replaced = replaced.union(ranks);
       mesh.announce(Kind.MOVING, Status.INITIALIZING, ranks, reason);
@@ -232,7 +229,7 @@ final class Restarter {
     }
     Trial trial = new Trial(ranks, there, back, false);
     trials.add(trial);
-    policy.restart(ranks, scope.ticker().now());
+    policy.restart(ranks, scope.now());
     move(ranks, false, reason);
     return trial.over.future().onComplete(over -> trials.remove(trial));
   }
@@ -246,8 +243,8 @@ final class Restarter {
     Trial trial = new Trial(ranks, () -> {}, () -> {}, true);
     trials.add(trial);
     policy.resize(states.ranks());
-    policy.restart(ranks, scope.ticker().now());
-    policy.move(ranks, scope.ticker().now());
+    policy.restart(ranks, scope.now());
+    policy.move(ranks, scope.now());
     startThoseDue();
     return trial.over.future().onComplete(over -> trials.remove(trial));
   }
@@ -278,7 +275,7 @@ final class Restarter {
             .filter(trial -> trial.isNew)
             .map(trial -> trial.ranks)
             .reduce(Ranks.none(), Ranks::union);
-    for (Back back : policy.onRunning(running, scope.ticker().now())) {
+    for (Back back : policy.onRunning(running, scope.now())) {
       if (fresh.containsAll(back.ranks())) {
         continue;
       }
@@ -298,7 +295,7 @@ final class Restarter {
       return;
     }
     endInherited();
-    Duration now = scope.ticker().now();
+    Duration now = scope.now();
     Ranks due = policy.due(now, alive(policy.waiting()));
     if (!due.isEmpty()) {
       Placement before = strategy.placement();
@@ -314,7 +311,7 @@ final class Restarter {
           .onFailure(failure -> waitFor("its registry: " + EventBusClient.describe(failure)))
           .onComplete(done -> looking = false);
     }
-    scope.vertx().cancelTimer(restartTimer);
+    scope.scheduler().cancel(restartTimer);
     policy
         .nextDue(now)
         .ifPresent(next -> restartTimer = scope.after(next.minus(now), this::startThoseDue));
@@ -343,7 +340,7 @@ final class Restarter {
             .flatMap(group -> scope.order().split(group).stream())
             .map(MeshOrder.Part::ranks)
             .toList();
-    List<Ranks> next = policy.next(ready, scope.ticker().now());
+    List<Ranks> next = policy.next(ready, scope.now());
     if (!next.isEmpty()) {
       obstacle = "";
       incarnation = Math.max(incarnation, states.latestIncarnation(strategy.placement().all())) + 1;
@@ -394,7 +391,7 @@ final class Restarter {
 
   /** Their host can start nothing at present: that is no fault of theirs, and costs no restart. */
   private void postpone(Ranks group, String reason) {
-    policy.postpone(group, scope.ticker().now().plus(scope.pollInterval()));
+    policy.postpone(group, scope.now().plus(scope.pollInterval()));
     replaced = replaced.union(group);
     waitFor(reason);
     startThoseDue();
@@ -449,8 +446,8 @@ final class Restarter {
   void close() {
     closed = true;
     endTrials();
-    scope.vertx().cancelTimer(restartTimer);
-    startTimers.forEach(scope.vertx()::cancelTimer);
+    scope.scheduler().cancel(restartTimer);
+    startTimers.forEach(scope.scheduler()::cancel);
     startTimers.clear();
   }
 }

@@ -91,7 +91,7 @@ final class Roller {
     }
     Ranks running = states.ranksThat(left, status -> status == Status.RUNNING);
     Ranks first = running.equals(left) ? left : left.minus(running);
-    since = scope.ticker().now();
+    since = scope.now();
     away = Ranks.of(first.stream().limit(request.atMost()).toArray());
     boolean overlap = strategy.canOverlap() && running.containsAll(away);
     (overlap ? replace(away) : move(away))
@@ -190,7 +190,7 @@ final class Roller {
     Ranks moved = strategy.placement().all().minus(left);
     if (underWay) {
       moved = moved.minus(away);
-      String time = DurationText.spoken(scope.ticker().now().minus(since));
+      String time = DurationText.spoken(scope.now().minus(since));
       String now = away.isEmpty() ? "" : "; %s on the way for %s".formatted(away.named(), time);
       return "rolling: %s of %s ranks have %s%s"
           .formatted(moved.size(), states.ranks(), latest(), now);

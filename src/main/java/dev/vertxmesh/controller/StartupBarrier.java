@@ -54,7 +54,7 @@ final class StartupBarrier {
   }
 
   void onChange() {
-    scope.vertx().cancelTimer(idleTimer);
+    scope.scheduler().cancel(idleTimer);
     if (prepared && states.count(Status.RUNNING) == states.ranks()) {
       passed.tryComplete();
     } else if (states.isAny(Status::isTerminating)) {
@@ -153,11 +153,11 @@ final class StartupBarrier {
   }
 
   void close() {
-    scope.vertx().cancelTimer(idleTimer);
+    scope.scheduler().cancel(idleTimer);
   }
 
   private void restartIdleTimer() {
-    scope.vertx().cancelTimer(idleTimer);
+    scope.scheduler().cancel(idleTimer);
     idleTimer = scope.after(idle, this::onIdle);
   }
 

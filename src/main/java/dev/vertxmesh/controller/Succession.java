@@ -4,10 +4,6 @@ import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.EventBusClient;
-import dev.vertxmesh.protocol.Json;
-import dev.vertxmesh.registry.ControllerRecord;
-import dev.vertxmesh.registry.Majority;
-import dev.vertxmesh.registry.Majority.Voter;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -57,7 +53,7 @@ final class Succession {
         mesh.restarter.save(),
         mesh.strength.released(),
         List.copyOf(mesh.publisher.subscribers().all()),
-        mesh.publisher.log().save(MOST_EVENTS, scope.ticker().now()));
+        mesh.publisher.log().save(MOST_EVENTS, scope.now()));
   }
 
   /** Goes on where the controller before this one has stopped. */
@@ -93,14 +89,13 @@ final class Succession {
     if (!scope.resident() || closed) {
       return lastWrite;
     }
-    ControllerRecord record = record();
+    SavedMesh saved = save();
     lastWrite =
         lastWrite.compose(
             before ->
                 scope
                     .registry()
-                    .controllers()
-                    .put(record)
+                    .save(scope.term(), saved)
                     .onFailure(
                         failure ->
                             LOG.warn(
@@ -111,26 +106,21 @@ final class Succession {
     return lastWrite;
   }
 
-  private ControllerRecord record() {
-    return new ControllerRecord(
-        scope.mesh(), scope.epoch(), scope.term().takeovers(), scope.spec(), Json.toJson(save()));
-  }
-
   /** The mesh has ended: nobody is to go on with it. */
   Future<?> remove() {
     if (!scope.resident() || closed) {
       return lastWrite;
     }
-    ControllerRecord record = record();
+    SavedMesh saved = save();
     close();
     lastWrite =
-        lastWrite.compose(before -> scope.registry().controllers().remove(record)).otherwise(false);
+        lastWrite.compose(before -> scope.registry().delete(scope.term(), saved)).otherwise(false);
     return lastWrite;
   }
 
   void close() {
     closed = true;
-    scope.vertx().cancelTimer(timer);
+    scope.scheduler().cancel(timer);
     known.tryComplete();
   }
 
@@ -140,15 +130,15 @@ final class Succession {
       return Future.succeededFuture(Optional.empty());
     }
     String here = scope.registry().membership().localNode();
-    return Majority.of(scope.vertx())
+    return scope
+        .node()
+        .quorum()
         .review()
         .map(
-            majority ->
-                Takeover.successor(
+            reviewed ->
+                Failover.successor(
                     scope.mesh(),
-                    majority.present().stream()
-                        .map(Voter::node)
-                        .filter(node -> !node.equals(here))))
+                    scope.node().quorum().voters().stream().filter(node -> !node.equals(here))))
         .otherwise(Optional.empty());
   }
 

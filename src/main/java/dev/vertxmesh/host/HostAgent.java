@@ -4,7 +4,7 @@ import dev.vertxmesh.agent.AgentMetrics;
 import dev.vertxmesh.agent.AgentVerticle;
 import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.agent.Deadlines;
-import dev.vertxmesh.agent.PendingSpawns;
+import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.host.LaunchPlanner.ProcPlan;
 import dev.vertxmesh.process.LaunchPlan;
 import dev.vertxmesh.process.OrphanReaper;
@@ -14,13 +14,10 @@ import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.DumpThreads;
-import dev.vertxmesh.protocol.AgentMessages.GetStates;
-import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.AgentMessages.StopAll;
-import dev.vertxmesh.protocol.AgentMessages.StopRanks;
-import dev.vertxmesh.protocol.AgentMessages.StreamStates;
 import dev.vertxmesh.protocol.AgentMessages.WaitStatus;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.Drill;
 import dev.vertxmesh.protocol.HostMessages.ForgetHost;
 import dev.vertxmesh.protocol.HostMessages.HostState;
@@ -28,6 +25,7 @@ import dev.vertxmesh.protocol.HostMessages.HostStopped;
 import dev.vertxmesh.protocol.HostMessages.ReadJar;
 import dev.vertxmesh.protocol.HostMessages.ReadLog;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
+import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Majority;
 import dev.vertxmesh.settings.MeshSettings;
@@ -40,10 +38,8 @@ import io.vertx.core.streams.ReadStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -231,16 +227,14 @@ public final class HostAgent extends AgentVerticle {
     private final LaunchPlanner planner;
     private final UploadedJars jars;
     private final ProcRunner runner;
-    private final ProcReplacer replacer;
+    private final ProcRequests requests;
     private final HeartbeatMonitor heartbeats;
     private final ProcLogs logs;
     private final ProcDiagnostics diagnostics;
     private final ProcUsage usage;
     private final HostRegistration registration;
-    private final PendingSpawns pending = new PendingSpawns();
-    private Optional<Future<HostStopped>> stop = Optional.empty();
+
     private Runnable closeMeters = () -> {};
-    private boolean closing;
 
     Host(HostAgentOptions options, HostRegistration.Directory directory) {
       this.options = options;
@@ -255,7 +249,9 @@ public final class HostAgent extends AgentVerticle {
               Instant.now(),
               options.machine(),
               settings.get(MeshSettings.HOST_MAX_PROCS));
-      this.procs = new Procs(vertx, record.name(), settings);
+      Scheduler scheduler = Scheduler.of(vertx);
+      Transport transport = new EventBusClient(vertx);
+      this.procs = new Procs(scheduler, transport, record.name(), settings);
       this.launcher = new ProcessLauncher(vertx, options.directory(), machine);
       this.archives =
           new ClassArchives(
@@ -272,23 +268,19 @@ public final class HostAgent extends AgentVerticle {
       this.runner =
           new ProcRunner(
               vertx, archives, directory::attach, procs, heartbeats, diagnostics, settings);
-      this.replacer = new ProcReplacer(vertx, directory, procs, runner, settings);
+      ProcReplacer replacer =
+          new ProcReplacer(scheduler, transport, directory, procs, runner, settings);
+      this.requests = new ProcRequests(record, procs, runner, replacer, this::plan);
       this.logs = new ProcLogs(vertx, procs, options.logs(), settings);
       this.registration = new HostRegistration(vertx, directory, record, consumer(), settings);
     }
 
     private ActionConsumer consumer() {
-      return ActionConsumer.at(vertx, record.address())
+      return requests
+          .serve(ActionConsumer.at(vertx, record.address()))
           .atMost(settings.get(MeshSettings.MESSAGE_LIMIT))
-          .on(Action.SPAWN_PROCS, SpawnProcs.class, this::onSpawn)
-          .on(Action.REPLACE_PROCS, SpawnProcs.class, this::onReplace)
-          .on(Action.STOP_PROCS, StopRanks.class, this::onStopProcs)
-          .on(Action.KILL_PROCS, StopRanks.class, this::onKillProcs)
-          .on(Action.STOP_HOST, StopAll.class, this::onStopHost)
           .on(Action.FORGET_HOST, ForgetHost.class, this::onForgetHost)
           .onMessage(Action.DESCRIBE_HOST, anyBody -> Future.succeededFuture(describe()))
-          .on(Action.GET_STATES, GetStates.class, this::onGetStates)
-          .on(Action.STREAM_STATES, StreamStates.class, this::onStreamStates)
           .on(Action.WAIT_STATUS, WaitStatus.class, question -> procs.waiters().await(question))
           .on(Action.READ_LOG, ReadLog.class, logs::onReadLog)
           .on(Action.READ_JAR, ReadJar.class, jars::onReadJar)
@@ -330,17 +322,6 @@ public final class HostAgent extends AgentVerticle {
           .map(why -> why.map(text -> "host " + record.name() + " cannot start procs: " + text));
     }
 
-    private Future<Ack> onSpawn(SpawnProcs request) {
-      refuseWhileStopping();
-      procs.requireEpoch(request.mesh(), request.epoch());
-      if (request.ranks().size() > record.maxProcs()) {
-        requireRoom(request.ranks().size(), procs.live().size());
-      }
-      return pending
-          .until(request.mesh(), request.epoch(), request.ranks(), plan(request))
-          .map(sound -> accept(request, sound));
-    }
-
     private Future<List<ProcPlan>> plan(SpawnProcs request) {
       return obstacle()
           .compose(
@@ -349,115 +330,6 @@ public final class HostAgent extends AgentVerticle {
                       ? Future.failedFuture(ErrorCode.UNAVAILABLE.because(obstacle.get()))
                       : jars.provide(request.classPath()))
           .compose(there -> vertx.executeBlocking(() -> planner.plan(request), false));
-    }
-
-    /** There may be more procs than the limit meanwhile, by those that are to be replaced. */
-    private Future<Ack> onReplace(SpawnProcs request) {
-      refuseWhileStopping();
-      procs.requireEpoch(request.mesh(), request.epoch());
-      return plan(request)
-          .compose(
-              plans -> {
-                refuseWhileStopping();
-                return Future.join(plans.stream().map(replacer::replace).toList()).map(Ack.YES);
-              });
-    }
-
-    private Ack accept(SpawnProcs request, List<ProcPlan> plans) {
-      refuseWhileStopping();
-      procs.requireEpoch(request.mesh(), request.epoch());
-      List<ProcPlan> missing = plans.stream().filter(plan -> !procs.isThere(plan)).toList();
-      Set<LaunchedProc> replaced = new LinkedHashSet<>();
-      missing.forEach(plan -> replaced.addAll(procs.replacedBy(plan)));
-      requireRoom(missing.size(), procs.live().size() - replaced.size());
-      procs.reporter().open(request.mesh(), request.controller());
-      List<LaunchedProc> admitted = missing.stream().map(procs::admit).toList();
-      // Two of one rank must never run at once.
-      String reason =
-          request.incarnation() == 1
-              ? "its mesh is spawned again"
-              : "incarnation " + request.incarnation() + " begins";
-      replaced.forEach(before -> runner.kill(before, reason));
-      admitted.forEach(runner::start);
-      plans.stream()
-          .filter(plan -> !missing.contains(plan))
-          .forEach(plan -> procs.repeat(plan.mesh(), plan.rank()));
-      return Ack.YES;
-    }
-
-    private void refuseWhileStopping() {
-      if (procs.isHostStopping()) {
-        throw ErrorCode.CONFLICT.because(
-            "host " + record.name() + " is stopping: spawn on another host, or later");
-      }
-    }
-
-    private void requireRoom(int more, int live) {
-      if (more > 0 && live + more > record.maxProcs()) {
-        throw ErrorCode.CONFLICT.because(
-            ("host %s runs %s of at most %s procs, and %s more would make %s: spawn on other"
-                    + " hosts, or raise %s")
-                .formatted(
-                    record.name(),
-                    live,
-                    record.maxProcs(),
-                    more,
-                    live + more,
-                    MeshSettings.HOST_MAX_PROCS));
-      }
-    }
-
-    private Future<Ack> onStopProcs(StopRanks request) {
-      procs.requireEpoch(request.mesh(), request.epoch());
-      pending.stop(request);
-      runner
-          .end(procs.live(request.mesh(), request.ranks()), request.reason(), request.deadline())
-          .onFailure(failure -> LOG.error("stopping {} went wrong", request.mesh(), failure));
-      return Future.succeededFuture(Ack.YES);
-    }
-
-    /** Sends KILL at once, whatever the deadline. */
-    private Future<Ack> onKillProcs(StopRanks request) {
-      procs.requireEpoch(request.mesh(), request.epoch());
-      pending.stop(request);
-      procs
-          .live(request.mesh(), request.ranks())
-          .forEach(proc -> runner.kill(proc, request.reason()));
-      return Future.succeededFuture(Ack.YES);
-    }
-
-    private Future<HostStopped> onStopHost(StopAll request) {
-      if (stop.isEmpty()) {
-        Future<HostStopped> stopped = endAll(request).map(this::afterStop);
-        stop = Optional.of(stopped).filter(future -> !future.isComplete());
-        return stopped;
-      }
-      return stop.get();
-    }
-
-    /** It takes procs again, unless it ends. */
-    private HostStopped afterStop(HostStopped result) {
-      stop = Optional.empty();
-      if (!closing) {
-        LOG.info("host {}: stopping → running: its procs have ended", record.name());
-        procs.hostRuns();
-      }
-      return result;
-    }
-
-    private Future<HostStopped> endAll(StopAll request) {
-      procs.hostStops();
-      List<LaunchedProc> live = procs.live();
-      live.stream().filter(LaunchedProc::isWanted).forEach(LaunchedProc::move);
-      LOG.info(
-          "host {}: running → stopping: {}; it ends its {} procs",
-          record.name(),
-          request.reason(),
-          live.size());
-      return replacer
-          .moveOut(live, request)
-          .compose(moved -> runner.end(live, request.reason(), request.deadline()))
-          .map(ok -> new HostStopped(live.size(), ok, live.size() - ok));
     }
 
     private Future<Ack> onForgetHost(ForgetHost request) {
@@ -491,31 +363,17 @@ public final class HostAgent extends AgentVerticle {
           majority.silent().stream().map(Majority.Voter::name).toList());
     }
 
-    private Future<StateReport> onGetStates(GetStates question) {
-      question.renewal().ifPresent(renewal -> procs.requireEpoch(question.mesh(), renewal.epoch()));
-      StateReport states = procs.states(question.mesh());
-      return Future.succeededFuture(question.ended().map(states::without).orElse(states));
-    }
-
-    private Future<StateReport> onStreamStates(StreamStates request) {
-      StateReport present = procs.states(request.mesh());
-      if (present.known()) {
-        procs.reporter().open(request.mesh(), request.receiver());
-      }
-      return Future.succeededFuture(present);
-    }
-
     /** Ends all procs for good, and takes none any more. */
     Future<Void> end() {
       heartbeats.stop();
       logs.stop();
       usage.stop();
       archives.stop();
-      closing = true;
+
       Duration limit = settings.get(MeshSettings.CLEANUP_TIMEOUT);
       Duration grace = settings.get(MeshSettings.PROCESS_EXIT_TIMEOUT);
       Future<HostStopped> ends =
-          diagnostics.close().compose(thawed -> endAll(new StopAll(GOODBYE, grace)));
+          diagnostics.close().compose(thawed -> requests.shutDown(new StopAll(GOODBYE, grace)));
       return Deadlines.within(vertx, limit, "ending the procs of " + record.name(), ends)
           .<Void>mapEmpty()
           .recover(late -> killAll())

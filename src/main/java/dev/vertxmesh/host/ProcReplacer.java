@@ -1,6 +1,7 @@
 package dev.vertxmesh.host;
 
 import dev.vertxmesh.agent.Deadlines;
+import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.host.LaunchPlanner.ProcPlan;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
@@ -9,11 +10,11 @@ import dev.vertxmesh.protocol.AgentMessages.LeaveHost.Successor;
 import dev.vertxmesh.protocol.AgentMessages.StopAll;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -36,21 +37,22 @@ final class ProcReplacer {
       EnumSet.of(ErrorCode.BAD_REQUEST, ErrorCode.NOT_FOUND);
 
   private final Procs procs;
-  private final ProcRunner runner;
-  private final Vertx vertx;
-  private final EventBusClient client;
+  private final ProcLauncher runner;
+  private final Scheduler scheduler;
+  private final Transport client;
   private final HostRegistration.Directory directory;
   private final Duration grace;
 
   ProcReplacer(
-      Vertx vertx,
+      Scheduler scheduler,
+      Transport client,
       HostRegistration.Directory directory,
       Procs procs,
-      ProcRunner runner,
+      ProcLauncher runner,
       Settings settings) {
-    this.vertx = vertx;
+    this.scheduler = scheduler;
     this.directory = directory;
-    this.client = new EventBusClient(vertx);
+    this.client = client;
     this.procs = procs;
     this.runner = runner;
     this.grace = settings.get(MeshSettings.PROCESS_EXIT_TIMEOUT);
@@ -190,7 +192,8 @@ final class ProcReplacer {
                       .<Void>mapEmpty();
                 })
             .toList();
-    return Deadlines.within(vertx, patience, "moving out", Future.join(moves).<Void>mapEmpty())
+    return scheduler
+        .within(patience, "moving out", Future.join(moves).<Void>mapEmpty())
         .otherwiseEmpty();
   }
 

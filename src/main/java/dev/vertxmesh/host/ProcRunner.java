@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Starts procs and ends them, a few at a time. An end is in order: the proc stops its actors and
  * ends by itself; if it does not in time, it gets TERM, and then KILL.
  */
-final class ProcRunner {
+final class ProcRunner implements ProcLauncher {
 
   private static final Logger LOG = LoggerFactory.getLogger(ProcRunner.class);
 
@@ -77,7 +77,8 @@ final class ProcRunner {
   }
 
   /** Launches it when fewer than the limit are starting, unless it was stopped before. */
-  void start(LaunchedProc proc) {
+  @Override
+  public void start(LaunchedProc proc) {
     starts
         .run(() -> proc.beginLaunch() ? launch(proc) : Future.<Void>succeededFuture())
         .onFailure(failure -> LOG.error("the launch of {} went wrong", proc.id(), failure));
@@ -161,7 +162,8 @@ final class ProcRunner {
    * @param deadline how long each may take to end by itself, if that is less than the exit timeout
    * @return how many of them have ended, after all ends or their deadlines
    */
-  Future<Integer> end(List<LaunchedProc> wanted, String reason, Duration deadline) {
+  @Override
+  public Future<Integer> end(List<LaunchedProc> wanted, String reason, Duration deadline) {
     Duration grace = deadline.compareTo(exitTimeout) < 0 ? deadline : exitTimeout;
     wanted.forEach(proc -> procs.stopping(proc, reason));
     return Future.join(wanted.stream().map(proc -> end(proc, reason, grace)).toList())
@@ -171,7 +173,8 @@ final class ProcRunner {
   }
 
   /** Ends it and all that it started by KILL, now. */
-  Future<Void> kill(LaunchedProc proc, String reason) {
+  @Override
+  public Future<Void> kill(LaunchedProc proc, String reason) {
     procs.stopping(proc, reason);
     withdrawIfWaiting(proc);
     return bounded(

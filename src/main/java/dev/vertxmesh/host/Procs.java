@@ -1,5 +1,6 @@
 package dev.vertxmesh.host;
 
+import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.agent.StateReporter;
 import dev.vertxmesh.agent.StatusWaiters;
 import dev.vertxmesh.host.LaunchPlanner.ProcPlan;
@@ -16,12 +17,11 @@ import dev.vertxmesh.model.Status;
 import dev.vertxmesh.process.LaunchedProcess;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.HostState;
 import dev.vertxmesh.protocol.InternalNames;
+import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
-import io.vertx.core.Vertx;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
@@ -52,16 +52,16 @@ final class Procs {
   private final Map<String, Long> epochs = new HashMap<>();
   private ResourceState hostState = ResourceState.of(Status.RUNNING, 1, 1);
 
-  Procs(Vertx vertx, String host, Settings settings) {
+  Procs(Scheduler scheduler, Transport transport, String host, Settings settings) {
     this.host = host;
     this.hostMesh = InternalNames.hostItself(host);
     this.reporter =
         new StateReporter(
-            new EventBusClient(vertx),
+            transport,
             settings.get(MeshSettings.NOTICE_TIMEOUT),
             settings.get(MeshSettings.NOTICE_MISSES),
             this::states);
-    this.waiters = new StatusWaiters(vertx, this::states);
+    this.waiters = new StatusWaiters(scheduler, this::states);
   }
 
   String host() {

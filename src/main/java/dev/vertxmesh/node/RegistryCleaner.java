@@ -4,11 +4,10 @@ import dev.vertxmesh.agent.LocalHealth;
 import dev.vertxmesh.agent.LocalHealthMonitor;
 import dev.vertxmesh.agent.PeriodicTask;
 import dev.vertxmesh.agent.PeriodicTask.Ticker;
-import dev.vertxmesh.controller.Takeover;
+import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
-import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.RecordMap;
 import dev.vertxmesh.registry.Registry;
@@ -25,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes from the registry what nodes left behind that are gone, and goes on with their
- * controllers. Every host runs one; they do no harm to each other.
+ * Removes the records of hosts and procs whose nodes have left. Every host runs one; they do no
+ * harm to each other.
  */
 final class RegistryCleaner extends VerticleBase {
 
@@ -37,7 +36,7 @@ final class RegistryCleaner extends VerticleBase {
   private final Registry registry;
   private final LocalHealthMonitor health;
   private final PeriodicTask rounds;
-  private final Takeover takeovers;
+
   private long nextSweep = NONE;
   private Optional<Registration> watch = Optional.empty();
 
@@ -47,9 +46,10 @@ final class RegistryCleaner extends VerticleBase {
     LocalHealth.Limits limits = LocalHealth.Limits.of(settings);
     Duration interval = settings.get(MeshSettings.REGISTRY_RECONCILE_INTERVAL);
     this.registry = Registry.of(node);
-    this.takeovers = new Takeover(node, settings);
+
     this.health =
-        new LocalHealthMonitor(node, ticker, "registry cleaner", limits, (change, reason) -> {});
+        new LocalHealthMonitor(
+            Scheduler.of(node, ticker), "registry cleaner", limits, (change, reason) -> {});
     this.rounds = new PeriodicTask(node, ticker, () -> interval, (due, now) -> sweep());
   }
 
@@ -81,21 +81,15 @@ final class RegistryCleaner extends VerticleBase {
   private Future<?> sweep() {
     Future<List<HostRecord>> hosts = registry.hosts().list();
     Future<List<ProcRecord>> procs = registry.procs().list();
-    Future<List<MeshRecord>> meshes = registry.meshes().list();
-    return Future.all(hosts, procs, meshes)
+
+    return Future.all(hosts, procs)
         .compose(read -> registry.nodes())
         .compose(
             nodes -> {
               if (health.maySeeDepartures()) {
                 return Future.join(
                     remove(registry.hosts(), hosts, host -> !nodes.contains(host.node())),
-                    remove(registry.procs(), procs, proc -> !nodes.contains(proc.node())),
-                    takeovers
-                        .takeOver(
-                            meshes.result().stream()
-                                .filter(mesh -> !nodes.contains(mesh.node()))
-                                .toList())
-                        .compose(ended -> remove(registry.meshes(), ended)));
+                    remove(registry.procs(), procs, proc -> !nodes.contains(proc.node())));
               }
               // This node was frozen or cut off: nodes seem to have left that have not.
               vertx.cancelTimer(nextSweep);

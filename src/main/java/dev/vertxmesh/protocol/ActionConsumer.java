@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * Consumes the messages at one address, with a handler for each action. A message that cannot be
  * read gets an error for its sender and a line in the log.
  */
-public final class ActionConsumer {
+public final class ActionConsumer implements Endpoint {
 
   private static final Logger LOG = LoggerFactory.getLogger(ActionConsumer.class);
   private static final int MOST_CHARACTERS = 20_000;
@@ -79,6 +79,7 @@ public final class ActionConsumer {
     return new ActionConsumer(vertx, address);
   }
 
+  @Override
   public String address() {
     return address;
   }
@@ -90,6 +91,7 @@ public final class ActionConsumer {
   }
 
   /** Handles {@code action} by {@code handler}, whose result is the reply; it throws to refuse. */
+  @Override
   public <T> ActionConsumer on(Action action, Class<T> type, Function<T, Future<?>> handler) {
     openings.put(
         action,
@@ -143,6 +145,7 @@ public final class ActionConsumer {
    *
    * @return completed once every node can find it
    */
+  @Override
   public Future<Void> open() {
     MessageConsumer<Object> opened = vertx.eventBus().consumer(address, this::take);
     consumer = Optional.of(opened);
@@ -153,6 +156,7 @@ public final class ActionConsumer {
    * Registers again, because the cluster may have lost the address. Messages are taken all the
    * time, also if the cluster does not answer.
    */
+  @Override
   public Future<Void> reopen() {
     if (reopening.isComplete() && !closed) {
       Optional<MessageConsumer<Object>> before = consumer;
@@ -175,6 +179,7 @@ public final class ActionConsumer {
     return Future.join(confirmations).<Void>mapEmpty().otherwiseEmpty();
   }
 
+  @Override
   public Future<Void> close() {
     closed = true;
     return unregister();

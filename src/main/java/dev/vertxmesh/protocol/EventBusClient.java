@@ -16,10 +16,11 @@ import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Sends requests to agents, controllers and subscribers. Every request has its own timeout. */
-public final class EventBusClient {
+public final class EventBusClient implements Transport {
 
   private final Vertx vertx;
   private final long takeovers;
@@ -41,6 +42,7 @@ public final class EventBusClient {
    *     cannot be read (then as {@link ErrorCode#FAILED}), else with a {@link ReplyException} (no
    *     handlers, timeout)
    */
+  @Override
   public <R> Future<R> ask(
       String address, Action action, Object message, Class<R> reply, Duration timeout) {
     Buffer body = Json.toBuffer(message);
@@ -81,10 +83,32 @@ public final class EventBusClient {
     }
   }
 
+  @Override
   public Future<Void> tell(String address, Action action, Object message, Duration timeout) {
-    return send(address, message, Json.toBuffer(message), options(action, timeout)).mapEmpty();
+    Buffer body =
+        message instanceof EncodedMessage encoded ? encoded.bytes() : Json.toBuffer(message);
+    return send(address, message, body, options(action, timeout)).mapEmpty();
   }
 
+  @Override
+  public Consumer<EncodedMessage> topic(String address, Action action) {
+    // Without a local consumer, Vert.x would ask the cluster for consumers at each message.
+    vertx.eventBus().localConsumer(address, ignored -> {});
+    return message ->
+        vertx
+            .eventBus()
+            .publish(
+                address,
+                message.json(),
+                new DeliveryOptions().addHeader(Headers.ACTION, action.text()));
+  }
+
+  @Override
+  public Endpoint endpoint(String address, long maxBytes) {
+    return ActionConsumer.at(vertx, address).atMost(maxBytes);
+  }
+
+  @Override
   public Future<Message<Object>> send(
       String address, Action action, Object body, Duration timeout) {
     return send(address, body, body, options(action, timeout));
@@ -106,6 +130,7 @@ public final class EventBusClient {
    * Whether other nodes find what listens at {@code address} on this one. A message from here to
    * there would arrive all the same.
    */
+  @Override
   public Future<Boolean> isListed(String address) {
     VertxInternal node = (VertxInternal) vertx;
     ClusterManager cluster = node.clusterManager();
@@ -173,6 +198,10 @@ public final class EventBusClient {
 
     public EncodedMessage(Record message) {
       this.message = message;
+    }
+
+    public Record message() {
+      return message;
     }
 
     public Buffer bytes() {

@@ -13,7 +13,7 @@ import java.util.Optional;
  * The controllers that an agent has heard of after a takeover: it obeys none before them, which may
  * have been frozen or cut off.
  */
-final class LatestControllers {
+public final class LatestControllers {
 
   private final Map<String, Term> terms = new HashMap<>();
 
@@ -23,7 +23,7 @@ final class LatestControllers {
    * @param takeovers the header {@value Headers#TAKEOVERS}; null from the first controller of a
    *     mesh
    */
-  void require(Object request, String takeovers) {
+  public void require(Object request, String takeovers) {
     if (request instanceof SpawnProcs spawn) {
       require(spawn.mesh(), spawn.epoch(), takeovers);
     } else if (request instanceof SpawnActors spawn) {

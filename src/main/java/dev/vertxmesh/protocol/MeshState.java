@@ -2,6 +2,7 @@ package dev.vertxmesh.protocol;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.KeyMapping;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.NameRules;
@@ -10,6 +11,7 @@ import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.model.ValueMesh;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,6 +31,8 @@ import java.util.Optional;
  * @param forgotten how many older ends are left out, because of {@code mesh.evidence.max} and
  *     {@code mesh.evidence.retention}
  * @param roll how far the ranks have a new version; absent if all run by the same order
+ * @param desired what the mesh converges on; absent from controllers of earlier versions
+ * @param keyMapping how keys map to ranks; absent for the default
  */
 public record MeshState(
     String mesh,
@@ -48,7 +52,9 @@ public record MeshState(
     Long forgotten,
     Optional<LeaseStatus> lease,
     Optional<Restarts> restarts,
-    Optional<Roll> roll) {
+    Optional<Roll> roll,
+    Optional<DesiredState> desired,
+    Optional<KeyMapping> keyMapping) {
 
   /**
    * Ranks and the agent that holds them.
@@ -81,7 +87,97 @@ public record MeshState(
     lease = Checks.orElse(lease, Optional.empty());
     restarts = Checks.orElse(restarts, Optional.empty());
     roll = Checks.orElse(roll, Optional.empty());
+    desired = Checks.orElse(desired, Optional.empty());
+    keyMapping = Checks.orElse(keyMapping, Optional.empty());
   }
+
+  /** Creates a state that does not include the desired state. */
+  public MeshState(
+      String mesh,
+      MeshKind kind,
+      long epoch,
+      Extent extent,
+      List<Place> agents,
+      Status status,
+      String message,
+      List<StatusRun> statuses,
+      Ranks outOfReach,
+      Ranks stalled,
+      Ranks forced,
+      int subscribers,
+      long stalls,
+      List<MeshEvent> failures,
+      Long forgotten,
+      Optional<LeaseStatus> lease,
+      Optional<Restarts> restarts,
+      Optional<Roll> roll) {
+    this(
+        mesh,
+        kind,
+        epoch,
+        extent,
+        agents,
+        status,
+        message,
+        statuses,
+        outOfReach,
+        stalled,
+        forced,
+        subscribers,
+        stalls,
+        failures,
+        forgotten,
+        lease,
+        restarts,
+        roll,
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  /**
+   * The desired state of a mesh, and how far the mesh has reached it.
+   *
+   * @param generation rises with each change of the desired state
+   * @param ranks how many ranks should run
+   * @param ready how many of them run
+   * @param updated how many of them run the desired version
+   * @param version the number of the desired version
+   * @param waiting the ranks that are blocked, with the reason
+   * @param versions the most recent versions, oldest first
+   */
+  public record DesiredState(
+      long generation,
+      int ranks,
+      int ready,
+      int updated,
+      int version,
+      List<Waiting> waiting,
+      List<VersionSummary> versions) {
+
+    public DesiredState {
+      waiting = List.copyOf(Checks.orElse(waiting, List.of()));
+      versions = List.copyOf(Checks.orElse(versions, List.of()));
+    }
+  }
+
+  /** Ranks that cannot reach the desired state at present. */
+  public record Waiting(Ranks ranks, String reason) {}
+
+  /**
+   * One version of a mesh.
+   *
+   * @param description its class path or verticle; never a configuration value
+   * @param outcome "rolling", "current", "replaced", "rolled back" or "failed"
+   * @param cause why it failed; empty otherwise
+   * @param ranks the ranks that have this version
+   */
+  public record VersionSummary(
+      int number,
+      String description,
+      Instant createdAt,
+      String outcome,
+      String cause,
+      Ranks ranks) {}
 
   /** The state of a mesh that does not roll. */
   public MeshState(

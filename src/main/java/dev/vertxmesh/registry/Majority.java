@@ -3,6 +3,7 @@ package dev.vertxmesh.registry;
 import com.hazelcast.core.HazelcastJsonValue;
 import com.hazelcast.replicatedmap.ReplicatedMap;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.registry.Membership.Registration;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetClient;
@@ -16,6 +17,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -24,7 +26,7 @@ import java.util.stream.Collectors;
  * go on with those that others could take over. So at most one side of a cut does. Every host has
  * the whole list of hosts, also when it is cut off.
  */
-public final class Majority implements Shareable {
+public final class Majority implements Quorum, Shareable {
 
   private static final String VOTERS = "mesh.voters";
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
@@ -91,7 +93,7 @@ public final class Majority implements Shareable {
     return verdict;
   }
 
-  private Future<List<Voter>> voters() {
+  private Future<List<Voter>> storedVoters() {
     return registry.blocking(
         "list voters",
         () ->
@@ -141,6 +143,7 @@ public final class Majority implements Shareable {
    * Looks at the hosts again. Those whose machine refuses connections are dead, and not silent: the
    * answer waits for that only if it depends on it.
    */
+  @Override
   public Future<Verdict> review() {
     return look()
         .compose(
@@ -155,7 +158,7 @@ public final class Majority implements Shareable {
   }
 
   private Future<Verdict> look() {
-    return voters()
+    return storedVoters()
         .map(voters -> judge(voters, registry.membership()::isPresent))
         .onSuccess(found -> verdict = found);
   }
@@ -183,5 +186,36 @@ public final class Majority implements Shareable {
   private static boolean isRefused(Throwable failure) {
     return failure instanceof ConnectException
         && String.valueOf(failure.getMessage()).contains("refused");
+  }
+
+  @Override
+  public boolean holds() {
+    return verdict.holds();
+  }
+
+  @Override
+  public String reason() {
+    return verdict.reason();
+  }
+
+  @Override
+  public List<String> voters() {
+    return verdict.present().stream().map(Voter::node).toList();
+  }
+
+  /** A majority of members proves nothing about the others: their leases have to expire. */
+  @Override
+  public boolean isDead(String node) {
+    return false;
+  }
+
+  @Override
+  public Optional<Duration> fencedFor(String node) {
+    return Optional.empty();
+  }
+
+  @Override
+  public Registration watch(Runnable listener) {
+    return registry.membership().watch(change -> listener.run());
   }
 }

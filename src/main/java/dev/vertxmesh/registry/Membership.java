@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * The members of the cluster, as this node sees them now: Vert.x node ids, oldest member first.
  * Once this node has left its cluster the queries throw an IllegalStateException.
  */
-public final class Membership {
+public final class Membership implements Members {
 
   private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
 
@@ -60,11 +60,13 @@ public final class Membership {
     this.source = source;
   }
 
+  @Override
   public String localNode() {
     return source.getNodeId();
   }
 
   /** All members of the cluster; not the nodes that are attached to them. */
+  @Override
   public List<String> nodes() {
     return source.view().members().stream()
         .map(Member::node)
@@ -73,11 +75,13 @@ public final class Membership {
   }
 
   /** Whether that node may live: it is a member, or attached to one. */
+  @Override
   public boolean isPresent(String node) {
     return nodes().contains(AttachMessages.memberOf(node));
   }
 
   /** Whether any member holds data, also one without Vert.x: else the cluster is lost. */
+  @Override
   public boolean hasData() {
     return !dataAddresses().isEmpty();
   }
@@ -125,6 +129,7 @@ public final class Membership {
    * Calls the handler at each change from now on, on the context of the caller (a new one when
    * called from outside of Vert.x), in order. A closed Vertx calls it no more.
    */
+  @Override
   public Registration watch(Handler<MembershipChange> handler) {
     Context context = vertx.getOrCreateContext();
     AtomicBoolean closed = new AtomicBoolean();

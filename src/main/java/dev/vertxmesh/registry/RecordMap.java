@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * One map of the registry, of {@link Json} values. Every call returns at once, and fails with a
  * {@link RegistryException} when the cluster does not answer.
  */
-public final class RecordMap<R> {
+public final class RecordMap<R> implements Records<R> {
 
   private static final Logger LOG = LoggerFactory.getLogger(RecordMap.class);
 
@@ -255,30 +255,36 @@ public final class RecordMap<R> {
   }
 
   /** Writes the record if its key is free. {@code false}: it is taken, and nothing was written. */
+  @Override
   public Future<Boolean> claim(R record) {
     return change("claim %s in %s", Verb.CLAIM, List.of(record));
   }
 
   /** Writes the record; {@code false} if the stored one is later, or the host of another node. */
+  @Override
   public Future<Boolean> put(R record) {
     return change("put %s in %s", Verb.PUT, List.of(record));
   }
 
+  @Override
   public Future<Optional<R>> get(String key) {
     return get(Set.of(key)).map(found -> found.stream().findFirst());
   }
 
   /** The records under {@code keys}, those that there are, ordered by key. */
+  @Override
   public Future<List<R>> get(Set<String> keys) {
     return call("get " + keys + " from " + kind.map(), Verb.GET, keys, List.of());
   }
 
   /** All records, ordered by key. Entries that cannot be read are left out and logged. */
+  @Override
   public Future<List<R>> list() {
     return call("list " + kind.map(), Verb.LIST, List.of(), List.of());
   }
 
   /** Removes the entry of this key if it has the same owner; {@code false} if it has not. */
+  @Override
   public Future<Boolean> remove(R record) {
     return change("remove %s from %s", Verb.REMOVE, List.of(record));
   }

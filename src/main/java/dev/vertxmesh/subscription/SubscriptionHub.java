@@ -5,6 +5,7 @@ import dev.vertxmesh.agent.LocalHealth;
 import dev.vertxmesh.agent.LocalHealthMonitor;
 import dev.vertxmesh.agent.LocalHub;
 import dev.vertxmesh.agent.PeriodicTask.Ticker;
+import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Notice;
@@ -69,7 +70,10 @@ public final class SubscriptionHub implements Shareable {
             .on(Action.NOTICE, Notice.class, this::onNotice);
     this.health =
         new LocalHealthMonitor(
-            vertx, Ticker.system(), "subscriptions", OBSERVER, (change, reason) -> {});
+            Scheduler.of(vertx, Ticker.system()),
+            "subscriptions",
+            OBSERVER,
+            (change, reason) -> {});
     usable.complete();
     LocalHub.install(vertx, notice -> Contexts.dispatch(context, () -> onNotice(notice)));
     context.runOnContext(

@@ -31,7 +31,7 @@ class LocalHealthMonitorTest {
   private final List<Change> heard = new CopyOnWriteArrayList<>();
   private final LocalHealthMonitor self =
       new LocalHealthMonitor(
-          vertx, this::now, "test", LIMITS, (change, reason) -> heard.add(change));
+          Scheduler.of(vertx, this::now), "test", LIMITS, (change, reason) -> heard.add(change));
 
   @AfterEach
   void close() throws Exception {
@@ -85,7 +85,8 @@ class LocalHealthMonitorTest {
   void shared() throws Exception {
     AtomicReference<Duration> other = new AtomicReference<>(Duration.ZERO);
     LocalHealthMonitor first =
-        new LocalHealthMonitor(vertx, other::get, "first", LIMITS, (change, reason) -> {});
+        new LocalHealthMonitor(
+            Scheduler.of(vertx, other::get), "first", LIMITS, (change, reason) -> {});
     VerticleBase verticle =
         new VerticleBase() {
           @Override

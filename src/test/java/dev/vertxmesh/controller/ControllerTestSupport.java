@@ -17,6 +17,7 @@ import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
@@ -305,6 +306,12 @@ public final class ControllerTestSupport implements BeforeEachCallback, AfterEac
   }
 
   // What the test does
+
+  /** Resumes a controller on {@code successor} from the state that it has stored. */
+  public void failOver(Vertx successor, MeshRecord mesh, ControllerRecord stored) {
+    VertxNode node = new VertxNode(successor);
+    TestCluster.await(node.deploy(new Controller(node, settings(), mesh, SavedMesh.of(stored))));
+  }
 
   /** Begins to spawn. */
   public Future<MeshState> spawning(Order order) {

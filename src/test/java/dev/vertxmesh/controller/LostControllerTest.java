@@ -18,7 +18,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
@@ -68,7 +67,7 @@ class LostControllerTest {
 
   private void goOn(Vertx node, Vertx successor, ControllerRecord left) {
     mesh.kill(node);
-    TestCluster.await(Takeover.goOn(successor, mesh.settings(), record(), left));
+    mesh.failOver(successor, record(), left);
   }
 
   @Test
@@ -105,10 +104,8 @@ class LostControllerTest {
     ControllerTestSupport.await("the departure")
         .until(() -> !mesh.registry().membership().isPresent(before.node()));
 
-    Takeover takeover = new Takeover(mesh.vertx(), mesh.settings());
-    assertThat(TestCluster.await(takeover.takeOver(List.of(before)))).containsExactly(before);
-
-    TestCluster.await(mesh.registry().meshes().remove(before));
+    TestCluster.await(new Failover(new VertxNode(mesh.vertx()), mesh.settings()).sweep());
+    assertThat(mesh.registered("scores")).isEmpty();
     assertThat(spawned.succeeded()).isFalse();
   }
 

@@ -28,7 +28,8 @@ class MeshRegistrationTest {
       await(registry.hosts().claim(alpha()));
       JsonObject config = new JsonObject().put("mesh", "farm").put("kind", "hosts");
       ControllerContext scope =
-          ControllerContext.of(client, Order.from(Optional.empty(), config), new Term(1, 0));
+          ControllerContext.of(
+              new VertxNode(client), Order.from(Optional.empty(), config), new Term(1, 0));
       MeshStrategy strategy = MeshStrategy.of(scope);
       await(strategy.place());
       MeshRegistration registration = new MeshRegistration(scope, strategy, Instant.now());

@@ -10,12 +10,12 @@ import dev.vertxmesh.agent.AgentMetrics;
 import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.agent.LocalHealth;
 import dev.vertxmesh.agent.LocalHealthMonitor;
+import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.node.TestCluster;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.Term;
-import dev.vertxmesh.registry.Registry;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
@@ -59,10 +59,11 @@ class PollerTest implements Poller.Listener {
   private Poller poller(Duration patience) {
     ControllerContext scope =
         new ControllerContext(
-            mesh.vertx(),
+            new VertxNode(
+                mesh.vertx(),
+                Scheduler.of(mesh.vertx(), clock::get),
+                new VertxNode(mesh.vertx()).registry()),
             new EventBusClient(mesh.vertx()),
-            Registry.of(mesh.vertx()),
-            clock::get,
             mesh.settings(),
             new MeshOrder(Order.actors("scores", "workers").spec()),
             Optional.empty(),
@@ -74,7 +75,10 @@ class PollerTest implements Poller.Listener {
             "proc lone", "mesh.proc.lone", "scores", true, true, true, Ranks.of(0), patience);
     self =
         new LocalHealthMonitor(
-            mesh.vertx(), clock::get, "test", LIMITS, (change, reason) -> heard.add(reason));
+            Scheduler.of(mesh.vertx(), clock::get),
+            "test",
+            LIMITS,
+            (change, reason) -> heard.add(reason));
     return new Poller(scope, self, () -> List.of(question), this);
   }
 

@@ -206,7 +206,7 @@ class RestarterTest {
     mesh.spawn(Order.procs("crew"));
     ControllerContext scope =
         ControllerContext.of(
-            mesh.vertx(),
+            new VertxNode(mesh.vertx()),
             new ControllerContext.Order(
                 Order.actors("scores", "crew").spec(), mesh.settings(), Optional.empty(), false),
             new Term(9, 0));

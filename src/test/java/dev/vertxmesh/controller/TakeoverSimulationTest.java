@@ -283,7 +283,7 @@ class TakeoverSimulationTest {
       }
       if (!isPresent(host, host.entry.node()) && host.health.maySeeDepartures(at())) {
         Optional<String> heir =
-            Takeover.successor(MESH, majority.present().stream().map(Voter::node));
+            Failover.successor(MESH, majority.present().stream().map(Voter::node));
         if (heir.filter(host.node::equals).isPresent()) {
           Term term = new Term(EPOCH, host.entry.term().takeovers() + 1);
           host.entry = new Entry(term, host.node);

@@ -16,7 +16,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,6 +54,9 @@ class TakeoverTest {
   private void assertTakenOver(MeshRecord before) {
     String here = ControllerTestSupport.nodeOf(mesh.vertx());
     ControllerTestSupport.await("the successor").until(() -> record().node().equals(here));
+    ControllerTestSupport.await("its address")
+        .ignoreExceptions()
+        .until(() -> mesh.statuses("scores").size() == 3);
     assertThat(record().epoch()).isEqualTo(before.epoch());
     assertThat(mesh.statuses("scores"))
         .containsExactly(Status.RUNNING, Status.RUNNING, Status.RUNNING);
@@ -84,8 +86,7 @@ class TakeoverTest {
     mesh.kill(first);
     ControllerTestSupport.await("the departure")
         .until(() -> !mesh.registry().membership().isPresent(before.node()));
-    Takeover takeover = new Takeover(mesh.vertx(), mesh.settings());
-    assertThat(TestCluster.await(takeover.takeOver(List.of(before)))).isEmpty();
+
     assertTakenOver(before);
   }
 
@@ -93,6 +94,7 @@ class TakeoverTest {
   @DisplayName("the cluster does not take the successor's address at first: it is tried again")
   void notFoundAtFirst() {
     mesh.setting("mesh.registry.reconcile-interval", "200ms");
+    mesh.undeployControllers();
     MeshRecord before = record();
     mesh.kill(first);
     String address = Addresses.controller("scores");
@@ -100,7 +102,7 @@ class TakeoverTest {
     ControllerRecord left =
         TestCluster.await(mesh.registry().controllers().get("scores")).orElseThrow();
 
-    TestCluster.await(Takeover.goOn(successor, mesh.settings(), before, left));
+    mesh.failOver(successor, before, left);
 
     ControllerTestSupport.await("an answer")
         .ignoreExceptions()

@@ -1,0 +1,59 @@
+package dev.vertxmesh.agent;
+
+import dev.vertxmesh.agent.PeriodicTask.Ticker;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * The clock, the timers and the randomness of one event loop. A simulation replaces it to run the
+ * shipped classes on virtual time.
+ */
+public interface Scheduler extends Ticker {
+
+  /** An id that no timer has; cancelling it has no effect. */
+  long NO_TIMER = -1;
+
+  /** Schedules on the Vert.x context of each caller. */
+  static Scheduler of(Vertx vertx) {
+    return of(vertx, Ticker.system());
+  }
+
+  /** Schedules on the Vert.x context of each caller, and reads the time from {@code ticker}. */
+  static Scheduler of(Vertx vertx, Ticker ticker) {
+    return new VertxScheduler(vertx, ticker);
+  }
+
+  /** Runs {@code task} once after {@code delay}, and returns the id of the timer. */
+  long after(Duration delay, Runnable task);
+
+  void cancel(long timer);
+
+  /** Runs {@code task} after the tasks that are already queued. */
+  void execute(Runnable task);
+
+  /**
+   * Runs {@code task} repeatedly. Tasks with the same interval may share one timer.
+   *
+   * @return cancels the repetition
+   */
+  Runnable every(Duration interval, Runnable task);
+
+  /** A random number between -1 and 1. */
+  double jitter();
+
+  /** The result of {@code future}, or a {@link TimeoutException} that names {@code what}. */
+  default <T> Future<T> within(Duration limit, String what, Future<T> future) {
+    Promise<T> result = Promise.promise();
+    long timer =
+        after(
+            limit,
+            () ->
+                result.tryFail(
+                    new TimeoutException(what + " took longer than " + limit.toMillis() + " ms")));
+    future.onComplete(done -> cancel(timer)).onComplete(result::tryComplete, result::tryFail);
+    return result.future();
+  }
+}

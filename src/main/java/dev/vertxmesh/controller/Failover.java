@@ -1,0 +1,182 @@
+package dev.vertxmesh.controller;
+
+import dev.vertxmesh.agent.LocalHealth;
+import dev.vertxmesh.agent.LocalHealthMonitor;
+import dev.vertxmesh.agent.PeriodicTask;
+import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.protocol.ActionConsumer.Ack;
+import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.registry.Membership.MembershipChange;
+import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Settings;
+import io.vertx.core.Future;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Resumes the controllers of lost nodes on this host, and removes the meshes that cannot fail over.
+ * Every host runs one, and a hash of the mesh's name decides which of them acts.
+ */
+final class Failover {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Failover.class);
+
+  private final ControllerNode node;
+  private final MeshRegistry registry;
+  private final Settings settings;
+  private final LocalHealthMonitor health;
+  private final PeriodicTask rounds;
+  private final List<Registration> watches = new ArrayList<>();
+  private final Set<String> resuming = new HashSet<>();
+  private long retryTimer = Scheduler.NO_TIMER;
+
+  Failover(ControllerNode node, Settings settings) {
+    this.node = node;
+    this.registry = node.registry();
+    this.settings = settings;
+    this.health =
+        new LocalHealthMonitor(
+            node.scheduler(), "failover", LocalHealth.Limits.of(settings), (change, reason) -> {});
+    Duration interval = settings.get(MeshSettings.REGISTRY_RECONCILE_INTERVAL);
+    this.rounds = new PeriodicTask(node.scheduler(), () -> interval, (due, now) -> sweep());
+  }
+
+  /** Chooses the next node for a controller, so that controllers spread over {@code nodes}. */
+  static Optional<String> successor(String mesh, Stream<String> nodes) {
+    return nodes.max(Comparator.comparing(candidate -> hash(mesh + "@" + candidate)));
+  }
+
+  private static long hash(String text) {
+    CRC32C crc = new CRC32C();
+    crc.update(text.getBytes(StandardCharsets.UTF_8));
+    return crc.getValue();
+  }
+
+  Future<?> start() {
+    health.start();
+    rounds.start();
+    watches.add(registry.membership().watch(this::onMembership));
+    return sweep().otherwiseEmpty();
+  }
+
+  void stop() {
+    node.scheduler().cancel(retryTimer);
+    watches.forEach(Registration::close);
+    rounds.stop();
+    health.stop();
+  }
+
+  /** Resumes a controller that its host hands over during a graceful shutdown. */
+  Future<Ack> onHandover(MeshQuery query) {
+    return registry
+        .meshes()
+        .get(query.mesh())
+        .map(
+            found ->
+                found.orElseThrow(
+                    () ->
+                        ErrorCode.NOT_FOUND.because(
+                            "there is no mesh '" + query.mesh() + "' to take over")))
+        .compose(
+            mesh ->
+                registry
+                    .load(mesh)
+                    .compose(
+                        saved ->
+                            resume(
+                                mesh,
+                                saved.orElseThrow(
+                                    () ->
+                                        ErrorCode.NOT_FOUND.because(
+                                            "mesh '" + mesh.name() + "' has no stored state")))))
+        .map(Ack.YES);
+  }
+
+  private void onMembership(MembershipChange change) {
+    if (change.kind() == MembershipChange.Kind.MERGED) {
+      health.merged();
+    }
+    sweep();
+  }
+
+  /** Looks for meshes whose controller ran on a node that has left. */
+  Future<?> sweep() {
+    return node.quorum()
+        .review()
+        .compose(reviewed -> registry.meshes().list())
+        .compose(
+            meshes ->
+                registry
+                    .nodes()
+                    .compose(
+                        nodes ->
+                            recover(
+                                meshes.stream()
+                                    .filter(mesh -> !nodes.contains(mesh.node()))
+                                    .toList())))
+        .onFailure(failure -> LOG.warn("cannot fail over controllers: {}", failure.getMessage()));
+  }
+
+  private Future<?> recover(List<MeshRecord> lost) {
+    if (lost.isEmpty() || health.maySeeDepartures()) {
+      return Future.join(lost.stream().map(this::recover).toList());
+    }
+    // This node was frozen or partitioned: nodes seem to have left that have not.
+    node.scheduler().cancel(retryTimer);
+    retryTimer = node.scheduler().after(health.limits().hold(), this::sweep);
+    return Future.succeededFuture();
+  }
+
+  private Future<Void> recover(MeshRecord mesh) {
+    return registry
+        .load(mesh)
+        .compose(
+            saved -> {
+              if (saved.isEmpty()) {
+                return registry.meshes().remove(mesh).mapEmpty();
+              }
+              return isSuccessor(mesh) ? resume(mesh, saved.get()) : Future.succeededFuture();
+            });
+  }
+
+  private boolean isSuccessor(MeshRecord mesh) {
+    Quorum quorum = node.quorum();
+    if (!quorum.holds()) {
+      LOG.warn("cannot fail over mesh {}: no quorum, {}", mesh.name(), quorum.reason());
+      return false;
+    }
+    return successor(mesh.name(), quorum.voters().stream())
+        .filter(registry.membership().localNode()::equals)
+        .isPresent();
+  }
+
+  private Future<Void> resume(MeshRecord mesh, SavedMesh saved) {
+    if (!resuming.add(mesh.name())) {
+      return Future.succeededFuture();
+    }
+    return registry
+        .meshes()
+        .get(mesh.name())
+        .<Void>compose(
+            current ->
+                current.filter(mesh::equals).isPresent()
+                    ? node.deploy(new Controller(node, settings, mesh, saved)).mapEmpty()
+                    : Future.succeededFuture())
+        .onFailure(failure -> LOG.error("mesh {}: the failover failed", mesh.name(), failure))
+        .onComplete(done -> resuming.remove(mesh.name()));
+  }
+}

@@ -1,0 +1,43 @@
+package dev.vertxmesh.controller;
+
+import dev.vertxmesh.protocol.Term;
+import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.registry.Members;
+import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.ProcRecord;
+import dev.vertxmesh.registry.Records;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** The registry and the membership of the cluster, as controllers use them. */
+interface MeshRegistry {
+
+  Members membership();
+
+  /** All nodes of the cluster, including the procs that are attached to its members. */
+  Future<Set<String>> nodes();
+
+  Records<HostRecord> hosts();
+
+  Records<ProcRecord> procs();
+
+  Records<MeshRecord> meshes();
+
+  /** An epoch above all earlier ones. */
+  Future<Long> nextEpoch();
+
+  /** Stores what a failover needs; false if a controller with a later term has written. */
+  Future<Boolean> save(Term term, SavedMesh mesh);
+
+  /** What the last controller of {@code mesh} has stored, if the mesh can fail over. */
+  Future<Optional<SavedMesh>> load(MeshRecord mesh);
+
+  /** Deletes what the controller with {@code term} has stored. */
+  Future<Boolean> delete(Term term, SavedMesh mesh);
+
+  /** Sends a request to the controller of {@code mesh}, and repeats it after a failover. */
+  <T> Future<T> askController(String mesh, Duration patience, Supplier<Future<T>> ask);
+}

@@ -1,0 +1,24 @@
+package dev.vertxmesh.registry;
+
+import dev.vertxmesh.registry.Membership.MembershipChange;
+import dev.vertxmesh.registry.Membership.Registration;
+import io.vertx.core.Handler;
+import java.util.List;
+
+/** The members of the cluster as one node sees them, by Vert.x node id. */
+public interface Members {
+
+  String localNode();
+
+  /** All members, without the procs that are attached to them. */
+  List<String> nodes();
+
+  /** Whether {@code node} is a member, or is attached to one. */
+  boolean isPresent(String node);
+
+  /** Whether any member holds the registry. */
+  boolean hasData();
+
+  /** Calls {@code handler} for each change, in order, on the caller's context. */
+  Registration watch(Handler<MembershipChange> handler);
+}

@@ -1,0 +1,35 @@
+package dev.vertxmesh.registry;
+
+import dev.vertxmesh.registry.Membership.Registration;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides which side of a network partition may start ranks and fail over controllers. */
+public interface Quorum {
+
+  /** Whether this node is on the side that may. */
+  boolean holds();
+
+  /** Names the hosts that are unreachable; empty if there are none. */
+  String reason();
+
+  /** The nodes of the voting hosts that are reachable. */
+  List<String> voters();
+
+  /** Whether there is proof that the host on {@code node} and all its procs have exited. */
+  boolean isDead(String node);
+
+  /**
+   * For how long the host on {@code node} has certainly been without quorum: its procs with fast
+   * failover are dead, and its controllers renew no lease. Empty if that is not certain.
+   */
+  Optional<Duration> fencedFor(String node);
+
+  /** Brings the answers up to date with the membership. */
+  Future<?> review();
+
+  /** Calls {@code listener} on the caller's context when one of the answers may have changed. */
+  Registration watch(Runnable listener);
+}

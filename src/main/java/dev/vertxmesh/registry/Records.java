@@ -1,0 +1,27 @@
+package dev.vertxmesh.registry;
+
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Records of one type that all nodes of the cluster share, by name. */
+public interface Records<R> {
+
+  /** Writes the record if its name is free, and returns whether it was. */
+  Future<Boolean> claim(R record);
+
+  /** Writes the record unless a newer one is stored, and returns whether it was written. */
+  Future<Boolean> put(R record);
+
+  Future<Optional<R>> get(String key);
+
+  /** The records that exist under {@code keys}, ordered by key. */
+  Future<List<R>> get(Set<String> keys);
+
+  /** All records, ordered by key. */
+  Future<List<R>> list();
+
+  /** Removes the record unless another owner has replaced it, and returns whether it did. */
+  Future<Boolean> remove(R record);
+}
