@@ -22,9 +22,6 @@ import java.time.Duration;
  */
 public final class ActorMesh extends MeshHandle<ActorMesh> {
 
-  /** Spreads hash codes that differ in a few bits only. */
-  private static final int HASH_FACTOR = 0x9E3779B9;
-
   ActorMesh(MeshClientState mesh, Region region, boolean owned) {
     super(mesh, region, owned);
   }
@@ -133,11 +130,15 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
 
   /**
    * The rank of this view that is responsible for {@code key}: on every node the same, also after
-   * restarts. Another number of ranks spreads the keys anew.
+   * restarts. {@link ActorSpec#keyMapping} decides how many keys move when the mesh is scaled.
    */
   public int rankOf(String key) {
-    int hash = key.hashCode() * HASH_FACTOR;
-    return Math.floorMod(hash ^ (hash >>> Short.SIZE), ranks());
+    return mesh().record().rankOf(key, ranks());
+  }
+
+  /** As {@link #cast(int, Object)}, to the rank that is responsible for {@code key}. */
+  public Future<Void> castKey(String key, Object body) {
+    return cast(rankOf(key), body);
   }
 
   private Duration defaultTimeout() {

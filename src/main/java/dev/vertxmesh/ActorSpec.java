@@ -1,6 +1,7 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.KeyMapping;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
@@ -86,6 +87,16 @@ public final class ActorSpec extends MeshSpec<ActorSpec> {
    */
   public ActorSpec inbox(int messages) {
     inbox = Optional.of(messages);
+    return this;
+  }
+
+  /**
+   * How {@link ActorMesh#askKey} and {@link ActorMesh#castKey} select a rank; {@link
+   * KeyMapping#MODULO} unless given. With {@link KeyMapping#CONSISTENT}, most keys keep their rank
+   * when the mesh is scaled.
+   */
+  public ActorSpec keyMapping(KeyMapping mapping) {
+    keyMapping = Optional.of(mapping).filter(given -> given != KeyMapping.MODULO);
     return this;
   }
 

@@ -1,6 +1,7 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.KeyMapping;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Restart;
@@ -39,6 +40,7 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
   Optional<Restart> restart = Optional.empty();
   Optional<EscapeAction> onEscape = Optional.empty();
   Optional<Integer> inbox = Optional.empty();
+  Optional<KeyMapping> keyMapping = Optional.empty();
 
   MeshSpec(MeshKind kind, String name) {
     this.kind = kind;
@@ -127,6 +129,13 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
         settings,
         restart,
         onEscape,
-        inbox);
+        inbox,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        keyMapping);
   }
 }

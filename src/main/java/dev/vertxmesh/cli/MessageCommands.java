@@ -37,11 +37,22 @@ final class MessageCommands {
     @Option(names = "--text", description = "Sends the message as text, as it is.")
     private boolean plain;
 
+    @Option(
+        names = "--key",
+        description = "Sends to the one rank that is responsible for this key.")
+    private String key;
+
     JsonObject send(String operation, Duration limit, JsonObject options) {
       Target to = Target.parse(target);
+      if (key != null && !to.ranks().isEmpty()) {
+        throw CliException.usage("--key selects the rank: write " + to.mesh() + " without ranks.");
+      }
       String text = text();
       Object body = plain ? text : value(text.strip());
       JsonObject request = to.body().put("body", body).mergeIn(options);
+      if (key != null) {
+        request.put("key", key);
+      }
       return session().post("sending to " + to, limit, to.path() + operation, request);
     }
 

@@ -1,5 +1,6 @@
 package dev.vertxmesh.cli;
 
+import dev.vertxmesh.model.KeyMapping;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.settings.EscapeAction;
@@ -123,12 +124,21 @@ final class SpawnCommand {
         description = "How many messages may wait for each; more are refused as busy.")
     private Integer inbox;
 
+    @Option(
+        names = "--key-mapping",
+        paramLabel = "<mapping>",
+        description = "How keys select ranks: modulo, or consistent to move few keys on scaling.")
+    private KeyMapping keyMapping;
+
     @Override
     ExitCode run() {
       JsonObject body = new JsonObject().put("on", on).put("type", type);
       body.put("config", Json.configuration(conf));
       if (onEscape != null) {
         body.put("on-escape", UserText.of(onEscape));
+      }
+      if (keyMapping == KeyMapping.CONSISTENT) {
+        body.put("key-mapping", UserText.of(keyMapping));
       }
       if (inbox != null) {
         body.put("inbox", inbox);

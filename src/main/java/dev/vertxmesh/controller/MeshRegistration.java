@@ -65,7 +65,8 @@ final class MeshRegistration {
         spec.kind() == MeshKind.ACTORS ? spec.type() : "",
         phase.text(),
         startedAt,
-        Optional.of(scope.term().takeovers()).filter(count -> scope.resident()));
+        Optional.of(scope.term().takeovers()).filter(count -> scope.resident()),
+        spec.keyMapping());
   }
 
   MeshRecord record() {

@@ -26,6 +26,7 @@ import io.vertx.ext.web.handler.BodyHandler;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
@@ -343,11 +344,11 @@ final class WriteRoutes {
   }
 
   private Future<JsonObject> ask(RoutingContext request) {
-    Parameters body = Parameters.ofBody(request, "ranks", "body", "timeout");
+    Parameters body = Parameters.ofBody(request, "ranks", "key", "body", "timeout");
     Object message = body.required("body");
     Duration timeout = body.duration("timeout", DEADLINE);
     String mesh = request.pathParam("mesh");
-    return actors(request, "ask of", body.ranks("ranks"))
+    return actors(request, "ask of", body)
         .compose(
             ranks ->
                 cluster
@@ -363,14 +364,19 @@ final class WriteRoutes {
   }
 
   private Future<JsonObject> cast(RoutingContext request) {
-    Parameters body = Parameters.ofBody(request, "ranks", "body");
+    Parameters body = Parameters.ofBody(request, "ranks", "key", "body");
     Object message = body.required("body");
-    return actors(request, "cast to", body.ranks("ranks"))
+    return actors(request, "cast to", body)
         .compose(ranks -> cluster.cast(request.pathParam("mesh"), ranks, message))
         .map(ClusterJson::cast);
   }
 
-  private Future<Ranks> actors(RoutingContext request, String what, Ranks given) {
+  private Future<Ranks> actors(RoutingContext request, String what, Parameters body) {
+    Ranks given = body.ranks("ranks");
+    Optional<String> key = body.text("key");
+    if (key.isPresent() && !given.isEmpty()) {
+      throw Kind.BAD_REQUEST.because("'key' selects the rank: give either 'key' or 'ranks'");
+    }
     String ranks = given.isEmpty() ? "" : ", " + given.named();
     request.put(ORDER, what + " mesh " + request.pathParam("mesh") + ranks);
     return cluster
@@ -382,7 +388,8 @@ final class WriteRoutes {
                     "mesh %s consists of %s: only actors take messages"
                         .formatted(mesh.name(), UserText.of(mesh.kind())));
               }
-              return ranks(mesh, given);
+              return key.map(text -> Ranks.of(mesh.rankOf(text, mesh.extent().ranks())))
+                  .orElseGet(() -> ranks(mesh, given));
             });
   }
 

@@ -1,6 +1,7 @@
 package dev.vertxmesh.registry;
 
 import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.KeyMapping;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.protocol.Term;
@@ -24,6 +25,7 @@ import java.util.Optional;
  * @param startedAt when it was spawned, by its controller's clock
  * @param takeovers how often another host has taken over its controller; absent if none ever does,
  *     because the mesh ends with its controller
+ * @param keyMapping how keys select ranks; modulo if absent
  */
 public record MeshRecord(
     String name,
@@ -38,7 +40,8 @@ public record MeshRecord(
     String type,
     String status,
     Instant startedAt,
-    Optional<Long> takeovers) {
+    Optional<Long> takeovers,
+    Optional<KeyMapping> keyMapping) {
 
   public MeshRecord {
     NameRules.require("name", name);
@@ -52,6 +55,39 @@ public record MeshRecord(
     startedAt = Objects.requireNonNullElse(startedAt, Instant.EPOCH);
     members = members == null ? List.of() : List.copyOf(members);
     takeovers = Objects.requireNonNullElse(takeovers, Optional.empty());
+    keyMapping = Objects.requireNonNullElse(keyMapping, Optional.empty());
+  }
+
+  /** A record with the default key mapping. */
+  public MeshRecord(
+      String name,
+      MeshKind kind,
+      long epoch,
+      String node,
+      String owner,
+      Extent extent,
+      String on,
+      List<String> members,
+      int perMember,
+      String type,
+      String status,
+      Instant startedAt,
+      Optional<Long> takeovers) {
+    this(
+        name,
+        kind,
+        epoch,
+        node,
+        owner,
+        extent,
+        on,
+        members,
+        perMember,
+        type,
+        status,
+        startedAt,
+        takeovers,
+        Optional.empty());
   }
 
   /** One that ends with its controller. */
@@ -82,6 +118,11 @@ public record MeshRecord(
         status,
         startedAt,
         Optional.empty());
+  }
+
+  /** The rank of {@code key} in a view of {@code ranks} ranks of this mesh. */
+  public int rankOf(String key, int ranks) {
+    return keyMapping.orElse(KeyMapping.MODULO).rankOf(key, ranks);
   }
 
   public Term term() {

@@ -351,6 +351,20 @@ final class ClientCommandsTest {
   }
 
   @Test
+  @DisplayName("--key and --key-mapping are passed on, and --key excludes ranks")
+  void keys() {
+    api.answer("meshes/scores/cast", "{\"delivered\": \"1\"}");
+    api.answer("meshes", "{\"mesh\": \"m\", \"extent\": \"\", \"ranks\": 2}");
+    assertThat(api.run("cast", "scores", "hello", "--key", "ada")).isZero();
+    assertThat(api.run("ask", "scores/1", "hello", "--key", "ada")).isEqualTo(2);
+    assertThat(api.run("spawn", "actors", "m", "T", "--on", "p", "--key-mapping", "consistent"))
+        .isZero();
+    assertThat(api.requests).hasSize(2);
+    assertThat(api.requests.get(0)).contains("\"key\":\"ada\"");
+    assertThat(api.requests.get(1)).contains("\"key-mapping\":\"consistent\"");
+  }
+
+  @Test
   @DisplayName("stop fails if ranks are left")
   void stopCommand() {
     api.answer("meshes/scores/stop", "{\"left\": \"\", \"forced\": \"1\"}");

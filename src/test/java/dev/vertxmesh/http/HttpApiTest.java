@@ -459,6 +459,8 @@ final class HttpApiTest {
           meshes/scores/ask     | {"ranks": "1", "body": {"a": 1}, "timeout": "2s"}| ask scores/1, {"a":1}, PT2S
           meshes/scores/ask     | {"body": null}                                   | ask scores/0-1, null, PT10S
           meshes/scores/cast    | {"body": "go"}                                   | cast scores/0-1, go
+          meshes/scores/cast    | {"body": "go", "key": ""}                        | cast scores/0, go
+          meshes/scores/ask     | {"body": "go", "key": "b"}                       | ask scores/0, go, PT10S
           meshes/scores/kill    | {"reason": "test"}                               | kill scores/0, test, PT10S
           meshes/workers/kill   | {"ranks": "0-1", "deadline": "1s"}               | kill workers/0, killed over HTTP, PT1S
           meshes/scores/drill   | {"fault": "freeze", "rank": 1, "for": "3s"}      | drill scores/1, FREEZE, PT3S
@@ -490,6 +492,8 @@ final class HttpApiTest {
           meshes/scores/ask    | {"body": {"cents": 76543210987654321.07}} | 400 | 76543210987654321.07 cannot be delivered as it is
           meshes/scores/ask    | {"body": 1, "ranks": "30000000000"} | 400 | 30000000000 is too large
           meshes/scores/ask    | {"body": 1, "ranks": "2"}           | 400 | has the ranks 0-1, not 2
+          meshes/scores/ask    | {"body": 1, "ranks": "1", "key": "a"} | 400 | either 'key' or 'ranks'
+          meshes/scores/cast   | {"body": 1, "key": 7}               | 400 | 'key' is no text
           meshes/workers/cast  | {"body": 1}                         | 400 | only actors take messages
           meshes/scrores/cast  | {"body": 1}                         | 404 | scores
           meshes/scrores/kill  | {}                                  | 404 | scores
