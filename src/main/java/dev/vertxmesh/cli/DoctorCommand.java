@@ -2,8 +2,8 @@ package dev.vertxmesh.cli;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.vertxmesh.cli.Console.Colour;
-import dev.vertxmesh.node.ClusterStartException.UnresponsivePorts;
 import dev.vertxmesh.node.HostNode;
+import dev.vertxmesh.node.UnresponsivePorts;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.json.JsonObject;

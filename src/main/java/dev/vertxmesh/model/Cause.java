@@ -6,17 +6,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Why something ended, and how that was detected.
@@ -147,31 +136,6 @@ public record Cause(
         List.of("io.vertx.core.", "io.netty.", "java.", "dev.vertxmesh.proc.SupervisedVertx");
     private static final StackTraceElement[] NO_FRAMES = {};
 
-    /** How long a method of an exception may take. */
-    private static final long PATIENCE_MS = 2000;
-
-    /** Calls methods that others have written, and which may never return. */
-    private static final Executor STRANGERS =
-        Executors.newCachedThreadPool(
-            task -> {
-              Thread thread = new Thread(task, "mesh-exception");
-              thread.setDaemon(true);
-              return thread;
-            });
-
-    /** Whether the methods of an exception are those of the JDK: they return. */
-    private static final ClassValue<Boolean> PLAIN =
-        new ClassValue<>() {
-          @Override
-          protected Boolean computeValue(Class<?> type) {
-            return Stream.of("getMessage", "getCause", "getStackTrace")
-                .allMatch(method -> isOfJdk(type, method));
-          }
-        };
-
-    /** The types of exceptions of which a method did not return: none is called again. */
-    private static final Set<String> ENDLESS = ConcurrentHashMap.newKeySet();
-
     public ExceptionInfo {
       stack = List.copyOf(stack);
       causes = List.copyOf(causes);
@@ -180,17 +144,18 @@ public record Cause(
     /** The evidence in {@code throwable}; also if its methods throw, or never return. */
     public static ExceptionInfo of(Throwable throwable) {
       List<ExceptionInfo> causes = new ArrayList<>();
-      Throwable cause = told(throwable, Throwable::getCause, broken -> null);
+      Throwable cause = GuardedThrowables.call(throwable, Throwable::getCause, broken -> null);
       while (cause != null && causes.size() < MOST_CAUSES) {
         causes.add(alone(cause, List.of()));
-        cause = told(cause, Throwable::getCause, broken -> null);
+        cause = GuardedThrowables.call(cause, Throwable::getCause, broken -> null);
       }
       return alone(throwable, causes);
     }
 
     private static ExceptionInfo alone(Throwable throwable, List<ExceptionInfo> causes) {
       List<StackTraceElement> stack =
-          Arrays.stream(told(throwable, Throwable::getStackTrace, broken -> NO_FRAMES))
+          Arrays.stream(
+                  GuardedThrowables.call(throwable, Throwable::getStackTrace, broken -> NO_FRAMES))
               .filter(Objects::nonNull)
               .toList();
       List<String> frames =
@@ -215,52 +180,11 @@ public record Cause(
 
     private static String messageOf(Throwable throwable) {
       String message =
-          told(throwable, Throwable::getMessage, broken -> "(its getMessage " + broken + ")");
+          GuardedThrowables.call(
+              throwable, Throwable::getMessage, broken -> "(its getMessage " + broken + ")");
       return message == null || message.length() <= MOST_CHARACTERS
           ? Objects.requireNonNullElse(message, "")
           : message.substring(0, MOST_CHARACTERS);
-    }
-
-    /**
-     * What a method of an exception returns.
-     *
-     * @param otherwise the answer if it "threw X" or "did not return"
-     */
-    private static <T> T told(
-        Throwable throwable, Function<Throwable, T> method, Function<String, T> otherwise) {
-      String type = throwable.getClass().getName();
-      Supplier<T> call =
-          () -> {
-            try {
-              return method.apply(throwable);
-            } catch (RuntimeException | StackOverflowError | AssertionError | LinkageError broken) {
-              return otherwise.apply("threw " + broken.getClass().getName());
-            }
-          };
-      if (PLAIN.get(throwable.getClass())) {
-        return call.get();
-      }
-      if (ENDLESS.contains(type)) {
-        return otherwise.apply("does not return");
-      }
-      try {
-        return CompletableFuture.supplyAsync(call, STRANGERS)
-            .get(PATIENCE_MS, TimeUnit.MILLISECONDS);
-      } catch (InterruptedException hurried) {
-        Thread.currentThread().interrupt();
-      } catch (ExecutionException | TimeoutException endless) {
-        ENDLESS.add(type);
-      }
-      return otherwise.apply("does not return");
-    }
-
-    private static boolean isOfJdk(Class<?> type, String method) {
-      try {
-        ClassLoader loader = type.getMethod(method).getDeclaringClass().getClassLoader();
-        return loader == null || loader == ClassLoader.getPlatformClassLoader();
-      } catch (NoSuchMethodException | LinkageError unknown) {
-        return false;
-      }
     }
 
     /** Class and message; the message alone of a Future of Vert.x that failed with a text. */

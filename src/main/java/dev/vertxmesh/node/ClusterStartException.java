@@ -1,45 +1,20 @@
 package dev.vertxmesh.node;
 
-import static java.util.concurrent.CompletableFuture.supplyAsync;
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-
-import com.hazelcast.client.HazelcastClient;
-import com.hazelcast.client.config.ClientConfig;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.JoinConfig;
 import com.hazelcast.config.NetworkConfig;
-import com.hazelcast.config.TcpIpConfig;
-import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.partition.NoDataMemberInClusterException;
-import com.hazelcast.spi.properties.ClusterProperty;
-import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.settings.MeshSettings;
-import dev.vertxmesh.settings.Settings;
-import java.io.IOException;
-import java.io.InputStream;
 import java.net.BindException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.net.SocketTimeoutException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** This node could not join its cluster; the message says why and what to check. */
 public final class ClusterStartException extends RuntimeException {
   private static final long serialVersionUID = 1L;
   private static final int LONGEST_LIST = 3;
-  private static final int CONNECT_MILLISECONDS = 1000;
-  private static final int ASK_MILLISECONDS = 3000;
 
   private static final String LONGER =
       "give a longer join deadline (" + MeshSettings.CLUSTER_JOIN_TIMEOUT + ")";
@@ -150,63 +125,8 @@ public final class ClusterStartException extends RuntimeException {
   }
 
   private static String versions(Config config) {
-    String others = otherVersions(config, ClusteredVertx.hazelcastVersion());
+    String others = MemberVersions.otherVersions(config, ClusteredVertx.hazelcastVersion());
     return others.isEmpty() ? ONE_VERSION : others;
-  }
-
-  /**
-   * A sentence that names the members of another version, with both versions; empty if there are
-   * none. Such members cannot read what this node sends to join; but a client of Hazelcast may have
-   * another version than its cluster, and so can ask those that take clients. Ours take none; the
-   * members of plain applications do.
-   *
-   * @param own the version in this JVM
-   */
-  static String otherVersions(Config config, String own) {
-    JoinConfig join = config.getNetworkConfig().getJoin();
-    if (!join.getTcpIpConfig().isEnabled()) {
-      return "";
-    }
-    ClientConfig client = new ClientConfig().setClusterName(config.getClusterName());
-    // It finds nobody at most addresses.
-    client.setProperty(ClusterProperty.LOGGING_TYPE.getName(), "none");
-    client
-        .getNetworkConfig()
-        .setConnectionTimeout(CONNECT_MILLISECONDS)
-        .setAddresses(
-            join.getTcpIpConfig().getMembers().stream()
-                .flatMap(member -> HazelcastConfigs.withPorts(member, config))
-                .filter(address -> !address.equals(own(config)))
-                .toList());
-    client
-        .getConnectionStrategyConfig()
-        .getConnectionRetryConfig()
-        .setClusterConnectTimeoutMillis(ASK_MILLISECONDS);
-    try {
-      HazelcastInstance asking = HazelcastClient.newHazelcastClient(client);
-      try {
-        String others =
-            asking.getCluster().getMembers().stream()
-                .filter(member -> !member.getVersion().toString().equals(own))
-                .map(member -> member.getAddress() + " has " + member.getVersion())
-                .collect(Collectors.joining(", "));
-        return others.isEmpty()
-            ? ""
-            : "This node has Hazelcast %s, but %s. All members of a cluster need one version."
-                .formatted(own, others);
-      } finally {
-        asking.shutdown();
-      }
-    } catch (RuntimeException nobodyAnswers) {
-      return "";
-    }
-  }
-
-  /** Where this node listens, as {@code host:port}: it may not have ended yet. */
-  private static String own(Config config) {
-    return config.getUserContext().get(SecureHazelcast.OWN_ADDRESS) instanceof InetSocketAddress own
-        ? own.getHostString() + ":" + own.getPort()
-        : "";
   }
 
   private static ClusterStartException portInUse(NetworkConfig network, Throwable cause) {
@@ -235,131 +155,5 @@ public final class ClusterStartException extends RuntimeException {
       through = "Kubernetes " + join.getKubernetesConfig().getProperties();
     }
     return "join cluster " + config.getClusterName() + " through " + through;
-  }
-
-  /** How long the DNS takes for the names of members: a join waits for each of them. */
-  static final class SlowNames {
-
-    private static final Duration SLOW = Duration.ofSeconds(1);
-    private static final String KEY = "mesh.cluster.lookup";
-
-    /** The question that took longest, or is under way. */
-    private record LookUp(String name, Supplier<Duration> time) {}
-
-    private SlowNames() {}
-
-    /** Asks for each name, so that Hazelcast finds the answers in the cache of Java. Blocks. */
-    static void ask(Config config, Consumer<String> resolver, Ticker ticker) {
-      TcpIpConfig tcp = config.getNetworkConfig().getJoin().getTcpIpConfig();
-      if (!tcp.isEnabled()) {
-        return;
-      }
-      List<String> names =
-          tcp.getMembers().stream()
-              .map(member -> member.replaceFirst(":[0-9]+$", ""))
-              .filter(name -> name.matches("[^:,]*[A-Za-z][^:,]*"))
-              .distinct()
-              .toList();
-      LookUp slowest = new LookUp("", () -> Duration.ZERO);
-      for (String name : names) {
-        Duration begun = ticker.now();
-        config.getUserContext().put(KEY, new LookUp(name, () -> ticker.now().minus(begun)));
-        resolver.accept(name);
-        Duration time = ticker.now().minus(begun);
-        slowest = time.compareTo(slowest.time().get()) > 0 ? new LookUp(name, () -> time) : slowest;
-        config.getUserContext().put(KEY, slowest);
-      }
-    }
-
-    /** The name that took longest, in a sentence; empty if none took long. */
-    static String slowest(Config config) {
-      return config.getUserContext().get(KEY) instanceof LookUp one
-              && one.time().get().compareTo(SLOW) >= 0
-          ? "the DNS took %s ms for the name %s".formatted(one.time().get().toMillis(), one.name())
-          : "";
-    }
-  }
-
-  /**
-   * Finds what listens where members are looked for and does not answer as they do: another
-   * program, or a frozen member. Every join waits for it, with a thread of Hazelcast that keeps a
-   * core busy.
-   */
-  public static final class UnresponsivePorts {
-
-    private static final byte[] GREETING = "HZC".getBytes(StandardCharsets.US_ASCII);
-    private static final int CONNECT_MILLISECONDS = 300;
-    private static final int ANSWER_MILLISECONDS = 1000;
-
-    /** For all addresses together, also those that cannot be resolved. */
-    private static final int LIMIT_MILLISECONDS = 2000;
-
-    /** As many as a member without a port has addresses. */
-    private static final int THREADS = 20;
-
-    private UnresponsivePorts() {}
-
-    /**
-     * Those that would delay a host with these settings, as {@code host:port}. Blocks for up to two
-     * seconds; what it has not reached by then is left out.
-     *
-     * @throws IllegalArgumentException if the cluster configuration cannot be read
-     */
-    public static List<String> of(Settings settings) {
-      return among(HazelcastConfigs.load(ClusterOptions.host(settings)));
-    }
-
-    /**
-     * Those among the members that the configuration names; none if it finds them otherwise. A
-     * member that is still joining does not answer itself.
-     */
-    static List<String> among(Config config) {
-      Object own = config.getUserContext().get(SecureHazelcast.OWN_ADDRESS);
-      TcpIpConfig tcp = config.getNetworkConfig().getJoin().getTcpIpConfig();
-      if (!tcp.isEnabled()) {
-        return List.of();
-      }
-      ExecutorService threads = Executors.newFixedThreadPool(THREADS);
-      try {
-        List<CompletableFuture<Optional<String>>> looks =
-            tcp.getMembers().stream()
-                .flatMap(member -> HazelcastConfigs.withPorts(member, config))
-                .map(Optional::of)
-                .map(one -> supplyAsync(() -> one.filter(there -> isSilent(there, own)), threads))
-                .map(
-                    look ->
-                        look.completeOnTimeout(Optional.empty(), LIMIT_MILLISECONDS, MILLISECONDS))
-                .toList();
-        return looks.stream().map(CompletableFuture::join).flatMap(Optional::stream).toList();
-      } finally {
-        threads.shutdownNow();
-      }
-    }
-
-    private static boolean isSilent(String address, Object own) {
-      int colon = address.lastIndexOf(':');
-      try (Socket socket = new Socket()) {
-        int port = Integer.parseInt(address.substring(colon + 1));
-        InetSocketAddress there = new InetSocketAddress(address.substring(0, colon), port);
-        if (there.equals(own)) {
-          return false;
-        }
-        socket.connect(there, CONNECT_MILLISECONDS);
-        socket.setSoTimeout(ANSWER_MILLISECONDS);
-        socket.getOutputStream().write(GREETING);
-        return isSilent(socket.getInputStream());
-      } catch (IOException | IllegalArgumentException nobody) {
-        return false;
-      }
-    }
-
-    private static boolean isSilent(InputStream answer) throws IOException {
-      try {
-        answer.read();
-        return false;
-      } catch (SocketTimeoutException silent) {
-        return true;
-      }
-    }
   }
 }

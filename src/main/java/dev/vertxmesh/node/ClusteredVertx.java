@@ -10,7 +10,6 @@ import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.metrics.MeshMetrics;
 import dev.vertxmesh.metrics.ProcMetrics;
-import dev.vertxmesh.node.ClusterStartException.SlowNames;
 import dev.vertxmesh.proc.Inboxes;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.security.KeyFile;

@@ -11,7 +11,6 @@ import com.hazelcast.config.XmlConfigBuilder;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.spi.properties.ClusterProperty;
-import dev.vertxmesh.node.ClusterStartException.SlowNames;
 import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.settings.Settings;
@@ -214,9 +213,9 @@ class ClusteredVertxTest {
           .addMember("127.0.0.1:" + port);
       String own = ClusteredVertx.hazelcastVersion();
 
-      assertThat(ClusterStartException.otherVersions(joining, "5.3.8"))
+      assertThat(MemberVersions.otherVersions(joining, "5.3.8"))
           .contains("This node has Hazelcast 5.3.8, but", "has " + own);
-      assertThat(ClusterStartException.otherVersions(joining, own)).isEmpty();
+      assertThat(MemberVersions.otherVersions(joining, own)).isEmpty();
     } finally {
       member.shutdown();
     }
@@ -228,7 +227,7 @@ class ClusteredVertxTest {
     try (TestCluster cluster = TestCluster.of(1, 0)) {
       Config config = HazelcastConfigs.load(cluster.options(true));
       assertThat(config.getNetworkConfig().getJoin().getTcpIpConfig().getMembers()).isNotEmpty();
-      assertThat(ClusterStartException.UnresponsivePorts.among(config)).isEmpty();
+      assertThat(UnresponsivePorts.among(config)).isEmpty();
     }
   }
 
@@ -252,11 +251,11 @@ class ClusteredVertxTest {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String address = "127.0.0.1:" + silent.getLocalPort();
       Config config = HazelcastConfigs.load(alone().members(List.of(address)));
-      assertThat(ClusterStartException.UnresponsivePorts.among(config)).containsExactly(address);
+      assertThat(UnresponsivePorts.among(config)).containsExactly(address);
       config
           .getUserContext()
           .put(SecureHazelcast.OWN_ADDRESS, (InetSocketAddress) silent.getLocalSocketAddress());
-      assertThat(ClusterStartException.UnresponsivePorts.among(config)).isEmpty();
+      assertThat(UnresponsivePorts.among(config)).isEmpty();
     }
   }
 

@@ -1,0 +1,74 @@
+package dev.vertxmesh.node;
+
+import com.hazelcast.client.HazelcastClient;
+import com.hazelcast.client.config.ClientConfig;
+import com.hazelcast.config.Config;
+import com.hazelcast.config.JoinConfig;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.spi.properties.ClusterProperty;
+import java.net.InetSocketAddress;
+import java.util.stream.Collectors;
+
+/** Asks the members of a cluster for their Hazelcast version, to explain a failed join. */
+final class MemberVersions {
+
+  private static final int CONNECT_MILLISECONDS = 1000;
+  private static final int ASK_MILLISECONDS = 3000;
+
+  private MemberVersions() {}
+
+  /**
+   * A sentence that names the members of another version, with both versions; empty if there are
+   * none. Such members cannot read what this node sends to join; but a client of Hazelcast may have
+   * another version than its cluster, and so can ask those that take clients. Ours take none; the
+   * members of plain applications do.
+   *
+   * @param own the version in this JVM
+   */
+  static String otherVersions(Config config, String own) {
+    JoinConfig join = config.getNetworkConfig().getJoin();
+    if (!join.getTcpIpConfig().isEnabled()) {
+      return "";
+    }
+    ClientConfig client = new ClientConfig().setClusterName(config.getClusterName());
+    // It finds nobody at most addresses.
+    client.setProperty(ClusterProperty.LOGGING_TYPE.getName(), "none");
+    client
+        .getNetworkConfig()
+        .setConnectionTimeout(CONNECT_MILLISECONDS)
+        .setAddresses(
+            join.getTcpIpConfig().getMembers().stream()
+                .flatMap(member -> HazelcastConfigs.withPorts(member, config))
+                .filter(address -> !address.equals(own(config)))
+                .toList());
+    client
+        .getConnectionStrategyConfig()
+        .getConnectionRetryConfig()
+        .setClusterConnectTimeoutMillis(ASK_MILLISECONDS);
+    try {
+      HazelcastInstance asking = HazelcastClient.newHazelcastClient(client);
+      try {
+        String others =
+            asking.getCluster().getMembers().stream()
+                .filter(member -> !member.getVersion().toString().equals(own))
+                .map(member -> member.getAddress() + " has " + member.getVersion())
+                .collect(Collectors.joining(", "));
+        return others.isEmpty()
+            ? ""
+            : "This node has Hazelcast %s, but %s. All members of a cluster need one version."
+                .formatted(own, others);
+      } finally {
+        asking.shutdown();
+      }
+    } catch (RuntimeException nobodyAnswers) {
+      return "";
+    }
+  }
+
+  /** Where this node listens, as {@code host:port}: it may not have ended yet. */
+  private static String own(Config config) {
+    return config.getUserContext().get(SecureHazelcast.OWN_ADDRESS) instanceof InetSocketAddress own
+        ? own.getHostString() + ":" + own.getPort()
+        : "";
+  }
+}

@@ -1,0 +1,52 @@
+package dev.vertxmesh.node;
+
+import com.hazelcast.config.Config;
+import com.hazelcast.config.TcpIpConfig;
+import dev.vertxmesh.agent.PeriodicTask.Ticker;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** How long the DNS takes for the names of members: a join waits for each of them. */
+final class SlowNames {
+
+  private static final Duration SLOW = Duration.ofSeconds(1);
+  private static final String KEY = "mesh.cluster.lookup";
+
+  /** The question that took longest, or is under way. */
+  private record LookUp(String name, Supplier<Duration> time) {}
+
+  private SlowNames() {}
+
+  /** Asks for each name, so that Hazelcast finds the answers in the cache of Java. Blocks. */
+  static void ask(Config config, Consumer<String> resolver, Ticker ticker) {
+    TcpIpConfig tcp = config.getNetworkConfig().getJoin().getTcpIpConfig();
+    if (!tcp.isEnabled()) {
+      return;
+    }
+    List<String> names =
+        tcp.getMembers().stream()
+            .map(member -> member.replaceFirst(":[0-9]+$", ""))
+            .filter(name -> name.matches("[^:,]*[A-Za-z][^:,]*"))
+            .distinct()
+            .toList();
+    LookUp slowest = new LookUp("", () -> Duration.ZERO);
+    for (String name : names) {
+      Duration begun = ticker.now();
+      config.getUserContext().put(KEY, new LookUp(name, () -> ticker.now().minus(begun)));
+      resolver.accept(name);
+      Duration time = ticker.now().minus(begun);
+      slowest = time.compareTo(slowest.time().get()) > 0 ? new LookUp(name, () -> time) : slowest;
+      config.getUserContext().put(KEY, slowest);
+    }
+  }
+
+  /** The name that took longest, in a sentence; empty if none took long. */
+  static String slowest(Config config) {
+    return config.getUserContext().get(KEY) instanceof LookUp one
+            && one.time().get().compareTo(SLOW) >= 0
+        ? "the DNS took %s ms for the name %s".formatted(one.time().get().toMillis(), one.name())
+        : "";
+  }
+}
