@@ -49,17 +49,20 @@ class HouseTest {
 
   /** Who uses internals of Vert.x and Hazelcast, and the test that fails if they change. */
   private static final Map<String, String> USERS_OF_INTERNALS =
-      Map.of(
-          "agent.Contexts", "agent.EventBusLoopTest",
-          "node.AttachedClusterManager", "node.AttachedClusterManagerTest",
-          "node.MemberSearch", "node.MemberSearchTest",
-          "node.SecureHazelcast", "node.StrangersTest",
-          "proc.EventLoopMonitor", "proc.EventLoopMonitorTest",
-          "proc.SupervisedVertx", "proc.FailureTest",
-          "protocol.EventBusClient", "protocol.ActionConsumerTest",
-          "registry.AttachedNodes", "node.AttachedClusterManagerTest",
-          "registry.Registry", "registry.RegistryTest",
-          "subscription.Subscription", "subscription.SubscriptionTest");
+      Map.ofEntries(
+          Map.entry("agent.Contexts", "agent.EventBusLoopTest"),
+          Map.entry("node.AttachedClusterManager", "node.AttachedClusterManagerTest"),
+          Map.entry("node.MapSerializer", "node.SharedDataTest"),
+          Map.entry("node.MemberSearch", "node.MemberSearchTest"),
+          Map.entry("node.SecureHazelcast", "node.StrangersTest"),
+          Map.entry("proc.EventLoopMonitor", "proc.EventLoopMonitorTest"),
+          Map.entry("proc.SupervisedVertx", "proc.FailureTest"),
+          Map.entry("protocol.EventBusClient", "protocol.ActionConsumerTest"),
+          Map.entry("registry.AttachedNodes", "node.AttachedClusterManagerTest"),
+          Map.entry("registry.ProcLocks", "node.SharedDataTest"),
+          Map.entry("registry.SharedDataServer", "node.SharedDataTest"),
+          Map.entry("registry.Registry", "registry.RegistryTest"),
+          Map.entry("subscription.Subscription", "subscription.SubscriptionTest"));
 
   @ArchTest
   static final ArchRule AGENTS_DO_NOT_KNOW_EACH_OTHER =

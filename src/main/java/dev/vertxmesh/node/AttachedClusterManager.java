@@ -7,6 +7,8 @@ import com.hazelcast.spi.properties.ClusterProperty;
 import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.metrics.ProcMetrics;
 import dev.vertxmesh.proc.ProcMain;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.AttachMessages;
 import dev.vertxmesh.protocol.AttachMessages.Answer;
 import dev.vertxmesh.protocol.AttachMessages.Change;
 import dev.vertxmesh.protocol.AttachMessages.CommonConfig;
@@ -19,16 +21,20 @@ import dev.vertxmesh.protocol.AttachMessages.Request;
 import dev.vertxmesh.protocol.AttachMessages.View;
 import dev.vertxmesh.protocol.AttachMessages.Want;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.SharedDataMessages.Operation;
+import dev.vertxmesh.protocol.SharedDataMessages.Payload;
 import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.security.KeyFile;
 import dev.vertxmesh.settings.Settings;
+import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxException;
+import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.AsyncMap;
@@ -47,12 +53,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,8 +69,8 @@ import org.slf4j.LoggerFactory;
  * sooner, needs less memory and fewer threads than a member, and its end disturbs no other. Its
  * event bus is that of Vert.x, and talks with those of all other nodes directly.
  *
- * <p>Only for clustered maps, locks and counters the proc becomes a lite member, when the first of
- * them is asked for.
+ * <p>The host also serves clustered maps, counters and locks. The proc becomes a lite member only
+ * for what its host cannot serve.
  */
 final class AttachedClusterManager implements ClusterManager, Membership.Source, ProcMain.Node {
 
@@ -83,7 +91,15 @@ final class AttachedClusterManager implements ClusterManager, Membership.Source,
   private final AtomicReference<View> view = new AtomicReference<>();
   private volatile NodeInfo own;
   private volatile boolean active;
-  private Optional<Future<Data>> data = Optional.empty();
+  private volatile SharedDataClient sharedData;
+  private final Lazy<MapSerializer> serializer = new Lazy<>(this::createSerializer);
+  private final Lazy<Data> data = new Lazy<>(this::becomeMember);
+
+  /** Whether the host serves a map, by its name. */
+  private final Map<String, Boolean> servedMaps = new ConcurrentHashMap<>();
+
+  /** Vert.x references close hooks only weakly. */
+  private final Set<HeldLock> locks = ConcurrentHashMap.newKeySet();
 
   /** Clustered data, as vertx-hazelcast has it, of a member that this proc has started. */
   private record Data(HazelcastInstance member, HazelcastObjectProviderImpl provider) {}
@@ -125,6 +141,7 @@ final class AttachedClusterManager implements ClusterManager, Membership.Source,
                     .<Void>map(
                         answer -> {
                           joined = Json.readNews(Joined.class, answer);
+                          sharedData = new SharedDataClient(vertx, Addresses.registry(hostNode()));
                           // A change may have been told before.
                           view.compareAndSet(null, joined.view());
                           active = true;
@@ -136,11 +153,7 @@ final class AttachedClusterManager implements ClusterManager, Membership.Source,
   @Override
   public void leave(Completable<Void> promise) {
     active = false;
-    Optional<Future<Data>> member;
-    synchronized (this) {
-      member = data;
-    }
-    member
+    data.ifStarted()
         .map(started -> started.compose(this::terminate))
         .orElseGet(Future::succeededFuture)
         .onComplete(promise);
@@ -159,6 +172,10 @@ final class AttachedClusterManager implements ClusterManager, Membership.Source,
   @Override
   public String getNodeId() {
     return joined.node();
+  }
+
+  private String hostNode() {
+    return AttachMessages.memberOf(joined.node());
   }
 
   @Override
@@ -230,6 +247,11 @@ final class AttachedClusterManager implements ClusterManager, Membership.Source,
   /** Who looks up an address counts the consumers of each node, and does not tell them apart. */
   @Override
   public void getRegistrations(String address, Completable<List<RegistrationInfo>> promise) {
+    if (address.equals(Addresses.registry(hostNode()))) {
+      // The host stays reachable while the cluster restores the registrations of a lost member.
+      promise.succeed(List.of(new RegistrationInfo(hostNode(), 0, false)));
+      return;
+    }
     ask(Want.LOOK_UP, address, localOnly.getOrDefault(address, Set.of()).size(), Optional.empty())
         .map(
             answer -> {
@@ -256,10 +278,13 @@ final class AttachedClusterManager implements ClusterManager, Membership.Source,
    * an actor that asked first and blocks its own.
    */
   private Future<JsonObject> ask(Want want, String name, long sequence, Optional<Place> place) {
+    return ask(new Request(calls.incrementAndGet(), want, name, sequence, place));
+  }
+
+  private Future<JsonObject> ask(Request request) {
     Promise<JsonObject> answer = Contexts.eventBus(vertx).promise();
-    long call = calls.incrementAndGet();
-    pending.put(call, answer);
-    host.accept(Json.toJson(new Request(call, want, name, sequence, place)).encode());
+    pending.put(request.call(), answer);
+    host.accept(Json.toJson(request).encode());
     return answer.future();
   }
 
@@ -315,44 +340,79 @@ final class AttachedClusterManager implements ClusterManager, Membership.Source,
 
   // Clustered maps, locks and counters
 
+  private boolean hostServesData() {
+    return joined.servesData().orElse(false);
+  }
+
   @Override
   public <K, V> void getAsyncMap(String name, Completable<AsyncMap<K, V>> promise) {
-    data().map(known -> known.provider().<K, V>getAsyncMap(name)).onComplete(promise);
+    Future<AsyncMap<K, V>> attached =
+        serializer.get().map(loaded -> new AttachedMap<>(sharedData, loaded, name));
+    hostServesMap(name)
+        .compose(served -> served ? attached : fromMember(member -> member.<K, V>getAsyncMap(name)))
+        .onComplete(promise);
+  }
+
+  private Future<Boolean> hostServesMap(String name) {
+    if (!hostServesData() || servedMaps.containsKey(name)) {
+      return Future.succeededFuture(servedMaps.getOrDefault(name, false));
+    }
+    return sharedData
+        .call(Operation.OPEN_MAP, name, Payload.EMPTY)
+        .map(Payload::isTrue)
+        .onSuccess(served -> servedMaps.put(name, served));
   }
 
   /** Blocks while the proc becomes a member; Vert.x itself does not call it. */
   @Override
   public <K, V> Map<K, V> getSyncMap(String name) {
-    return data().toCompletionStage().toCompletableFuture().join().provider().getSyncMap(name);
+    return data.start()
+        .toCompletionStage()
+        .toCompletableFuture()
+        .join()
+        .provider()
+        .getSyncMap(name);
   }
 
+  /**
+   * Locks use the control socket, which loses no message: a lost release would never be repaired.
+   */
   @Override
   public void getLockWithTimeout(String name, long timeout, Completable<Lock> promise) {
-    data()
-        .compose(
-            known ->
-                vertx.executeBlocking(
-                    () -> known.provider().getLockWithTimeout(name, timeout), false))
+    if (!hostServesData()) {
+      fromMember(member -> member.getLockWithTimeout(name, timeout)).onComplete(promise);
+      return;
+    }
+    HeldLock lock = new HeldLock(vertx.getOrCreateContext().closeFuture());
+    ask(new Request(lock.call, Want.LOCK, name, timeout, Optional.empty()))
+        .compose(granted -> lock.hold(name))
         .onComplete(promise);
   }
 
   @Override
   public void getCounter(String name, Completable<Counter> promise) {
-    data().map(known -> known.provider().createCounter(name)).onComplete(promise);
+    Future<Counter> counter =
+        hostServesData()
+            ? sharedData
+                .call(Operation.OPEN_COUNTER, name, Payload.EMPTY)
+                .map(new AttachedCounter(sharedData, name))
+            : fromMember(member -> member.createCounter(name));
+    counter.onComplete(promise);
   }
 
-  /** Completes on the caller's context; a start that failed is tried again by the next caller. */
-  private synchronized Future<Data> data() {
-    if (data.filter(known -> !known.failed()).isEmpty()) {
-      LOG.info("becoming a lite member of the cluster: a clustered map, lock or counter is wanted");
-      data = Optional.of(vertx.createEventLoopContext().executeBlocking(this::becomeMember, false));
-    }
-    Promise<Data> known = vertx.getOrCreateContext().promise();
-    data.orElseThrow().onComplete(known);
-    return known.future();
+  private MapSerializer createSerializer() {
+    Config config = HazelcastConfigs.load(ClusterOptions.proc(settings, List.of()));
+    return new MapSerializer(config.getSerializationConfig(), () -> data.get().map(Data::member));
+  }
+
+  private <T> Future<T> fromMember(Function<HazelcastObjectProviderImpl, T> call) {
+    return data.get()
+        .compose(known -> vertx.executeBlocking(() -> call.apply(known.provider()), false));
   }
 
   private Data becomeMember() {
+    LOG.info(
+        "becoming a lite member of the cluster, for clustered data that the host cannot serve");
     List<String> members =
         view().members().stream().filter(Member::data).map(Member::address).toList();
     ClusterOptions options = ClusterOptions.proc(settings, members);
@@ -372,5 +432,70 @@ final class AttachedClusterManager implements ClusterManager, Membership.Source,
     provider.onJoin(vertx, new ConversionUtils(), member, Executors.newCachedThreadPool());
     LOG.info("this proc is a lite member of the cluster");
     return new Data(member, provider);
+  }
+
+  /**
+   * A lock that is released with its verticle, so that a failed actor cannot block its successor.
+   */
+  private final class HeldLock implements Lock, Closeable {
+
+    private final long call = calls.incrementAndGet();
+    private final CloseFuture verticle;
+
+    HeldLock(CloseFuture verticle) {
+      this.verticle = verticle;
+    }
+
+    Future<Lock> hold(String name) {
+      locks.add(this);
+      if (verticle.add(this)) {
+        return Future.succeededFuture(this);
+      }
+      release();
+      return Future.failedFuture("The verticle that requested lock " + name + " was undeployed");
+    }
+
+    @Override
+    public void release() {
+      if (locks.remove(this)) {
+        verticle.remove(this);
+        ask(Want.UNLOCK, "", call, Optional.empty());
+      }
+    }
+
+    @Override
+    public void close(Completable<Void> closed) {
+      release();
+      closed.succeed();
+    }
+  }
+
+  /** A value that is created on a worker thread at first use, and again if that failed. */
+  private final class Lazy<T> {
+
+    private final Callable<T> factory;
+    private Optional<Future<T>> value = Optional.empty();
+
+    Lazy(Callable<T> factory) {
+      this.factory = factory;
+    }
+
+    /** Completes on the caller's context. */
+    Future<T> get() {
+      Promise<T> result = Contexts.promise(vertx);
+      start().onComplete(result);
+      return result.future();
+    }
+
+    synchronized Future<T> start() {
+      if (value.filter(known -> !known.failed()).isEmpty()) {
+        value = Optional.of(Contexts.eventBus(vertx).executeBlocking(factory, false));
+      }
+      return value.orElseThrow();
+    }
+
+    synchronized Optional<Future<T>> ifStarted() {
+      return value;
+    }
   }
 }

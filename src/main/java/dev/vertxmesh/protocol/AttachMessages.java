@@ -25,7 +25,11 @@ public final class AttachMessages {
      * Who consumes from the address of that name; answered with {@link Consumers}. The first change
      * after that is told, unless nobody does.
      */
-    LOOK_UP
+    LOOK_UP,
+    /** Acquires the clustered lock of that name; the sequence is the timeout in milliseconds. */
+    LOCK,
+    /** Releases a clustered lock; the sequence is the call that acquired it. */
+    UNLOCK
   }
 
   /**
@@ -56,8 +60,14 @@ public final class AttachMessages {
    *
    * @param node its id: that of its host, a slash and a number
    * @param publicHost under which name other machines reach this one, if that differs
+   * @param servesData whether the host serves clustered maps, counters and locks; older ones do not
    */
-  public record Joined(String node, Optional<String> publicHost, CommonConfig config, View view) {}
+  public record Joined(
+      String node,
+      Optional<String> publicHost,
+      CommonConfig config,
+      View view,
+      Optional<Boolean> servesData) {}
 
   /**
    * What all members must have in common, or Hazelcast refuses the one that joins.

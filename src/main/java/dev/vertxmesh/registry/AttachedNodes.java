@@ -8,6 +8,7 @@ import com.hazelcast.instance.impl.HazelcastInstanceProxy;
 import com.hazelcast.internal.cluster.Joiner;
 import com.hazelcast.map.IMap;
 import com.hazelcast.multimap.MultiMap;
+import com.hazelcast.spi.impl.NodeEngine;
 import com.hazelcast.spi.properties.ClusterProperty;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AttachMessages;
@@ -21,12 +22,14 @@ import dev.vertxmesh.protocol.AttachMessages.Place;
 import dev.vertxmesh.protocol.AttachMessages.Request;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.SharedDataMessages;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.MembershipChange.Kind;
 import dev.vertxmesh.registry.Membership.Registration;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
@@ -76,6 +79,8 @@ public final class AttachedNodes {
   private final Registry registry;
   private final IMap<String, HazelcastNodeInfo> places;
   private final MultiMap<String, HazelcastRegistrationInfo> consumers;
+  private final NodeEngine engine;
+  private final SharedDataServer sharedData;
   private final ContextInternal sweeper;
   private final Map<String, Session> sessions = new ConcurrentHashMap<>();
   private final Future<UUID> listener;
@@ -107,16 +112,23 @@ public final class AttachedNodes {
     HazelcastInstance instance = Registry.hazelcast(vertx);
     this.places = instance.getMap(PLACES);
     this.consumers = instance.getMultiMap(CONSUMERS);
+    this.engine = ((HazelcastInstanceProxy) instance).getOriginal().node.getNodeEngine();
+    this.sharedData = new SharedDataServer(this.vertx, engine);
     this.sweeper = this.vertx.createEventLoopContext();
     this.listener =
         vertx
             .executeBlocking(() -> consumers.addEntryListener(new LookUps(), false), false)
             .onFailure(failure -> LOG.warn("procs may send to consumers that are gone", failure));
     this.watch = registry.membership().watch(this::onChange);
-    this.calls =
-        vertx
-            .eventBus()
-            .consumer(Addresses.registry(manager.getNodeId()), message -> registry.serve(message));
+    this.calls = vertx.eventBus().consumer(Addresses.registry(manager.getNodeId()), this::serve);
+  }
+
+  private void serve(Message<Object> request) {
+    if (request.headers().contains(SharedDataMessages.OPERATION)) {
+      sharedData.serve(request);
+    } else {
+      registry.serve(request);
+    }
   }
 
   /**
@@ -247,6 +259,7 @@ public final class AttachedNodes {
     private final String id;
     private final Consumer<String> tell;
     private final ContextInternal context = vertx.createEventLoopContext();
+    private final ProcLocks locks = new ProcLocks(engine, context);
 
     /** The addresses whose consumers the node remembers, and the call by which it asked. */
     private final Map<String, Long> lookedUp = new ConcurrentHashMap<>();
@@ -289,6 +302,9 @@ public final class AttachedNodes {
         case REGISTER -> answer(request, register(registered(request)));
         case UNREGISTER -> answer(request, unregister(registered(request)));
         case LOOK_UP -> answer(request, lookUp(request));
+        case LOCK ->
+            answer(request, locks.acquire(request.call(), request.name(), request.sequence()));
+        case UNLOCK -> answer(request, locks.release(request.sequence()));
       }
     }
 
@@ -297,7 +313,8 @@ public final class AttachedNodes {
           node,
           Optional.ofNullable(manager.clusterPublicHost()),
           commonConfig(Registry.hazelcast(vertx)),
-          registry.membership().view());
+          registry.membership().view(),
+          Optional.of(true));
     }
 
     private Future<Void> listen(Place own) {
@@ -407,6 +424,7 @@ public final class AttachedNodes {
       if (sessions.remove(node) == null) {
         return;
       }
+      context.runOnContext(turn -> locks.releaseAll());
       context.runOnContext(
           turn ->
               Future.join(new ArrayList<>(registered).stream().map(this::unregister).toList())

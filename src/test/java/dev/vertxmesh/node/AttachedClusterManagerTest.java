@@ -384,23 +384,6 @@ class AttachedClusterManagerTest {
   }
 
   @Test
-  @DisplayName("becomes a lite member for clustered maps, locks and counters, once")
-  void clusteredData() {
-    assertThat(Registry.hazelcast(host).getCluster().getMembers()).hasSize(2);
-    await(
-        other
-            .sharedData()
-            .<String, String>getClusterWideMap("map")
-            .compose(map -> map.put("a", "b")));
-    AsyncMap<String, String> map = await(proc.sharedData().getClusterWideMap("map"));
-    assertThat(await(map.get("a"))).isEqualTo("b");
-    Counter counter = await(proc.sharedData().getCounter("counter"));
-    assertThat(await(counter.incrementAndGet())).isEqualTo(1);
-    await(proc.sharedData().getLock("lock")).release();
-    assertThat(Registry.hazelcast(host).getCluster().getMembers()).hasSize(3);
-  }
-
-  @Test
   @DisplayName("becomes a member also where Hazelcast has multicast, other partitions and groups")
   void otherConfiguration() {
     Config config = new Config().setClusterName(cluster.name() + "-other");
@@ -422,6 +405,9 @@ class AttachedClusterManagerTest {
     try {
       Counter counter = await(attached.sharedData().getCounter("counter"));
       assertThat(await(counter.incrementAndGet())).isEqualTo(1);
+      manager.getSyncMap("map").put("a", "b");
+      AsyncMap<String, String> map = await(attached.sharedData().getAsyncMap("map"));
+      assertThat(await(map.entries())).isEqualTo(Map.of("a", "b"));
     } finally {
       await(attached.close());
       await(its.close());
