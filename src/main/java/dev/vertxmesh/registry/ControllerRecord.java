@@ -11,14 +11,21 @@ import io.vertx.core.json.JsonObject;
  * @param takeovers as in the {@link MeshRecord}
  * @param order what the mesh is spawned by
  * @param state as its controller writes it
+ * @param generation rises with every change that must be durable; 0 in records of older versions
  */
 public record ControllerRecord(
-    String mesh, long epoch, long takeovers, SpawnMesh order, JsonObject state) {
+    String mesh, long epoch, long takeovers, SpawnMesh order, JsonObject state, long generation) {
 
   public ControllerRecord {
     NameRules.require("mesh", mesh);
     RecordMap.require("order", order);
     RecordMap.require("state", state);
+  }
+
+  /** A record of generation 0. */
+  public ControllerRecord(
+      String mesh, long epoch, long takeovers, SpawnMesh order, JsonObject state) {
+    this(mesh, epoch, takeovers, order, state, 0);
   }
 
   Term term() {

@@ -301,6 +301,12 @@ public final class MeshSettings {
               "Where the sockets and logs of procs are.",
               "Nothing: in java.io.tmpdir. The path of a socket has at most 108 bytes.");
 
+  public static final Setting<String> HOST_STATE_DIRECTORY =
+      declare("mesh.host.state-directory", path("a directory", "/var/lib/mesh/state"), "")
+          .means(
+              "Where this host stores what must survive a reboot, such as persistent meshes.",
+              "Nothing: `state` in mesh.host.directory if that is set, else ~/.local/state/mesh.");
+
   public static final Setting<Integer> HOST_TAIL_LINES =
       declare("mesh.host.tail-lines", integer(0, 10_000), "20")
           .means(
