@@ -1,6 +1,7 @@
 package dev.vertxmesh.cli;
 
 import dev.vertxmesh.node.ClusteredVertx;
+import dev.vertxmesh.process.Build;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -45,7 +46,8 @@ final class AboutCommands {
 
   @Command(
       name = "version",
-      description = "Prints the versions of this command, of Vert.x, of Hazelcast and of Java.",
+      description =
+          "Prints the versions of this command, Vert.x, Hazelcast and Java, and the build id.",
       footer = "  ${COMMAND-FULL-NAME} --json")
   static final class VersionCommand extends MeshCommand implements IVersionProvider {
     @Option(names = "--json", description = "Prints JSON, for programs.")
@@ -73,7 +75,8 @@ final class AboutCommands {
           .put("vertx-mesh", Main.class.getPackage().getImplementationVersion())
           .put("vertx", Vertx.class.getPackage().getImplementationVersion())
           .put("hazelcast", ClusteredVertx.hazelcastVersion())
-          .put("java", Runtime.version().toString());
+          .put("java", Runtime.version().toString())
+          .put("build", Build.id());
     }
   }
 

@@ -103,7 +103,7 @@ final class ListCommands {
         forget();
       }
       String none = "No host is registered; they may be starting.";
-      ExitCode code = list("hosts", none, "host machine pid procs max-procs started");
+      ExitCode code = list("hosts", none, "host machine pid procs max-procs started version");
       JsonObject cluster = session().get("looking for silent hosts", "cluster");
       // Hosts of the first version do not tell.
       List<?> silent = cluster.getJsonArray("silent", new JsonArray()).getList();
@@ -117,6 +117,13 @@ final class ListCommands {
                         : "are too few to take over, or to restart anything"));
       }
       return code;
+    }
+
+    @Override
+    void complete(JsonObject row) {
+      if (row.getString("version", "").isEmpty()) {
+        row.put("version", "unknown");
+      }
     }
 
     private void forget() {

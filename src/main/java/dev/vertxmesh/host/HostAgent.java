@@ -6,6 +6,7 @@ import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.host.LaunchPlanner.ProcPlan;
+import dev.vertxmesh.process.Build;
 import dev.vertxmesh.process.LaunchPlan;
 import dev.vertxmesh.process.OrphanReaper;
 import dev.vertxmesh.process.ProcessLauncher;
@@ -167,7 +168,10 @@ public final class HostAgent extends AgentVerticle {
   @Override
   protected Future<?> start() {
     HostRegistration.Directory directory = directories.apply(vertx);
-    return start(directory, config(), 1)
+    // Reads the jar once, off the event loop.
+    return vertx
+        .executeBlocking(Build::version, false)
+        .compose(read -> start(directory, config(), 1))
         .recover(failure -> directory.close().transform(closed -> Future.failedFuture(failure)));
   }
 
@@ -248,7 +252,8 @@ public final class HostAgent extends AgentVerticle {
               ProcessHandle.current().pid(),
               Instant.now(),
               options.machine(),
-              settings.get(MeshSettings.HOST_MAX_PROCS));
+              settings.get(MeshSettings.HOST_MAX_PROCS),
+              Build.version());
       Scheduler scheduler = Scheduler.of(vertx);
       Transport transport = new EventBusClient(vertx);
       this.procs = new Procs(scheduler, transport, record.name(), settings);

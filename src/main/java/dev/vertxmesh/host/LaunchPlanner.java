@@ -1,12 +1,14 @@
 package dev.vertxmesh.host;
 
 import dev.vertxmesh.model.NameRules;
+import dev.vertxmesh.process.ApplicationJar;
 import dev.vertxmesh.process.LaunchPlan;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ProcMessages.ProcBootstrap;
+import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.PrefixSetting;
 import dev.vertxmesh.settings.Setting;
@@ -23,6 +25,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -100,14 +103,10 @@ final class LaunchPlanner {
         versions.add(ClassPathVersion.of(entry, elements(entry)));
       }
     }
-    List<String> classPath = absolute(System.getProperty("java.class.path"));
-    versions.forEach(version -> classPath.addAll(version.elements()));
-    requirePaths(versions, classPath);
+    List<String> classPath = classPath(versions, uploaded, request.service());
     List<String> described = new ArrayList<>();
     for (Path jar : uploaded) {
-      // What comes last leaves the host's archive of classes usable.
-      int place = UploadedJars.isNew(jar, classPath) ? classPath.size() : 0;
-      classPath.add(place, jar.toString());
+
       described.add(UploadedJars.describe(jar));
     }
     for (ClassPathVersion version : versions) {
@@ -124,12 +123,47 @@ final class LaunchPlanner {
                   MAY_HOLD_SECRET.matcher(option).lookingAt() ? LaunchPlan.hidden(option) : option)
           .forEach(flags::add);
     }
+    request
+        .service()
+        .flatMap(ServiceDefinition::memory)
+        .ifPresent(size -> flags.add("-Xmx" + size));
     List<String> command = LaunchPlan.java(java, flags, classPath, ProcBootstrap.MAIN_CLASS);
     JoinInfo here = joinInfo.get();
     Map<String, String> settings = settings(here, request.settings());
     return request.ranks().stream()
         .mapToObj(rank -> plan(request, rank, command, settings, version))
         .toList();
+  }
+
+  private List<String> classPath(
+      List<ClassPathVersion> entries, List<Path> uploaded, Optional<ServiceDefinition> service)
+      throws IOException {
+    List<String> host = absolute(System.getProperty("java.class.path"));
+    List<String> classPath = new ArrayList<>(host);
+    for (ClassPathVersion entry : entries) {
+      classPath.addAll(entry.elements());
+      warnOfOtherVertx(entry);
+    }
+    requirePaths(entries, classPath);
+    for (Path file : uploaded) {
+      ApplicationJar jar = ApplicationJar.open(file);
+      jar.checkVertx().ifPresent(LOG::warn);
+      service.map(ServiceDefinition::verticle).ifPresent(jar::require);
+      classPath = jar.addTo(classPath, host);
+    }
+    return classPath;
+  }
+
+  /** Only warns, because released versions start procs with such an entry, and it may work. */
+  private static void warnOfOtherVertx(ClassPathVersion entry) throws IOException {
+    try {
+      ApplicationJar.checkVertx(
+              "class path entry '" + entry.entry() + "'",
+              entry.elements().stream().map(Path::of).toList())
+          .ifPresent(LOG::warn);
+    } catch (IllegalArgumentException unsupported) {
+      LOG.warn(unsupported.getMessage());
+    }
   }
 
   /** Starts the Java of procs, which tells its version and ends. */
@@ -255,11 +289,14 @@ final class LaunchPlanner {
             request.controller(),
             request.lease(),
             settings,
-            request.service(),
+            request.service().map(ServiceDefinition::withoutEnv),
             request.fastFailover());
+    Map<String, String> environment =
+        new HashMap<>(request.service().map(ServiceDefinition::env).orElse(Map.of()));
+    environment.put(ProcBootstrap.VARIABLE, Json.toJson(bootstrap).encode());
     LaunchPlan launch =
         LaunchPlan.of(id, options.logs(), command)
-            .withEnvironment(Map.of(ProcBootstrap.VARIABLE, Json.toJson(bootstrap).encode()))
+            .withEnvironment(environment)
             .with(readyTimeout(request), options.settings().get(MeshSettings.HOST_TAIL_LINES));
     return new ProcPlan(
         id,

@@ -58,7 +58,8 @@ final class ClusterJson {
         .put("pid", host.pid())
         .put("procs", procs)
         .put("max-procs", host.maxProcs())
-        .put("started", seconds(host.startedAt()));
+        .put("started", seconds(host.startedAt()))
+        .put("version", host.version());
   }
 
   static JsonObject proc(ProcRecord proc) {

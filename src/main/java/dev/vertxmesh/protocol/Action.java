@@ -16,6 +16,7 @@ public enum Action {
   KILL_PROCS,
   STOP_HOST,
   FORGET_HOST,
+  REBALANCE,
   DESCRIBE_HOST,
   DRILL,
   READ_LOG,

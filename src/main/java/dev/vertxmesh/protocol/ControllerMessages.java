@@ -147,6 +147,7 @@ public final class ControllerMessages {
    * @param back whether to return to what all ranks had before, which takes no other change
    * @param service replaces the whole definition
    * @param minHealthy as {@link SpawnMesh#minHealthy}, for this and later updates
+   * @param stopDeadline how long each old instance may take to finish its requests
    */
   public record RollMesh(
       String mesh,
@@ -160,7 +161,8 @@ public final class ControllerMessages {
       String reason,
       @JsonProperty("deadline-ms") Duration deadline,
       Optional<ServiceDefinition> service,
-      @JsonProperty("min-healthy-ms") Optional<Duration> minHealthy)
+      @JsonProperty("min-healthy-ms") Optional<Duration> minHealthy,
+      @JsonProperty("stop-deadline-ms") Optional<Duration> stopDeadline)
       implements Order {
 
     public RollMesh {
@@ -205,6 +207,7 @@ public final class ControllerMessages {
           back,
           reason,
           deadline,
+          Optional.empty(),
           Optional.empty(),
           Optional.empty());
     }

@@ -11,6 +11,7 @@ import java.util.Objects;
  * @param node Vert.x node id of its JVM; the owner of this entry
  * @param startedAt when that JVM started, by its own clock
  * @param machine what people call the machine
+ * @param version its version and build of vertx-mesh; "" for releases that do not report it
  */
 public record HostRecord(
     String name,
@@ -19,7 +20,8 @@ public record HostRecord(
     long pid,
     Instant startedAt,
     String machine,
-    int maxProcs) {
+    int maxProcs,
+    String version) {
 
   public HostRecord {
     NameRules.require("name", name);
@@ -27,5 +29,18 @@ public record HostRecord(
     RecordMap.require("address", address);
     machine = Objects.requireNonNullElse(machine, "");
     startedAt = Objects.requireNonNullElse(startedAt, Instant.EPOCH);
+    version = Objects.requireNonNullElse(version, "");
+  }
+
+  /** Describes a host of an unknown version. */
+  public HostRecord(
+      String name,
+      String node,
+      String address,
+      long pid,
+      Instant startedAt,
+      String machine,
+      int maxProcs) {
+    this(name, node, address, pid, startedAt, machine, maxProcs, "");
   }
 }

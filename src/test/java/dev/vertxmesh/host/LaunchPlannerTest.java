@@ -102,7 +102,7 @@ class LaunchPlannerTest {
   }
 
   @Test
-  @DisplayName("An uploaded jar comes last, or first if it has classes that the host has as well")
+  @DisplayName("An uploaded jar comes last, also if it has its own copy of the platform")
   void uploadedJar() throws IOException {
     LaunchPlanner planner = planner(new JsonObject());
     String fresh = upload("fresh.jar@0123456789abcdef", "com/acme/Fresh.class");
@@ -110,10 +110,35 @@ class LaunchPlannerTest {
     assertThat(classPath(planner.plan(request("fresh.jar@0123456789abcdef")).get(0)))
         .isEqualTo(ownClassPath() + ":" + fresh);
     ProcPlan first = planner.plan(request("known.jar@0123456789abcdef")).get(0);
-    assertThat(classPath(first)).isEqualTo(known + ":" + ownClassPath());
+    assertThat(classPath(first)).isEqualTo(ownClassPath() + ":" + known);
     assertThat(first.version()).isEqualTo("known.jar of 2026-01-02T03:04:05Z");
     assertThatThrownBy(() -> planner.plan(request("../known.jar@0123456789abcdef")))
         .hasMessageContaining("no entry '../known.jar@0123456789abcdef'");
+  }
+
+  @Test
+  @DisplayName("A service's environment is in neither the command line nor the bootstrap message")
+  void service() throws IOException {
+    upload("shop.jar@0123456789abcdef", "com/acme/Shop.class");
+    LaunchPlanner planner = planner(new JsonObject());
+    LaunchPlan plan = planner.plan(serviceRequest("com.acme.Shop")).get(0).launch();
+
+    assertThat(plan.command()).contains("-Xmx1536m").noneMatch(word -> word.contains("s3cret"));
+    assertThat(plan.environment()).containsEntry("PASSWORD", "s3cret");
+    assertThat(plan.environment().get(ProcBootstrap.VARIABLE))
+        .contains("com.acme.Shop")
+        .doesNotContain("s3cret");
+    assertThatThrownBy(() -> planner.plan(serviceRequest("com.acme.Other")))
+        .hasMessageContaining("shop.jar does not contain the verticle com.acme.Other");
+  }
+
+  private static SpawnProcs serviceRequest(String verticle) {
+    JsonObject service =
+        JsonObject.of(
+            "verticle", verticle, "memory", "1.5 GB", "env", JsonObject.of("PASSWORD", "s3cret"));
+    return Json.read(
+        SpawnProcs.class,
+        Json.toJson(request("shop.jar@0123456789abcdef")).put("service", service));
   }
 
   private static String upload(String name, String file) throws IOException {

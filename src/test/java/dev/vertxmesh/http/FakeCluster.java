@@ -83,7 +83,8 @@ final class FakeCluster extends Cluster {
   }
 
   static HostRecord host(String name, long pid) {
-    return new HostRecord(name, "node-1", "mesh.host." + name, pid, NOON, "box", 64);
+    return new HostRecord(
+        name, "node-1", "mesh.host." + name, pid, NOON, "box", 64, "0.1.0+3fa9c2d1");
   }
 
   private static MeshRecord mesh(String name, MeshKind kind, String on, String type) {
