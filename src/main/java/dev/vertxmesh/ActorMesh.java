@@ -3,9 +3,21 @@ package dev.vertxmesh;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Region;
 import dev.vertxmesh.model.ValueMesh;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.tracing.TracingPolicy;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /**
  * A mesh of actors: verticles that take casts and asks.
@@ -19,8 +31,12 @@ import java.time.Duration;
  *
  * <p>A body is anything that the event bus can carry. Ranks that have ended are sent nothing: a
  * cast reports them as missed, and an ask answers for them at once, with the event of their end.
+ *
+ * <p>A rank gets each message at most once, and those of one sender in order, also while it moves.
  */
 public final class ActorMesh extends MeshHandle<ActorMesh> {
+
+  private static final Duration CAST_TIMEOUT = Duration.ofSeconds(10);
 
   ActorMesh(MeshClientState mesh, Region region, boolean owned) {
     super(mesh, region, owned);
@@ -35,11 +51,16 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
    * Sends {@code body} to the inbox of each rank: one message for each proc concerned. Whether an
    * actor then deals with it is not known: use {@link #ask} for that.
    *
-   * @return completed when each proc has accepted it or could not be reached, after 16 s at most;
+   * @return completed when each proc has accepted it or could not be reached, after 11 s at most;
    *     failed if the event bus has no codec for the body
    */
   public Future<CastResult> cast(Object body) {
-    return client().call(() -> toAll().cast(body).map(result -> result.in(region())));
+    return castAll(body, options(CAST_TIMEOUT));
+  }
+
+  /** As {@link #cast(Object)}, with headers, a codec and a timeout. */
+  public Future<CastResult> castAll(Object body, DeliveryOptions options) {
+    return castTo(() -> region().baseRanks(), body, options);
   }
 
   /**
@@ -48,7 +69,12 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
    * @return failed also if there are none, or the view has no such ranks
    */
   public Future<CastResult> cast(Ranks ranks, Object body) {
-    return client().call(() -> messenger(ranks).cast(body).map(result -> result.in(region())));
+    return cast(ranks, body, options(CAST_TIMEOUT));
+  }
+
+  /** As {@link #cast(Ranks, Object)}, with headers, a codec and a timeout. */
+  public Future<CastResult> cast(Ranks ranks, Object body, DeliveryOptions options) {
+    return castTo(() -> requireBaseRanks(ranks), body, options);
   }
 
   /**
@@ -57,15 +83,12 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
    * @return failed also if its inbox did not take the message, saying why
    */
   public Future<Void> cast(int rank, Object body) {
-    return cast(Ranks.of(rank), body)
-        .map(
-            result -> {
-              if (!result.isComplete()) {
-                CastResult.Missed missed = result.missed().get(0);
-                throw new MeshException(missed.problem(), missed.cause().stream().toList());
-              }
-              return null;
-            });
+    return cast(rank, body, options(CAST_TIMEOUT));
+  }
+
+  /** As {@link #cast(int, Object)}, with headers, a codec and a timeout. */
+  public Future<Void> cast(int rank, Object body, DeliveryOptions options) {
+    return sendToOne(Action.CAST, () -> rank, body, options, Void.class);
   }
 
   /** As {@link #ask(Object, Duration)}, with the timeout {@code mesh.ask.timeout}. */
@@ -82,7 +105,12 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
    *     codec for the body, or no host is left in the cluster
    */
   public Future<ValueMesh<Answer>> ask(Object body, Duration timeout) {
-    return client().call(() -> toAll().ask(body, timeout));
+    return within(timeout, options -> askAll(body, options));
+  }
+
+  /** As {@link #ask(Object)}, with headers, a codec and a timeout. */
+  public Future<ValueMesh<Answer>> askAll(Object body, DeliveryOptions options) {
+    return askOf(() -> region().baseRanks(), body, options);
   }
 
   /** As {@link #ask(Ranks, Object, Duration)}, with the timeout {@code mesh.ask.timeout}. */
@@ -97,7 +125,12 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
    *     the view has no such ranks
    */
   public Future<ValueMesh<Answer>> ask(Ranks ranks, Object body, Duration timeout) {
-    return client().call(() -> messenger(ranks).ask(body, timeout));
+    return within(timeout, options -> ask(ranks, body, options));
+  }
+
+  /** As {@link #ask(Ranks, Object)}, with headers, a codec and a timeout. */
+  public Future<ValueMesh<Answer>> ask(Ranks ranks, Object body, DeliveryOptions options) {
+    return askOf(() -> requireBaseRanks(ranks), body, options);
   }
 
   /** As {@link #ask(int, Object, Class)}, for an answer of any type. */
@@ -117,7 +150,12 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
    * @return what it replied; failed with a {@link MeshException} if it did not, saying why
    */
   public <T> Future<T> ask(int rank, Object body, Class<T> type, Duration timeout) {
-    return ask(Ranks.of(rank), body, timeout).map(answers -> answers.get(0).as(type));
+    return within(timeout, options -> ask(rank, body, type, options));
+  }
+
+  /** As {@link #ask(int, Object, Class)}, with headers, a codec and a timeout. */
+  public <T> Future<T> ask(int rank, Object body, Class<T> type, DeliveryOptions options) {
+    return sendToOne(Action.ASK, () -> rank, body, options, type);
   }
 
   /**
@@ -125,7 +163,12 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
    * the same one, so that it can keep what belongs to the key.
    */
   public <T> Future<T> askKey(String key, Object body, Class<T> type) {
-    return ask(rankOf(key), body, type);
+    return within(defaultTimeout(), options -> askKey(key, body, type, options));
+  }
+
+  /** As {@link #askKey(String, Object, Class)}, with headers, a codec and a timeout. */
+  public <T> Future<T> askKey(String key, Object body, Class<T> type, DeliveryOptions options) {
+    return sendToOne(Action.ASK, () -> rankOf(key), body, options, type);
   }
 
   /**
@@ -138,19 +181,70 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
 
   /** As {@link #cast(int, Object)}, to the rank that is responsible for {@code key}. */
   public Future<Void> castKey(String key, Object body) {
-    return cast(rankOf(key), body);
+    return castKey(key, body, options(CAST_TIMEOUT));
+  }
+
+  /** As {@link #castKey(String, Object)}, with headers, a codec and a timeout. */
+  public Future<Void> castKey(String key, Object body, DeliveryOptions options) {
+    return sendToOne(Action.CAST, () -> rankOf(key), body, options, Void.class);
   }
 
   private Duration defaultTimeout() {
     return client().settings().get(MeshSettings.ASK_TIMEOUT);
   }
 
-  /** To those that there are now: the mesh may just have been scaled down. */
-  private ActorMessenger toAll() {
-    return new ActorMessenger(mesh(), region().baseRanks());
+  private static DeliveryOptions options(Duration timeout) {
+    return new DeliveryOptions()
+        .setSendTimeout(timeout.toMillis())
+        .setTracingPolicy(TracingPolicy.ALWAYS);
   }
 
-  private ActorMessenger messenger(Ranks ranks) {
-    return new ActorMessenger(mesh(), requireBaseRanks(ranks));
+  private static <T> Future<T> within(Duration timeout, Function<DeliveryOptions, Future<T>> ask) {
+    return timeout.toMillis() < 1
+        ? Future.failedFuture(
+            new IllegalArgumentException("an ask needs a timeout of at least 1 ms, not " + timeout))
+        : ask.apply(options(timeout));
+  }
+
+  private Future<CastResult> castTo(Supplier<Ranks> ranks, Object body, DeliveryOptions options) {
+    return mesh()
+        .messenger()
+        .send(Action.CAST, ranks, body, options)
+        .map(outcomes -> CastResult.of(outcomes, region()));
+  }
+
+  private Future<ValueMesh<Answer>> askOf(
+      Supplier<Ranks> ranks, Object body, DeliveryOptions options) {
+    return mesh().messenger().send(Action.ASK, ranks, body, options).map(this::inRankOrder);
+  }
+
+  private <T> Future<T> sendToOne(
+      Action action, IntSupplier rank, Object body, DeliveryOptions options, Class<T> type) {
+    return mesh()
+        .messenger()
+        .send(action, () -> baseRank(rank.getAsInt()), body, options)
+        .map(outcomes -> answer(outcomes.get(0)).as(type));
+  }
+
+  private Ranks baseRank(int rank) {
+    return !isSlice() && rank < ranks() ? Ranks.range(rank, rank + 1) : baseRanks(Ranks.of(rank));
+  }
+
+  private Answer answer(Outcome outcome) {
+    return Answer.of(outcome, client().outbox().payloads());
+  }
+
+  private ValueMesh<Answer> inRankOrder(List<Outcome> outcomes) {
+    Map<Integer, List<Answer>> runs = new TreeMap<>();
+    for (Outcome outcome : outcomes) {
+      Answer answer = answer(outcome);
+      outcome
+          .ranks()
+          .runs()
+          .forEach(run -> runs.put(run.start(), Collections.nCopies(run.length(), answer)));
+    }
+    List<Answer> answers = new ArrayList<>();
+    runs.values().forEach(answers::addAll);
+    return new ValueMesh<>(answers);
   }
 }

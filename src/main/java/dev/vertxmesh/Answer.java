@@ -1,7 +1,9 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.model.MeshEvent;
-import dev.vertxmesh.protocol.ProcMessages.AskReply;
+import dev.vertxmesh.protocol.Outcome;
+import dev.vertxmesh.protocol.Payload;
+import dev.vertxmesh.protocol.Payloads;
 import java.util.Optional;
 
 /**
@@ -13,7 +15,7 @@ import java.util.Optional;
  *         answer -> log.info(answer.succeeded() ? answer.as(String.class) : answer.problem())));
  * }</pre>
  *
- * @param body what the actor replied: a JSON value, a buffer, or null; shared by the ranks that
+ * @param body what the actor replied, as its codec decodes it, or null; shared by the ranks that
  *     replied the same
  * @param problem why there is no body, as a sentence; "" if there is one
  * @param code the failure code that the actor gave; -1 for none
@@ -21,22 +23,18 @@ import java.util.Optional;
  */
 public record Answer(Object body, String problem, int code, Optional<MeshEvent> cause) {
 
-  private static final int NO_CODE = -1;
-
-  static Answer of(Object body) {
-    return new Answer(body, "", NO_CODE, Optional.empty());
-  }
-
-  static Answer refused(AskReply.Refused refused) {
-    return new Answer(null, refused.message(), refused.code(), Optional.empty());
-  }
-
-  static Answer missing(String problem) {
-    return new Answer(null, problem, NO_CODE, Optional.empty());
-  }
-
-  static Answer ended(MeshEvent event) {
-    return new Answer(null, event.toString(), NO_CODE, Optional.of(event));
+  static Answer of(Outcome outcome, Payloads payloads) {
+    try {
+      Object body =
+          outcome.body() instanceof Payload payload ? payloads.decode(payload) : outcome.body();
+      return new Answer(body, outcome.describe(), outcome.code(), outcome.end());
+    } catch (IllegalArgumentException unreadable) {
+      return new Answer(
+          null,
+          "its reply cannot be read: " + unreadable.getMessage(),
+          Outcome.NO_CODE,
+          Optional.empty());
+    }
   }
 
   /** Whether the actor replied. */
@@ -57,17 +55,15 @@ public record Answer(Object body, String problem, int code, Optional<MeshEvent> 
   }
 
   /**
-   * The body as a {@code JsonObject}, a {@code JsonArray}, a {@code Buffer}, a {@code String}, a
-   * number or a {@code Boolean}.
+   * The body as {@code type}. Any number can be read as a {@code Double}, and a whole number as a
+   * {@code Long} or an {@code Integer} if it fits.
    *
    * @throws MeshException as {@link #orThrow}, or if the body is of another type, naming both
    */
   public <T> T as(Class<T> type) {
     Object value = orThrow();
-    if (type == Long.class && value instanceof Integer number) {
-      value = number.longValue();
-    } else if (type == Double.class && value instanceof Number number) {
-      value = number.doubleValue();
+    if (value instanceof Number number && !type.isInstance(value)) {
+      value = convert(number, type);
     }
     if (value == null || type.isInstance(value)) {
       return type.cast(value);
@@ -75,5 +71,19 @@ public record Answer(Object body, String problem, int code, Optional<MeshEvent> 
     throw new MeshException(
         "the answer is a %s, not a %s: %s"
             .formatted(value.getClass().getSimpleName(), type.getSimpleName(), value));
+  }
+
+  private static Object convert(Number number, Class<?> type) {
+    if (type == Double.class) {
+      return Double.valueOf(number.toString());
+    }
+    long whole = number.longValue();
+    if (!number.toString().equals(Long.toString(whole))) {
+      return number;
+    }
+    if (type == Integer.class && whole == (int) whole) {
+      return (int) whole;
+    }
+    return type == Long.class ? Long.valueOf(whole) : number;
   }
 }

@@ -4,6 +4,7 @@ import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.controller.MeshSpawnService;
 import dev.vertxmesh.controller.MeshSpawnService.SpawnedMesh;
 import dev.vertxmesh.logging.StderrLogging;
+import dev.vertxmesh.messaging.Outbox;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
@@ -63,6 +64,7 @@ final class MeshClient {
   private final SubscriptionHub hub;
   private final EventBusClient eventBus;
   private final Spawner spawner;
+  private final Outbox outbox;
   private final PendingCalls pending;
 
   /** The meshes with handles: handles of one mesh share one subscription. */
@@ -90,6 +92,7 @@ final class MeshClient {
     this.hub = SubscriptionHub.of(vertx);
     this.eventBus = new EventBusClient(vertx);
     this.spawner = spawner;
+    this.outbox = Outbox.of(vertx);
     this.pending = PendingCalls.of(vertx);
   }
 
@@ -103,6 +106,22 @@ final class MeshClient {
 
   Registry registry() {
     return registry;
+  }
+
+  Outbox outbox() {
+    return outbox;
+  }
+
+  /** Completes once the messages so far for {@code mesh}, and the meshes on it, have left. */
+  Future<?> flushed(String mesh) {
+    return Future.join(
+        meshes.values().stream()
+            .map(WeakReference::get)
+            .filter(
+                open ->
+                    open != null && (open.name().equals(mesh) || open.record().on().equals(mesh)))
+            .map(MeshClientState::flushed)
+            .toList());
   }
 
   SubscriptionHub hub() {

@@ -1,73 +1,59 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.messaging.ActorMessenger;
+import dev.vertxmesh.messaging.Destination;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Kind;
-import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.MeshKind;
-import dev.vertxmesh.model.RankTable;
-import dev.vertxmesh.model.RankTable.Cell;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Region;
-import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.subscription.Subscription;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Supplier;
 
 /**
- * What all handles of one mesh share on this node: where its ranks run, which of them this node
- * knows to have ended, and the asks that wait for answers. Safe from any thread.
+ * What all handles of one mesh share on this node: where its ranks run, and the messenger that
+ * sends to them. Safe from any thread.
  */
-final class MeshClientState {
-
-  private static final Logger LOG = LoggerFactory.getLogger(MeshClientState.class);
+final class MeshClientState implements Destination {
 
   private final MeshClient client;
   private volatile MeshRecord record;
-  private volatile Extent extent;
+  private volatile Region whole;
 
   /** The hosts or procs by rank, each with equally many; restarts replace them. */
   private volatile List<String> members;
 
-  /** The latest life of each rank that this node has heard of, and whether it has ended. */
-  private RankTable present;
-
-  private final Set<ActorMessenger.Ask> asks = ConcurrentHashMap.newKeySet();
-  private final AtomicBoolean subscribed = new AtomicBoolean();
+  /** Created by the first message. */
+  private volatile ActorMessenger messenger;
 
   MeshClientState(MeshClient client, MeshRecord record) {
     this.client = client;
     this.record = record;
-    this.extent = record.extent();
+    this.whole = Region.of(record.extent());
     this.members = record.members();
-    this.present = allRun();
-  }
-
-  private RankTable allRun() {
-    return new RankTable(extent.ranks(), new Cell(Status.RUNNING, 0, 0));
   }
 
   MeshClient client() {
     return client;
   }
 
-  String name() {
+  @Override
+  public String name() {
     return record.name();
   }
 
@@ -92,40 +78,23 @@ final class MeshClientState {
   synchronized void update(MeshRecord found) {
     record = found;
     members = found.members();
-    extent = found.extent();
-    if (present.size() != extent.ranks()) {
-      RankTable before = present;
-      present = allRun();
-      before.forEachRun(
-          before.ranks().intersect(present.ranks()),
-          (start, end, cell) -> present.update(Ranks.range(start, end), fresh -> cell));
-    }
+    whole = Region.of(found.extent());
   }
 
-  /** Where they are now is to be asked before the next message, unless that is known. */
-  private synchronized void onMoved(MeshEvent event) {
-    present.update(
-        event.ranks().intersect(present.ranks()),
-        cell ->
-            cell.incarnation() < event.incarnation()
-                ? new Cell(Status.STOPPED, event.incarnation() - 1, 0)
-                : cell);
-  }
-
-  /** Fewer ranks count at once; where more are is to be read first. */
-  private void onResized(MeshEvent event) {
+  /** Fewer ranks count at once; the messenger reads where more are. */
+  private synchronized void onResized(MeshEvent event) {
     int ranks = event.ranks().size();
-    if (ranks < extent.ranks()) {
+    Extent extent = whole.extent();
+    if (ranks > 0 && ranks < extent.ranks()) {
       String dimension = extent.largest();
       int each = extent.ranks() / extent.size(dimension);
-      extent = extent.resized(dimension, ranks / each);
-    } else {
-      refresh();
+      whole = Region.of(extent.resized(dimension, ranks / each));
     }
   }
 
-  private void refresh() {
-    client
+  @Override
+  public Future<?> refresh() {
+    return client
         .registry()
         .meshes()
         .get(name())
@@ -134,22 +103,28 @@ final class MeshClientState {
 
   /** The mesh had ended, and was spawned again, with another controller. */
   synchronized void replace(MeshRecord successor) {
-    record = successor;
-    members = successor.members();
-    extent = successor.extent();
-    present = allRun();
+    update(successor);
+    if (messenger != null) {
+      messenger.reset();
+    }
   }
 
   Region whole() {
-    return Region.of(extent);
+    return whole;
+  }
+
+  @Override
+  public int size() {
+    return whole.ranks();
   }
 
   boolean isWhole(Region region) {
-    return region.isWhole(extent.ranks());
+    return region.isWhole(size());
   }
 
   /** The hosts or procs that run some of {@code ranks}, in order, each with those. */
-  Map<String, Ranks> agentsOf(Ranks ranks) {
+  @Override
+  public Map<String, Ranks> agentsOf(Ranks ranks) {
     return agentsOf(ranks, members, Math.max(1, record.perMember()));
   }
 
@@ -166,59 +141,48 @@ final class MeshClientState {
     return agents;
   }
 
-  // Where ranks are
+  // Messages
 
-  /** Those of {@code ranks} that have ended, as far as this node knows, by their incarnation. */
-  synchronized Map<Long, Ranks> ended(Ranks ranks) {
-    Map<Long, Ranks> ended = new TreeMap<>();
-    if (present.count(Status.RUNNING) < present.size()) {
-      present.forEachRun(
-          ranks,
-          (start, end, cell) -> {
-            if (cell.status() != Status.RUNNING) {
-              ended.merge(cell.incarnation(), Ranks.range(start, end), Ranks::union);
-            }
-          });
+  ActorMessenger messenger() {
+    return messenger == null ? createMessenger() : messenger;
+  }
+
+  private synchronized ActorMessenger createMessenger() {
+    if (messenger == null) {
+      messenger = new ActorMessenger(client.outbox(), this);
     }
-    return ended;
+    return messenger;
   }
 
-  /**
-   * Marks the ranks that are sent the message now, so that the end of one is told to {@code ask}.
-   *
-   * @return those that have ended before, and are sent nothing
-   */
-  synchronized Map<Long, Ranks> begin(ActorMessenger.Ask ask, Ranks ranks) {
-    Map<Long, Ranks> ended = ended(ranks);
-    ask.replies().sent(ended.values().stream().reduce(ranks, Ranks::minus));
-    return ended;
+  /** Completes once the messages so far have left, or after a short time. */
+  Future<?> flushed() {
+    return messenger == null ? Future.succeededFuture() : messenger.flushed();
   }
 
-  /** Asks the controller where ranks run; the answer comes once some do, or are known not to. */
-  Future<FoundRanks> find(Ranks ranks, long after, String gone, Duration patience) {
-    return client
+  @Override
+  public Future<Void> whileConnected(Supplier<Future<Void>> work) {
+    return client.call(work);
+  }
+
+  @Override
+  public Future<FoundRanks> find(FindRanks query, Duration timeout) {
+    Context caller = client.vertx().getOrCreateContext();
+    Promise<FoundRanks> answer = Promise.promise();
+    client
         .askController(
-            "mesh '" + name() + "'",
-            record,
-            Action.FIND_RANKS,
-            new FindRanks(name(), ranks, after, gone, patience),
-            FoundRanks.class,
-            patience.plus(ActorMessenger.GRACE))
-        .onSuccess(found -> found.running().forEach(this::onRunning));
+            "mesh '" + name() + "'", record, Action.FIND_RANKS, query, FoundRanks.class, timeout)
+        .onSuccess(found -> found.running().forEach(this::onRunning))
+        .onComplete(found -> caller.runOnContext(turn -> answer.handle(found)));
+    return answer.future();
   }
 
   private synchronized void onRunning(FoundRanks.Running found) {
-    present.update(
-        found.ranks(),
-        cell ->
-            found.incarnation() > cell.incarnation()
-                ? new Cell(Status.RUNNING, found.incarnation(), 0)
-                : cell);
     int each = Math.max(1, record.perMember());
     List<String> moved = new ArrayList<>(members);
-    for (int rank : found.ranks().stream().toArray()) {
-      moved.set(rank / each, found.agent());
-    }
+    found.ranks().stream()
+        .map(rank -> rank / each)
+        .filter(member -> member < moved.size())
+        .forEach(member -> moved.set(member, found.agent()));
     members = List.copyOf(moved);
   }
 
@@ -234,53 +198,20 @@ final class MeshClientState {
     return client.settings().get(MeshSettings.SUPERVISION_WATCHDOG_TIMEOUT);
   }
 
-  /** Passes the ends of ranks to {@code ask}, until it is complete. */
-  void add(ActorMessenger.Ask ask) {
-    asks.add(ask);
-    ask.replies().future().onComplete(done -> asks.remove(ask));
-    if (subscribed.compareAndSet(false, true)) {
-      client
-          .hub()
-          .follow(name(), watchdogTimeout(), this::onEvent)
-          .onSuccess(following -> refresh())
-          .onFailure(
-              cause -> {
-                subscribed.set(false);
-                LOG.warn(
-                    "mesh {}: an ask may wait for ranks that have ended, until its timeout: {}",
-                    name(),
-                    cause.getMessage());
-              });
-    }
-  }
-
-  /**
-   * An actor that ends beside its proc has answered by then, or its proc has for it. Of a proc that
-   * ended nothing more can come.
-   */
-  private void onEvent(MeshEvent event) {
-    if (event.isEnd() && !event.isMeshWide() && event.subject().kind() != Subject.Kind.ACTOR) {
-      Ranks lost = onEnded(event);
-      asks.forEach(ask -> ask.onLost(event, lost));
-    } else if (event.kind() == Kind.MOVED) {
-      onMoved(event);
-    } else if (event.kind() == Kind.RESIZED) {
-      onResized(event);
-    } else if (event.kind() == Kind.ENDED) {
-      asks.forEach(ActorMessenger.Ask::onMeshEnded);
-      client.forget(this);
-    } else if (event.kind() == Kind.CONTROLLER_LOST) {
-      subscribed.set(false);
-    }
-  }
-
-  /** The ranks for which {@code end} is news, and not about a life before the present one. */
-  private synchronized Ranks onEnded(MeshEvent end) {
-    return present.update(
-        end.ranks(),
-        cell ->
-            end.incarnation() == 0 || end.incarnation() >= cell.incarnation()
-                ? new Cell(end.status(), Math.max(end.incarnation(), cell.incarnation()), 0)
-                : cell);
+  @Override
+  public Future<?> follow(Handler<MeshEvent> handler) {
+    return client
+        .hub()
+        .follow(
+            name(),
+            watchdogTimeout(),
+            event -> {
+              if (event.kind() == Kind.RESIZED) {
+                onResized(event);
+              } else if (event.kind() == Kind.ENDED) {
+                client.forget(this);
+              }
+              handler.handle(event);
+            });
   }
 }

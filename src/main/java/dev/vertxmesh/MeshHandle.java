@@ -371,7 +371,10 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
   }
 
   private Future<MeshState> end(Action action, StopMesh message, Duration deadline) {
-    return request(action, message, deadline.plus(STOP_GRACE))
+    // A stop must not overtake the messages that were sent before it.
+    return client()
+        .call(() -> client().flushed(name()))
+        .compose(sent -> request(action, message, deadline.plus(STOP_GRACE)))
         .onSuccess(
             state -> {
               if (state.left().union(state.restarting()).isEmpty()) {

@@ -51,6 +51,7 @@ class HouseTest {
   private static final Map<String, String> USERS_OF_INTERNALS =
       Map.ofEntries(
           Map.entry("agent.Contexts", "agent.EventBusLoopTest"),
+          Map.entry("agent.MessageSpans", "node.TracingTest"),
           Map.entry("node.AttachedClusterManager", "node.AttachedClusterManagerTest"),
           Map.entry("node.MapSerializer", "node.SharedDataTest"),
           Map.entry("node.MemberSearch", "node.MemberSearchTest"),
@@ -58,6 +59,7 @@ class HouseTest {
           Map.entry("proc.EventLoopMonitor", "proc.EventLoopMonitorTest"),
           Map.entry("proc.SupervisedVertx", "proc.FailureTest"),
           Map.entry("protocol.EventBusClient", "protocol.ActionConsumerTest"),
+          Map.entry("protocol.Payloads", "messaging.MessagingTest"),
           Map.entry("registry.AttachedNodes", "node.AttachedClusterManagerTest"),
           Map.entry("registry.ProcLocks", "node.SharedDataTest"),
           Map.entry("registry.SharedDataServer", "node.SharedDataTest"),

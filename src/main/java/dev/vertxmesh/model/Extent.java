@@ -117,7 +117,11 @@ public record Extent(List<String> labels, List<Integer> sizes) {
 
   /** How many ranks there are: the product of the sizes, at least 1. */
   public int ranks() {
-    return sizes.stream().reduce(1, (left, right) -> left * right);
+    int ranks = 1;
+    for (int size : sizes) {
+      ranks *= size;
+    }
+    return ranks;
   }
 
   public int size(String label) {

@@ -14,10 +14,8 @@ import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.proc.ActorHost.Stop;
-import dev.vertxmesh.proc.ActorRouter.Cast;
 import dev.vertxmesh.proc.HeldLeases.Lease;
 import dev.vertxmesh.protocol.Action;
-import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.ActorAddress;
@@ -45,10 +43,8 @@ import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.MultiMap;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.eventbus.Message;
 import io.vertx.core.json.JsonObject;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -82,6 +78,7 @@ public final class ProcAgent extends AgentVerticle {
   private EventLoopMonitor loops;
   private LeaseMonitor leases;
   private ActorHost actors;
+  private InboundLinks links;
   private ActionConsumer consumer;
   private Runnable ignoreFailures = () -> {};
   private Optional<RegistrationKeeper> registration = Optional.empty();
@@ -207,6 +204,8 @@ public final class ProcAgent extends AgentVerticle {
                   context.runOnContext(turn -> actors.onReportedFailure(actor, failure));
                 });
     Contexts.onClose(vertx, this::onClose);
+    links = new InboundLinks(vertx, actors.router());
+    Duration askTimeout = settings.get(MeshSettings.ASK_TIMEOUT);
     consumer =
         ActionConsumer.at(vertx, address())
             .atMost(settings.get(MeshSettings.MESSAGE_LIMIT))
@@ -219,8 +218,11 @@ public final class ProcAgent extends AgentVerticle {
             .on(Action.GET_STATES, GetStates.class, this::onGetStates)
             .on(Action.STREAM_STATES, StreamStates.class, this::onStreamStates)
             .on(Action.WAIT_STATUS, WaitStatus.class, this::onWaitStatus)
-            .onMessage(Action.CAST, message -> actors.router().cast(cast(message)))
-            .onMessage(Action.ASK, message -> actors.router().ask(cast(message), timeout(message)));
+            .onMessage(Action.CAST, message -> JsonDelivery.cast(actors.router(), message))
+            .onMessage(
+                Action.ASK, message -> JsonDelivery.ask(actors.router(), message, askTimeout))
+            .onRaw(Action.OPEN_LINK, links::open)
+            .onRaw(Action.DELIVER, links::deliver);
     options
         .bootstrap()
         .ifPresent(own -> leases.grant(own.mesh(), own.controller(), own.epoch(), own.lease()));
@@ -350,40 +352,6 @@ public final class ProcAgent extends AgentVerticle {
         .orElseGet(() -> Future.succeededFuture(actors.report(wait.mesh(), Ranks.none())));
   }
 
-  private static Cast cast(Message<Object> message) {
-    MultiMap headers = message.headers();
-    String mesh = NameRules.require("header '" + Headers.MESH + "'", headers.get(Headers.MESH));
-    String text = headers.get(Headers.RANKS);
-    if (text == null) {
-      throw new IllegalArgumentException(
-          "header '" + Headers.RANKS + "' is missing; it names the ranks, as in 0-3,8");
-    }
-    Ranks ranks = Ranks.parse(text);
-    if (ranks.isEmpty()) {
-      throw new IllegalArgumentException("header '" + Headers.RANKS + "' names no rank");
-    }
-    MultiMap forActors =
-        MultiMap.caseInsensitiveMultiMap()
-            .addAll(headers)
-            .remove(Headers.ACTION)
-            .remove(Headers.MESH)
-            .remove(Headers.RANKS)
-            .remove(Headers.TIMEOUT_MS);
-    return new Cast(mesh, ranks, forActors, message.body());
-  }
-
-  private Duration timeout(Message<Object> message) {
-    String text = message.headers().get(Headers.TIMEOUT_MS);
-    if (text == null) {
-      return options.settings().get(MeshSettings.ASK_TIMEOUT);
-    }
-    if (!text.matches("[1-9][0-9]{0,9}")) {
-      throw new IllegalArgumentException(
-          "header '" + Headers.TIMEOUT_MS + "' must be whole milliseconds, not '" + text + "'");
-    }
-    return Duration.ofMillis(Long.parseLong(text));
-  }
-
   // The proc itself, as a rank of its proc mesh
 
   private boolean isOwn(String mesh) {
@@ -449,8 +417,12 @@ public final class ProcAgent extends AgentVerticle {
 
   /** Completes when the last answers of the actors have arrived as well. */
   private Future<Void> stopForGood(Stop stop) {
-    consumer.confirmAnswers(options.settings().get(MeshSettings.NOTICE_TIMEOUT));
-    return actors.stopAll(stop).eventually(consumer::answersConfirmed);
+    Duration timeout = options.settings().get(MeshSettings.NOTICE_TIMEOUT);
+    consumer.confirmAnswers(timeout);
+    return actors
+        .stopAll(stop)
+        .eventually(() -> links.close(timeout))
+        .eventually(consumer::answersConfirmed);
   }
 
   /**

@@ -29,6 +29,8 @@ public enum Action {
   STOP_ALL,
   CAST,
   ASK,
+  OPEN_LINK,
+  DELIVER,
   DESCRIBE_PROC,
   // to both
   DUMP_THREADS,

@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -53,7 +55,7 @@ public final class ActionConsumer implements Endpoint {
   private final Vertx vertx;
   private final String address;
   private final Map<Action, Opening> openings = new EnumMap<>(Action.class);
-  private Optional<MessageConsumer<Object>> consumer = Optional.empty();
+  private final List<MessageConsumer<Object>> consumers = new CopyOnWriteArrayList<>();
   private long limit = Long.MAX_VALUE;
   private Future<Void> reopening = Future.succeededFuture();
 
@@ -140,6 +142,12 @@ public final class ActionConsumer implements Endpoint {
     return this;
   }
 
+  /** Passes {@code action} to {@code handler}; nothing is replied for it unless it throws. */
+  public ActionConsumer onRaw(Action action, Consumer<Message<Object>> handler) {
+    openings.put(action, handler::accept);
+    return this;
+  }
+
   /**
    * Listens for the whole cluster, on the present context.
    *
@@ -148,7 +156,7 @@ public final class ActionConsumer implements Endpoint {
   @Override
   public Future<Void> open() {
     MessageConsumer<Object> opened = vertx.eventBus().consumer(address, this::take);
-    consumer = Optional.of(opened);
+    consumers.add(opened);
     return opened.completion();
   }
 
@@ -159,9 +167,8 @@ public final class ActionConsumer implements Endpoint {
   @Override
   public Future<Void> reopen() {
     if (reopening.isComplete() && !closed) {
-      Optional<MessageConsumer<Object>> before = consumer;
+      // The earlier consumer stays: unregistering it would discard what is queued for it.
       reopening = open();
-      before.ifPresent(MessageConsumer::unregister);
     }
     return reopening;
   }
@@ -182,11 +189,7 @@ public final class ActionConsumer implements Endpoint {
   @Override
   public Future<Void> close() {
     closed = true;
-    return unregister();
-  }
-
-  private Future<Void> unregister() {
-    return consumer.map(MessageConsumer::unregister).orElseGet(Future::succeededFuture);
+    return Future.join(consumers.stream().map(MessageConsumer::unregister).toList()).mapEmpty();
   }
 
   private void take(Message<Object> message) {

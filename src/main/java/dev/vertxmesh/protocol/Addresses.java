@@ -38,6 +38,11 @@ public final class Addresses {
     return spawn() + "." + node;
   }
 
+  /** Where every node that sends to actors receives the results; procs address one node. */
+  public static String results() {
+    return ROOT + "results";
+  }
+
   public static String hub(String node) {
     return ROOT + "hub." + node;
   }

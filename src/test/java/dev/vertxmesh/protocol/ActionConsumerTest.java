@@ -2,6 +2,7 @@ package dev.vertxmesh.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action.Headers;
@@ -15,6 +16,7 @@ import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
 import dev.vertxmesh.protocol.EventBusClient.EncodedMessage;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import io.vertx.core.Completable;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -349,6 +351,20 @@ class ActionConsumerTest {
     assertThat(taken).hasSize(1);
     assertThat(door.address()).isEqualTo(ADDRESS);
     await(ActionConsumer.at(vertx, "closed").close());
+  }
+
+  @Test
+  @DisplayName("registering again, as after a freeze, loses no message that has already arrived")
+  void reopenWithQueuedMessage() throws Exception {
+    Context context = vertx.getOrCreateContext();
+    ActionConsumer consumer = open(query -> Future.succeededFuture());
+    await(
+        Contexts.on(
+            context,
+            () ->
+                Future.all(
+                    caller.tell(ADDRESS, Action.GET_STATE, QUERY, TIMEOUT), consumer.reopen())));
+    assertThat(taken).hasSize(1);
   }
 
   @Test

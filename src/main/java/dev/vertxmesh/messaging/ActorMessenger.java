@@ -1,0 +1,266 @@
+package dev.vertxmesh.messaging;
+
+import dev.vertxmesh.agent.Contexts;
+import dev.vertxmesh.agent.Deadlines;
+import dev.vertxmesh.agent.MessageSpans;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Batches;
+import dev.vertxmesh.protocol.Outcome;
+import dev.vertxmesh.protocol.Payload;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.tracing.TracingPolicy;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes the casts and asks for one mesh from any thread, and routes them in order on the event loop
+ * of the event bus. One timer serves all of them, and runs only while some are pending.
+ */
+public final class ActorMessenger {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ActorMessenger.class);
+  private static final long TICK_MILLIS = 50;
+
+  /** How many calls are routed before other work on the event loop has its turn. */
+  private static final int CALLS_PER_TURN = 256;
+
+  /** How long messages wait for the registry, and commands for earlier messages. */
+  private static final Duration MAX_DELAY = Duration.ofSeconds(1);
+
+  private final Outbox outbox;
+  private final Context context;
+  private final Vertx vertx;
+  private final Destination mesh;
+  private final Routes routes;
+  private final Queue<Call> calls = new ConcurrentLinkedQueue<>();
+  private final AtomicBoolean drainDue = new AtomicBoolean();
+
+  /** Completed when no call is pending any more. */
+  private Promise<Void> busy = Promise.promise();
+
+  /** Calls wait for this, so that they are routed by the current size of the mesh. */
+  private Future<?> refreshed = Future.succeededFuture();
+
+  private boolean connected;
+  private boolean subscribed;
+  private boolean stale = true;
+  private long sequence;
+  private long timer = -1;
+
+  public ActorMessenger(Outbox outbox, Destination mesh) {
+    this.outbox = outbox;
+    this.context = outbox.context();
+    this.vertx = context.owner();
+    this.mesh = mesh;
+    this.routes = new Routes(outbox, mesh);
+    busy.complete();
+  }
+
+  /**
+   * Sends a cast or an ask. From any thread.
+   *
+   * @param target selects the ranks, once the size of the mesh is known
+   * @return completed on the caller's context, with outcomes that name each rank once
+   */
+  public Future<List<Outcome>> send(
+      Action action, Supplier<Ranks> target, Object body, DeliveryOptions options) {
+    Promise<List<Outcome>> promise = Contexts.promise(vertx);
+    try {
+      Optional<Payload> payload = outbox.payloads().encode(body, options.getCodecName());
+      Call call =
+          new Call(
+              action,
+              target,
+              payload.isPresent() ? payload.get() : body,
+              headers(action, options, promise.future()),
+              options.getSendTimeout(),
+              promise);
+      if (outbox.admit(call, promise.future())) {
+        calls.add(call);
+        drainSoon();
+      }
+    } catch (RuntimeException refused) {
+      promise.tryFail(refused);
+    }
+    return promise.future();
+  }
+
+  /** A copy of the caller's headers, with the trace if there is a tracer. */
+  private List<Map.Entry<String, String>> headers(
+      Action action, DeliveryOptions options, Future<?> done) {
+    boolean traced = MessageSpans.isEnabled(context);
+    if (options.getHeaders() == null && !traced) {
+      return List.of();
+    }
+    MultiMap headers = MultiMap.caseInsensitiveMultiMap();
+    Optional.ofNullable(options.getHeaders()).ifPresent(headers::addAll);
+    if (traced) {
+      TracingPolicy policy =
+          Objects.requireNonNullElse(options.getTracingPolicy(), TracingPolicy.PROPAGATE);
+      Consumer<Throwable> span =
+          MessageSpans.send(
+              vertx.getOrCreateContext(), action.text() + " " + mesh.name(), policy, headers);
+      done.onComplete(result -> span.accept(result.cause()));
+    }
+    return headers.entries();
+  }
+
+  /** Completes once earlier calls have left, or after a short time. From any thread. */
+  public Future<?> flushed() {
+    return Contexts.on(
+        context,
+        () ->
+            briefly(
+                refreshed.transform(
+                    known -> {
+                      drain(calls.size());
+                      return routes.opened();
+                    })));
+  }
+
+  /** The mesh was spawned again, with other procs and another controller. From any thread. */
+  public void reset() {
+    context.runOnContext(
+        turn -> {
+          routes.forget(Outcome.failed("its mesh has ended").at(Ranks.range(0, Integer.MAX_VALUE)));
+          subscribed = false;
+        });
+  }
+
+  private Future<?> briefly(Future<?> work) {
+    return Deadlines.within(vertx, MAX_DELAY, "waiting", work).otherwiseEmpty();
+  }
+
+  private void drainSoon() {
+    if (!drainDue.get() && drainDue.compareAndSet(false, true)) {
+      try {
+        context.runOnContext(
+            turn -> {
+              drainDue.set(false);
+              drain(CALLS_PER_TURN);
+            });
+      } catch (RejectedExecutionException closed) {
+        drainDue.set(false);
+        throw closed;
+      }
+    }
+  }
+
+  private void drain(int most) {
+    if (calls.isEmpty() || !prepare()) {
+      return;
+    }
+    for (int routed = 0; routed < most && !calls.isEmpty(); routed++) {
+      Call call = calls.remove();
+      try {
+        routes.route(call.begin(++sequence));
+      } catch (RuntimeException invalid) {
+        call.fail(invalid);
+      }
+    }
+    routes.flush();
+    if (!calls.isEmpty()) {
+      drainSoon();
+    }
+  }
+
+  /** Returns whether calls can be routed now; if not, they are drained later. */
+  private boolean prepare() {
+    if (busy.future().isComplete()) {
+      wake();
+    }
+    if (connected && !subscribed) {
+      subscribe();
+    }
+    if (connected && stale) {
+      refresh();
+    }
+    return connected && refreshed.isComplete();
+  }
+
+  private void wake() {
+    Promise<Void> period = Promise.promise();
+    busy = period;
+    connected = false;
+    routes.tick(System.nanoTime());
+    schedule(TICK_MILLIS);
+    mesh.whileConnected(
+            () -> {
+              connected = true;
+              drainSoon();
+              return period.future();
+            })
+        .onFailure(
+            lost -> {
+              period.tryComplete();
+              routes.failAll(lost);
+              for (int left = calls.size(); left > 0; left--) {
+                calls.remove().fail(lost);
+              }
+            });
+  }
+
+  private void schedule(long millis) {
+    vertx.cancelTimer(timer);
+    timer = vertx.setTimer(millis, fired -> tick());
+  }
+
+  private void tick() {
+    routes.tick(System.nanoTime());
+    if (routes.isBusy() || !calls.isEmpty()) {
+      schedule(TICK_MILLIS);
+      return;
+    }
+    busy.tryComplete();
+    if (routes.hasLinks()) {
+      schedule(Batches.MAX_IDLE.toMillis());
+    }
+  }
+
+  private void subscribe() {
+    subscribed = true;
+    mesh.follow(this::onEvent)
+        .onSuccess(following -> mesh.refresh())
+        .onFailure(
+            cause -> {
+              subscribed = false;
+              LOG.warn(
+                  "mesh {}: an ask may wait for ranks that have ended, until its timeout: {}",
+                  mesh.name(),
+                  cause.getMessage());
+            });
+  }
+
+  private void refresh() {
+    stale = false;
+    refreshed = briefly(mesh.refresh()).onComplete(known -> drainSoon());
+  }
+
+  private void onEvent(MeshEvent event) {
+    routes.onEvent(event);
+    if (event.kind() == MeshEvent.Kind.RESIZED && event.ranks().size() > mesh.size()) {
+      refresh();
+    } else if (event.kind() == MeshEvent.Kind.CONTROLLER_LOST) {
+      subscribed = false;
+      stale = true;
+    }
+  }
+}

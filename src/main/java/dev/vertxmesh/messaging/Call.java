@@ -1,0 +1,113 @@
+package dev.vertxmesh.messaging;
+
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Outcome;
+import dev.vertxmesh.protocol.Payload;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** One cast or ask, from the application's call until each of its ranks has an outcome. */
+final class Call {
+
+  /** How much longer than its actors a proc may take, to report which of them did not answer. */
+  static final Duration GRACE = Duration.ofSeconds(1);
+
+  private static final long MAX_TIMEOUT_MILLIS = Duration.ofDays(100).toMillis();
+
+  /** Roughly the heap that a call needs besides its body. */
+  private static final int OVERHEAD_BYTES = 512;
+
+  private final Action action;
+  private final Supplier<Ranks> target;
+  private final Object body;
+  private final List<Map.Entry<String, String>> headers;
+  private final long timeoutMillis;
+  private final Promise<List<Outcome>> promise;
+  private final long madeAt = System.nanoTime();
+  private final List<Outcome> outcomes = new ArrayList<>(1);
+  private long sequence;
+  private int openRanks;
+
+  /** A call whose {@code body} is a {@link Payload}, unless its codec only works locally. */
+  Call(
+      Action action,
+      Supplier<Ranks> target,
+      Object body,
+      List<Map.Entry<String, String>> headers,
+      long timeoutMillis,
+      Promise<List<Outcome>> promise) {
+    this.action = action;
+    this.target = target;
+    this.body = body;
+    this.headers = headers;
+    this.timeoutMillis = Math.min(timeoutMillis, MAX_TIMEOUT_MILLIS);
+    this.promise = promise;
+  }
+
+  /** Selects the ranks, and gives the call its position among those to the same mesh. */
+  Part begin(long position) {
+    Ranks ranks = target.get();
+    sequence = position;
+    openRanks = ranks.size();
+    if (ranks.isEmpty()) {
+      promise.complete(outcomes);
+    }
+    return new Part(this, ranks);
+  }
+
+  void add(Outcome outcome) {
+    outcomes.add(outcome);
+    openRanks -= outcome.ranks().size();
+    if (openRanks == 0) {
+      promise.tryComplete(outcomes);
+    }
+  }
+
+  void fail(Throwable cause) {
+    promise.tryFail(cause);
+  }
+
+  Action action() {
+    return action;
+  }
+
+  boolean isCast() {
+    return action == Action.CAST;
+  }
+
+  Object body() {
+    return body;
+  }
+
+  List<Map.Entry<String, String>> headers() {
+    return headers;
+  }
+
+  long sequence() {
+    return sequence;
+  }
+
+  int bodyBytes() {
+    return body instanceof Payload payload ? payload.bytes().length() : 0;
+  }
+
+  long heapBytes() {
+    return (long) bodyBytes() + OVERHEAD_BYTES;
+  }
+
+  long deadline() {
+    return madeAt + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+  }
+
+  /** How long an actor may take from now on. A short wait at the sender is part of the grace. */
+  long millisLeft(long now) {
+    long waited = TimeUnit.NANOSECONDS.toMillis(now - madeAt);
+    return waited < GRACE.toMillis() / 2 ? timeoutMillis : Math.max(1, timeoutMillis - waited);
+  }
+}

@@ -1,0 +1,416 @@
+package dev.vertxmesh.messaging;
+
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Action.Headers;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.Batches;
+import dev.vertxmesh.protocol.Batches.Request;
+import dev.vertxmesh.protocol.Batches.Requests;
+import dev.vertxmesh.protocol.Batches.Result;
+import dev.vertxmesh.protocol.Batches.Results;
+import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.Outcome;
+import dev.vertxmesh.protocol.Payload;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.eventbus.EventBus;
+import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.MessageProducer;
+import io.vertx.core.tracing.TracingPolicy;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The sender's side of a link to one proc, as {@link Batches} describes it. Nothing is sent before
+ * the proc has answered, so messages for a proc that is gone can still go to its successor.
+ */
+final class ProcLink {
+
+  /** Limits the work that waits ahead of leases and reports: 4 MiB, or 1,024 deliveries. */
+  private static final long WINDOW = 4 << 20;
+
+  private static final long COST_PER_RANK = WINDOW / 1024;
+  private static final long PROBE_INTERVAL = Duration.ofSeconds(1).toNanos();
+
+  /** How long a proc may be unresponsive before messages to its successor stop waiting for it. */
+  private static final long HANDOVER_TIMEOUT = Duration.ofSeconds(5).toNanos();
+
+  /** Finds another route for what a link could not deliver. */
+  interface Listener {
+
+    /** No actor took {@code part}; {@code gone} names its proc if that has no address. */
+    void onReturned(Part part, Outcome reason, String gone);
+
+    /** Sends a part that a closed link left over. */
+    void route(Part part);
+
+    void onUnresponsive(String proc);
+  }
+
+  private enum State {
+    OPENING,
+    OPEN,
+    /** The proc is of a release without links. */
+    JSON,
+    CLOSED
+  }
+
+  /** A batch that the proc has not confirmed, by the number of its last request. */
+  private record Unconfirmed(long last, long cost) {}
+
+  private final long id = ThreadLocalRandom.current().nextLong();
+  private final Outbox outbox;
+  private final String mesh;
+  private final String proc;
+  private final Listener listener;
+  private final MessageProducer<Requests> producer;
+  private final Backlog backlog;
+  private final Promise<Void> opened = Promise.promise();
+  private final Map<Long, Part> sent = new LinkedHashMap<>();
+  private final Set<Part> sentAsJson = new HashSet<>();
+  private final Queue<Unconfirmed> unconfirmed = new ArrayDeque<>();
+  private State state = State.OPENING;
+  private List<Request> batch = new ArrayList<>();
+  private long batchBytes;
+  private long batchCost;
+  private long windowUsed;
+  private long lastRequest;
+  private long confirmed;
+
+  /** When the proc last answered, or was sent something while it owed no answer. */
+  private long activeAt = System.nanoTime();
+
+  private long probedAt = activeAt;
+
+  ProcLink(Outbox outbox, String mesh, String proc, Listener listener) {
+    this.outbox = outbox;
+    this.mesh = mesh;
+    this.proc = proc;
+    this.listener = listener;
+    this.backlog = outbox.newBacklog();
+    this.producer =
+        bus()
+            .sender(
+                Addresses.proc(proc), options(Action.DELIVER).setCodecName(Batches.REQUESTS_CODEC));
+    outbox.register(id, this);
+    open();
+  }
+
+  private EventBus bus() {
+    return outbox.context().owner().eventBus();
+  }
+
+  private static DeliveryOptions options(Action action) {
+    return new DeliveryOptions()
+        .setTracingPolicy(TracingPolicy.IGNORE)
+        .addHeader(Headers.ACTION, action.text());
+  }
+
+  /** The event bus may fail a message within the call that sends it; links are not re-entrant. */
+  private void nextTurn(Runnable task) {
+    outbox.context().runOnContext(turn -> task.run());
+  }
+
+  // Opening
+
+  private void open() {
+    DeliveryOptions options =
+        options(Action.OPEN_LINK)
+            .addHeader(Headers.MESH, mesh)
+            .setSendTimeout(Batches.MAX_IDLE.toMillis());
+    bus()
+        .request(Addresses.proc(proc), id, options)
+        .onComplete(reply -> nextTurn(() -> onOpened(reply)));
+  }
+
+  private void onOpened(AsyncResult<Message<Object>> reply) {
+    if (state != State.OPENING || EventBusClient.isTimeout(reply.cause())) {
+      return;
+    }
+    activeAt = System.nanoTime();
+    if (EventBusClient.isNobodyThere(reply.cause())) {
+      closeAfter(0, this::onAbsent);
+    } else if (reply.failed()) {
+      state = State.JSON;
+    } else if (reply.result().body() instanceof Boolean accepted && accepted) {
+      state = State.OPEN;
+    } else {
+      closeAfter(0, part -> listener.onReturned(part, problem("is stopping"), ""));
+    }
+    flush();
+    opened.tryComplete();
+  }
+
+  /** Completes once the proc has answered, and the first messages have left. */
+  Future<Void> opened() {
+    return opened.future();
+  }
+
+  boolean isClosed() {
+    return state == State.CLOSED;
+  }
+
+  // Sending
+
+  /** Queues {@code part}; it leaves with the next {@link #flush} at which the window has room. */
+  void add(Part part) {
+    if (backlog.isEmpty() && hasRoom()) {
+      send(part);
+    } else {
+      backlog.add(part);
+    }
+  }
+
+  void flush() {
+    while (!backlog.isEmpty() && hasRoom()) {
+      send(backlog.take());
+    }
+    writeBatch();
+  }
+
+  private boolean hasRoom() {
+    return state == State.JSON || (state == State.OPEN && windowUsed < WINDOW);
+  }
+
+  private void send(Part part) {
+    Call call = part.call();
+    if (state == State.JSON || !(call.body() instanceof Payload body)) {
+      writeBatch();
+      sendAsJson(part);
+      return;
+    }
+    sent.put(++lastRequest, part);
+    batch.add(
+        new Request(
+            part.ranks(),
+            call.isCast() ? 0 : call.millisLeft(System.nanoTime()),
+            call.headers(),
+            body));
+    long cost = call.bodyBytes() + COST_PER_RANK * part.ranks().size();
+    batchBytes += call.bodyBytes();
+    batchCost += cost;
+    windowUsed += cost;
+    if (batch.size() >= Batches.MAX_ENTRIES || batchBytes >= Batches.MAX_BYTES) {
+      writeBatch();
+    }
+  }
+
+  private void writeBatch() {
+    if (!batch.isEmpty()) {
+      if (unconfirmed.isEmpty()) {
+        activeAt = System.nanoTime();
+      }
+      unconfirmed.add(new Unconfirmed(lastRequest, batchCost));
+      write(batch, windowUsed >= WINDOW / 2);
+      batch = new ArrayList<>();
+      batchBytes = 0;
+      batchCost = 0;
+    }
+  }
+
+  private void write(List<Request> requests, boolean confirm) {
+    long previous = lastRequest - requests.size();
+    producer
+        .write(new Requests(id, previous + 1, confirm, requests))
+        .onFailure(
+            failure -> {
+              // Only lost requests leave the gap at which the proc rejects all later ones.
+              if (!requests.isEmpty()) {
+                nextTurn(() -> closeAfter(previous, part -> onNotWritten(part, failure)));
+              }
+            });
+  }
+
+  /** Asks the proc what it has received. */
+  private void probe() {
+    writeBatch();
+    write(List.of(), true);
+  }
+
+  private void sendAsJson(Part part) {
+    activeAt = System.nanoTime();
+    sentAsJson.add(part);
+    JsonRequests.send(outbox, mesh, proc, part)
+        .onComplete(reply -> nextTurn(() -> onJsonReply(part, reply)));
+  }
+
+  // Results
+
+  void onResults(Results results) {
+    activeAt = System.nanoTime();
+    confirmed = Math.max(confirmed, results.received());
+    while (!unconfirmed.isEmpty() && unconfirmed.peek().last() <= confirmed) {
+      windowUsed -= unconfirmed.remove().cost();
+    }
+    for (Result result : results.results()) {
+      Part part = sent.get(result.request());
+      if (part != null) {
+        onOutcome(part, result.outcome());
+        if (part.isEmpty()) {
+          sent.remove(result.request());
+        }
+      }
+    }
+    if (results.closed()) {
+      // After a failed write, later messages may have taken another route already.
+      closeAfter(
+          confirmed,
+          isClosed()
+              ? part -> listener.onReturned(part, problem("is unreachable"), "")
+              : listener::route);
+    }
+    flush();
+  }
+
+  private void onJsonReply(Part part, AsyncResult<List<Outcome>> reply) {
+    sentAsJson.remove(part);
+    if (reply.succeeded()) {
+      reply.result().forEach(outcome -> onOutcome(part, outcome));
+      part.settleAll(problem("sent no answer for this rank"));
+    } else if (EventBusClient.isNobodyThere(reply.cause())) {
+      onAbsent(part);
+    } else if (EventBusClient.isTimeout(reply.cause())) {
+      part.settleAll(timedOut());
+    } else {
+      part.settleAll(
+          Outcome.failed("proc " + proc + ": " + EventBusClient.describe(reply.cause())));
+    }
+  }
+
+  private void onOutcome(Part part, Outcome outcome) {
+    if (outcome.returned()) {
+      listener.onReturned(part.split(outcome.ranks()), outcome, "");
+    } else {
+      part.settle(outcome);
+    }
+  }
+
+  private void onNotWritten(Part part, Throwable failure) {
+    if (EventBusClient.isNobodyThere(failure)) {
+      onAbsent(part);
+    } else {
+      listener.onReturned(part, problem("is unreachable: " + EventBusClient.describe(failure)), "");
+    }
+  }
+
+  private void onAbsent(Part part) {
+    Outcome absent = problem("is not there: no handler at " + Addresses.proc(proc));
+    if (part.absentAgain(proc)) {
+      part.settleAll(absent);
+    } else {
+      listener.onReturned(part, absent, proc);
+    }
+  }
+
+  /** Closes the link, and gives up the parts after request {@code last}, which no actor got. */
+  private void closeAfter(long last, Consumer<Part> receiver) {
+    state = State.CLOSED;
+    batch.clear();
+    List<Part> left = sentAfter(last).collect(Collectors.toCollection(ArrayList::new));
+    sent.keySet().removeIf(request -> request > last);
+    left.addAll(backlog.takeAll());
+    left.forEach(receiver);
+  }
+
+  private Stream<Part> sentAfter(long last) {
+    return sent.entrySet().stream().filter(entry -> entry.getKey() > last).map(Map.Entry::getValue);
+  }
+
+  // Changes of routes
+
+  Backlog backlog() {
+    return backlog;
+  }
+
+  /** The parts that were sent and have no outcome yet. */
+  Stream<Part> inFlight() {
+    return Stream.concat(sent.values().stream(), sentAsJson.stream());
+  }
+
+  /**
+   * Whether messages for {@code ranks} may go to {@code successor} without overtaking one that this
+   * link may still return. If not, the proc is asked.
+   */
+  boolean handOver(Ranks ranks, String successor) {
+    if (state == State.OPEN && proc.equals(successor)) {
+      return true;
+    }
+    List<Part> uncertain =
+        Stream.concat(
+                sentAfter(confirmed), sentAsJson.stream().filter(part -> part.call().isCast()))
+            .filter(part -> part.ranks().intersects(ranks))
+            .toList();
+    if (uncertain.isEmpty() || System.nanoTime() - activeAt > HANDOVER_TIMEOUT) {
+      uncertain.forEach(part -> part.settle(timedOut().at(ranks)));
+      return true;
+    }
+    if (state != State.JSON) {
+      probe();
+    }
+    return false;
+  }
+
+  // Time
+
+  void tick(long now) {
+    long expired = now - Call.GRACE.toNanos();
+    Outcome late = timedOut();
+    backlog.expire(expired, late);
+    sent.values().stream()
+        .filter(part -> expired - part.call().deadline() >= 0)
+        .forEach(part -> part.settleAll(late));
+    sent.values().removeIf(Part::isEmpty);
+    if (isBusy() && now - activeAt > PROBE_INTERVAL && now - probedAt > PROBE_INTERVAL) {
+      probedAt = now;
+      remind(now);
+    }
+  }
+
+  private void remind(long now) {
+    if (state == State.OPENING) {
+      open();
+      listener.onUnresponsive(proc);
+    } else if (!backlog.isEmpty() || sentAfter(confirmed).findAny().isPresent()) {
+      probe();
+      if (now - activeAt > 2 * PROBE_INTERVAL) {
+        listener.onUnresponsive(proc);
+      }
+    }
+  }
+
+  boolean isBusy() {
+    return !sent.isEmpty() || !sentAsJson.isEmpty() || !backlog.isEmpty();
+  }
+
+  /** Closes a link that is no longer needed, and returns whether it did. */
+  boolean retire(long now) {
+    if (isBusy() || (!isClosed() && now - activeAt < Batches.MAX_IDLE.toNanos())) {
+      return false;
+    }
+    state = State.CLOSED;
+    outbox.unregister(id);
+    return true;
+  }
+
+  private Outcome timedOut() {
+    return problem("did not answer in time");
+  }
+
+  private Outcome problem(String predicate) {
+    return Outcome.failed("proc " + proc + " " + predicate);
+  }
+}

@@ -1,0 +1,200 @@
+package dev.vertxmesh.messaging;
+
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Next;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
+import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
+import dev.vertxmesh.protocol.Outcome;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Holds the messages for ranks whose location is unknown, and asks the controller for it. The
+ * question is repeated, because one that reaches a controller during its handover is never
+ * answered.
+ */
+final class RankSearch {
+
+  static final Duration TIMEOUT = Duration.ofSeconds(6);
+
+  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Outcome NOT_BACK =
+      Outcome.failed("it is restarting, and did not run again in time");
+
+  /** Sends the messages for ranks that were found. */
+  interface Listener {
+
+    /** Returns whether messages for these ranks may go there from now on. */
+    boolean onFound(FoundRanks.Running running);
+
+    void resume(List<Part> parts);
+  }
+
+  private final Destination mesh;
+  private final Listener listener;
+  private final Backlog backlog;
+  private final Outcome reason;
+  private final String gone;
+  private Ranks ranks;
+  private long latestCall;
+  private long askedAt;
+  private boolean paused;
+
+  /** The questions under way: answered at once, and answered when ranks run. */
+  private Future<?> check = Future.succeededFuture();
+
+  private Future<?> poll = Future.succeededFuture();
+
+  /** Whether messages have arrived that may have to fail instead of waiting. */
+  private boolean checkDue;
+
+  /**
+   * A search for the ranks of {@code reason}, which is their outcome if there is no controller.
+   *
+   * @param gone a proc that has no address, or ""
+   */
+  RankSearch(Destination mesh, Listener listener, Backlog backlog, Outcome reason, String gone) {
+    this.mesh = mesh;
+    this.listener = listener;
+    this.backlog = backlog;
+    this.reason = reason;
+    this.gone = gone;
+    this.ranks = reason.ranks();
+  }
+
+  Ranks ranks() {
+    return ranks;
+  }
+
+  Backlog backlog() {
+    return backlog;
+  }
+
+  void add(Part part) {
+    latestCall = Math.max(latestCall, part.call().sequence());
+    checkDue |= part.call().isCast() || isRefusal();
+    backlog.add(part);
+    ask();
+  }
+
+  /** Asks nothing before the next tick: the controller does not know yet what a proc said. */
+  void pause() {
+    paused = true;
+  }
+
+  /** Asks again, without waiting for the answers to earlier questions. */
+  void askAgain() {
+    check = Future.succeededFuture();
+    poll = Future.succeededFuture();
+    checkDue = true;
+    ask();
+  }
+
+  void tick(long now) {
+    paused = false;
+    backlog.expire(now, NOT_BACK);
+    if (now - askedAt > PATIENCE.toNanos()) {
+      askAgain();
+    } else {
+      ask();
+    }
+  }
+
+  /** Stops searching for the ranks of {@code outcome}, and completes their messages with it. */
+  void abandon(Outcome outcome) {
+    ranks = ranks.minus(outcome.ranks());
+    backlog.update(part -> part.settle(outcome));
+  }
+
+  private boolean isRefusal() {
+    return reason.returned() && reason.end().isEmpty();
+  }
+
+  private void ask() {
+    if (paused || backlog.isEmpty() || !check.isComplete()) {
+      return;
+    }
+    if (checkDue) {
+      checkDue = false;
+      check = ask(Duration.ZERO);
+    } else if (poll.isComplete()) {
+      poll = ask(PATIENCE);
+    }
+  }
+
+  private Future<?> ask(Duration patience) {
+    long now = System.nanoTime();
+    long calls = latestCall;
+    // A proc may know of a termination before the controller does.
+    long after = reason.returned() ? reason.end().map(MeshEvent::incarnation).orElse(0L) : 0;
+    askedAt = now;
+    return mesh.find(new FindRanks(mesh.name(), ranks, after, gone, patience), TIMEOUT)
+        .onComplete(
+            found -> {
+              boolean progress = onAnswer(found, calls);
+              if (progress || patience.isZero() || latestCall > calls) {
+                ask();
+              }
+            },
+            failure -> {
+              // A slow failure is a lost question or a failover; a prompt one means no controller.
+              if (System.nanoTime() - now < TIMEOUT.toNanos() / 2) {
+                abandon(reason.at(ranks));
+              }
+            });
+  }
+
+  /** Applies an answer, which can only fail calls that were made before the question. */
+  private boolean onAnswer(FoundRanks found, long calls) {
+    Ranks before = ranks;
+    Ranks unmentioned = ranks.minus(found.coming());
+    for (FoundRanks.Running one : found.running()) {
+      Ranks ours = ranks.intersect(one.ranks());
+      unmentioned = unmentioned.minus(ours);
+      if (!ours.isEmpty()
+          && listener.onFound(new FoundRanks.Running(one.agent(), ours, one.incarnation()))) {
+        ranks = ranks.minus(ours);
+      }
+    }
+    for (MeshEvent end : found.ended()) {
+      unmentioned = unmentioned.minus(end.ranks());
+      onEnded(end, found.coming(), calls);
+    }
+    if (isRefusal()) {
+      settle(reason.at(unmentioned), call -> call.sequence() <= calls);
+    }
+    if (!ranks.equals(before)) {
+      listener.resume(backlog.takeAll());
+    }
+    return !ranks.equals(before);
+  }
+
+  /** Asks wait for any restart, casts only for a planned one. */
+  private void onEnded(MeshEvent end, Ranks coming, long calls) {
+    if (end.next().orElse(Next.FINAL) == Next.FINAL) {
+      settle(Outcome.ended(end).at(end.ranks().minus(coming)), call -> call.sequence() <= calls);
+    } else if (end.isFailure()) {
+      settle(Outcome.ended("restarting: ", end), call -> call.isCast() && call.sequence() <= calls);
+    }
+  }
+
+  private void settle(Outcome outcome, Predicate<Call> concerned) {
+    if (outcome.ranks().isEmpty()) {
+      return;
+    }
+    backlog.update(
+        part -> {
+          Ranks its = part.ranks().intersect(outcome.ranks());
+          if (concerned.test(part.call()) && !its.isEmpty()) {
+            part.settle(
+                outcome
+                    .end()
+                    .map(end -> Outcome.ended(outcome.problem(), end.withRanks(its)))
+                    .orElse(outcome));
+          }
+        });
+  }
+}

@@ -1,0 +1,270 @@
+package dev.vertxmesh.messaging;
+
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Subject;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
+import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
+import dev.vertxmesh.protocol.Outcome;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+
+/**
+ * Decides where the messages for each rank go: to the link to its proc, or to a search while its
+ * proc is unknown. All unsent messages for a rank wait in one place, which keeps them in order.
+ */
+final class Routes implements ProcLink.Listener, RankSearch.Listener {
+
+  private final Outbox outbox;
+  private final Destination mesh;
+  private final Map<String, Ranks> procs = new LinkedHashMap<>();
+
+  /** The ranks that the controller has located, by their incarnation. */
+  private final TreeMap<Long, Ranks> incarnations = new TreeMap<>();
+
+  private final Map<String, ProcLink> current = new HashMap<>();
+
+  /** The current links, and closed ones that still expect results. */
+  private final List<ProcLink> links = new CopyOnWriteArrayList<>();
+
+  private final List<RankSearch> searches = new CopyOnWriteArrayList<>();
+
+  Routes(Outbox outbox, Destination mesh) {
+    this.outbox = outbox;
+    this.mesh = mesh;
+  }
+
+  @Override
+  public void route(Part part) {
+    for (RankSearch search : searches) {
+      if (search.ranks().intersects(part.ranks())) {
+        search.add(part.split(search.ranks()));
+      }
+    }
+    routeToProcs(part);
+    if (!part.isEmpty()) {
+      part.settle(removed());
+      mesh.agentsOf(part.ranks()).forEach((proc, ranks) -> assign(procs, proc, ranks));
+      routeToProcs(part);
+    }
+  }
+
+  private void routeToProcs(Part part) {
+    for (Map.Entry<String, Ranks> proc : procs.entrySet()) {
+      if (part.isEmpty()) {
+        return;
+      }
+      if (proc.getValue().intersects(part.ranks())) {
+        linkTo(proc.getKey()).add(part.split(proc.getValue()));
+      }
+    }
+  }
+
+  private ProcLink linkTo(String proc) {
+    ProcLink link = current.get(proc);
+    if (link == null || link.isClosed()) {
+      link = new ProcLink(outbox, mesh.name(), proc, this);
+      current.put(proc, link);
+      links.add(link);
+    }
+    return link;
+  }
+
+  void flush() {
+    links.forEach(ProcLink::flush);
+  }
+
+  /** Completes once no message waits for its link to open. */
+  Future<?> opened() {
+    return Future.join(links.stream().filter(ProcLink::isBusy).map(ProcLink::opened).toList());
+  }
+
+  // Losing and finding ranks
+
+  @Override
+  public void onReturned(Part part, Outcome reason, String gone) {
+    suspend(reason.at(part.ranks()), gone, part.returnedAgain());
+    route(part);
+  }
+
+  /** Holds the messages for the ranks of {@code reason} until the controller has located them. */
+  private void suspend(Outcome reason, String gone, boolean pause) {
+    Ranks ranks =
+        searches.stream()
+            .map(RankSearch::ranks)
+            .reduce(reason.ranks(), Ranks::minus)
+            .intersect(Ranks.range(0, mesh.size()));
+    if (ranks.isEmpty()) {
+      return;
+    }
+    RankSearch search = new RankSearch(mesh, this, outbox.newBacklog(), reason.at(ranks), gone);
+    if (pause) {
+      search.pause();
+    }
+    searches.add(search);
+    List<Part> unsent = new ArrayList<>();
+    links.forEach(link -> link.backlog().update(part -> unsent.add(part.split(ranks))));
+    unsent.forEach(this::route);
+  }
+
+  /** The event that says where its ranks went may have been lost with a controller. */
+  @Override
+  public void onUnresponsive(String proc) {
+    locate(procs.getOrDefault(proc, Ranks.none()))
+        .onSuccess(
+            found -> {
+              found.ended().forEach(end -> suspend(Outcome.ended(end), "", false));
+              found.running().stream()
+                  .filter(one -> !one.agent().equals(proc))
+                  .forEach(one -> onMoved(one.ranks(), one.incarnation()));
+            });
+  }
+
+  private Future<FoundRanks> locate(Ranks ranks) {
+    return ranks.isEmpty()
+        ? Future.succeededFuture(new FoundRanks(List.of(), List.of(), ranks))
+        : mesh.find(new FindRanks(mesh.name(), ranks, 0L, "", Duration.ZERO), RankSearch.TIMEOUT);
+  }
+
+  @Override
+  public boolean onFound(FoundRanks.Running running) {
+    if (!links.stream().allMatch(link -> link.handOver(running.ranks(), running.agent()))) {
+      return false;
+    }
+    assign(procs, running.agent(), running.ranks());
+    assign(incarnations, running.incarnation(), running.ranks());
+    return true;
+  }
+
+  @Override
+  public void resume(List<Part> parts) {
+    searches.removeIf(search -> search.ranks().isEmpty());
+    parts.forEach(this::route);
+    flush();
+  }
+
+  private static <K> void assign(Map<K, Ranks> table, K key, Ranks ranks) {
+    remove(table, ranks);
+    table.merge(key, ranks, Ranks::union);
+  }
+
+  private static <K> void remove(Map<K, Ranks> table, Ranks ranks) {
+    table.replaceAll((key, its) -> its.minus(ranks));
+    table.values().removeIf(Ranks::isEmpty);
+  }
+
+  // Events
+
+  void onEvent(MeshEvent event) {
+    // An actor that terminates on a live proc has answered by then, or its proc has for it.
+    boolean procLost =
+        event.isEnd() && !event.isMeshWide() && event.subject().kind() != Subject.Kind.ACTOR;
+    if (procLost) {
+      onProcLost(event);
+    } else if (event.kind() == MeshEvent.Kind.MOVED) {
+      onMoved(event.ranks(), event.incarnation());
+    } else if (event.kind() == MeshEvent.Kind.RESIZED) {
+      forget(removed());
+    } else if (event.kind() == MeshEvent.Kind.ENDED) {
+      onMeshEnded();
+    }
+    if (procLost || event.isBack()) {
+      searches.stream()
+          .filter(search -> event.concerns(search.ranks()))
+          .forEach(RankSearch::askAgain);
+    }
+  }
+
+  private void onProcLost(MeshEvent end) {
+    Ranks ranks =
+        end.incarnation() == 0 ? end.ranks() : notNewerThan(end.incarnation(), end.ranks());
+    Outcome lost = Outcome.ended(end).at(ranks);
+    inFlight().forEach(part -> part.settle(lost));
+    suspend(lost, "", false);
+  }
+
+  private void onMoved(Ranks ranks, long incarnation) {
+    suspend(
+        Outcome.failed("it has moved, and its controller is gone")
+            .at(notNewerThan(incarnation - 1, ranks)),
+        "",
+        false);
+  }
+
+  private Ranks notNewerThan(long incarnation, Ranks ranks) {
+    return incarnations.tailMap(incarnation, false).values().stream().reduce(ranks, Ranks::minus);
+  }
+
+  /** What has not answered never will; the controller knows why. */
+  private void onMeshEnded() {
+    Outcome ended = Outcome.failed("its mesh has ended");
+    List<Part> open = inFlight();
+    Ranks all = Ranks.range(0, mesh.size());
+    locate(open.stream().map(Part::ranks).reduce(Ranks.none(), Ranks::union).intersect(all))
+        .andThen(
+            (found, failure) -> {
+              List<MeshEvent> ends = failure == null ? found.ended() : List.of();
+              for (Part part : open) {
+                ends.forEach(end -> part.settle(Outcome.ended(end)));
+                part.settleAll(ended);
+              }
+            });
+    suspend(ended.at(all), "", false);
+  }
+
+  private Outcome removed() {
+    return Outcome.failed("the mesh was scaled down, and no longer has this rank")
+        .at(Ranks.range(mesh.size(), Integer.MAX_VALUE));
+  }
+
+  /** Forgets where the ranks of {@code outcome} run, and completes their held messages with it. */
+  void forget(Outcome outcome) {
+    remove(procs, outcome.ranks());
+    remove(incarnations, outcome.ranks());
+    searches.forEach(search -> search.abandon(outcome));
+  }
+
+  void failAll(Throwable cause) {
+    Consumer<Part> fail =
+        part -> {
+          part.call().fail(cause);
+          part.settleAll(Outcome.failed(cause.toString()));
+        };
+    inFlight().forEach(fail);
+    links.forEach(link -> link.backlog().update(fail));
+    searches.forEach(search -> search.backlog().update(fail));
+  }
+
+  private List<Part> inFlight() {
+    return links.stream().flatMap(ProcLink::inFlight).toList();
+  }
+
+  // Time
+
+  /** Expires messages and idle links, and repeats lost questions. */
+  void tick(long now) {
+    links.forEach(link -> link.tick(now));
+    links.removeIf(link -> link.retire(now));
+    current.values().removeIf(ProcLink::isClosed);
+    searches.removeIf(search -> search.ranks().isEmpty());
+    searches.forEach(search -> search.tick(now));
+    flush();
+  }
+
+  boolean isBusy() {
+    return links.stream().anyMatch(ProcLink::isBusy)
+        || searches.stream().anyMatch(search -> !search.backlog().isEmpty());
+  }
+
+  boolean hasLinks() {
+    return !links.isEmpty();
+  }
+}

@@ -1,0 +1,112 @@
+package dev.vertxmesh.protocol;
+
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Batches.Request;
+import dev.vertxmesh.protocol.Batches.Requests;
+import dev.vertxmesh.protocol.Batches.Result;
+import dev.vertxmesh.protocol.Batches.Results;
+import dev.vertxmesh.protocol.Outcome.Kind;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Reads what {@link BatchWriter} wrote. Bodies stay encoded, as slices of the message. */
+final class BatchReader {
+
+  /** The kinds of outcomes by their number on the wire. */
+  static final List<Kind> KINDS =
+      List.of(Kind.ACCEPTED, Kind.REPLIED, Kind.NO_CONSUMER, Kind.REFUSED, Kind.ENDED);
+
+  private final Buffer in;
+  private int position;
+
+  BatchReader(Buffer in, int position) {
+    this.in = in;
+    this.position = position;
+  }
+
+  Requests requests() {
+    return new Requests(int64(), int64(), flag(), list(this::request));
+  }
+
+  Results results() {
+    return new Results(int64(), int64(), flag(), list(() -> new Result(int64(), outcome())));
+  }
+
+  private Request request() {
+    return new Request(ranks(), int64(), list(() -> Map.entry(text(), text())), payload());
+  }
+
+  private Outcome outcome() {
+    Kind kind = KINDS.get(int8());
+    boolean returned = flag();
+    Ranks ranks = ranks();
+    Outcome outcome =
+        switch (kind) {
+          case REPLIED -> Outcome.replied(ranks, payload());
+          case ENDED -> Outcome.ended(Json.readNews(MeshEvent.class, bytes())).at(ranks);
+          case REFUSED -> Outcome.refused(ranks, int32(), text());
+          case ACCEPTED, NO_CONSUMER -> Outcome.of(kind, ranks);
+        };
+    return returned ? outcome.asReturned() : outcome;
+  }
+
+  private Ranks ranks() {
+    int runs = int32();
+    if (runs == 1) {
+      return Ranks.range(int32(), int32());
+    }
+    Ranks.Builder ranks = Ranks.builder();
+    for (int run = 0; run < runs; run++) {
+      ranks.addRange(int32(), int32());
+    }
+    return ranks.build();
+  }
+
+  private Payload payload() {
+    byte codec = int8();
+    return new Payload(codec, codec == Payload.USER_CODEC ? text() : "", bytes(), Optional.empty());
+  }
+
+  private <T> List<T> list(Supplier<T> reader) {
+    List<T> items = new ArrayList<>();
+    for (int left = int32(); left > 0; left--) {
+      items.add(reader.get());
+    }
+    return items;
+  }
+
+  private String text() {
+    return bytes().toString();
+  }
+
+  private Buffer bytes() {
+    int start = advance(int32());
+    return in.slice(start, position);
+  }
+
+  private boolean flag() {
+    return int8() != 0;
+  }
+
+  private byte int8() {
+    return in.getByte(advance(Byte.BYTES));
+  }
+
+  private int int32() {
+    return in.getInt(advance(Integer.BYTES));
+  }
+
+  private long int64() {
+    return in.getLong(advance(Long.BYTES));
+  }
+
+  private int advance(int bytes) {
+    position += bytes;
+    return position - bytes;
+  }
+}

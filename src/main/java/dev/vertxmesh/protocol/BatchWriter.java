@@ -1,0 +1,83 @@
+package dev.vertxmesh.protocol;
+
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Batches.Request;
+import dev.vertxmesh.protocol.Batches.Requests;
+import dev.vertxmesh.protocol.Batches.Result;
+import dev.vertxmesh.protocol.Batches.Results;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Writes the wire format of {@link Batches}, which {@link BatchReader} reads. */
+record BatchWriter(Buffer out) {
+
+  void requests(Requests batch) {
+    out.appendLong(batch.link()).appendLong(batch.first());
+    flag(batch.confirm());
+    list(batch.requests(), this::request);
+  }
+
+  void results(Results batch) {
+    out.appendLong(batch.link()).appendLong(batch.received());
+    flag(batch.closed());
+    list(batch.results(), this::result);
+  }
+
+  private void request(Request request) {
+    ranks(request.ranks());
+    out.appendLong(request.timeoutMillis());
+    list(
+        request.headers(),
+        header -> {
+          text(header.getKey());
+          text(header.getValue());
+        });
+    payload(request.body());
+  }
+
+  private void result(Result result) {
+    Outcome outcome = result.outcome();
+    out.appendLong(result.request()).appendByte((byte) BatchReader.KINDS.indexOf(outcome.kind()));
+    flag(outcome.returned());
+    ranks(outcome.ranks());
+    switch (outcome.kind()) {
+      case REPLIED -> payload((Payload) outcome.body());
+      case ENDED -> bytes(Json.toBuffer(outcome.end().orElseThrow()));
+      case REFUSED -> {
+        out.appendInt(outcome.code());
+        text(outcome.problem());
+      }
+      case ACCEPTED, NO_CONSUMER -> {}
+    }
+  }
+
+  private void ranks(Ranks ranks) {
+    list(ranks.runs(), run -> out.appendInt(run.start()).appendInt(run.end()));
+  }
+
+  private void payload(Payload payload) {
+    out.appendByte(payload.codecId());
+    if (payload.codecId() == Payload.USER_CODEC) {
+      text(payload.codecName());
+    }
+    bytes(payload.bytes());
+  }
+
+  private <T> void list(List<T> items, Consumer<T> writer) {
+    out.appendInt(items.size());
+    items.forEach(writer);
+  }
+
+  private void flag(boolean value) {
+    out.appendByte((byte) (value ? 1 : 0));
+  }
+
+  private void text(String text) {
+    bytes(Buffer.buffer(text));
+  }
+
+  private void bytes(Buffer bytes) {
+    out.appendInt(bytes.length()).appendBuffer(bytes);
+  }
+}

@@ -1,0 +1,84 @@
+package dev.vertxmesh.protocol;
+
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Outcome.Kind;
+import dev.vertxmesh.protocol.ProcMessages.AskReply;
+import dev.vertxmesh.protocol.ProcMessages.CastReply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Converts between outcomes and the JSON replies to the actions {@code ask} and {@code cast}. */
+public final class JsonOutcomes {
+
+  private JsonOutcomes() {}
+
+  public static AskReply toAskReply(List<Outcome> outcomes) {
+    List<AskReply.Reply> replies = only(Kind.REPLIED, outcomes).map(JsonOutcomes::reply).toList();
+    return new AskReply(
+        replies,
+        refusals(outcomes),
+        ends(outcomes),
+        ranks(outcomes.stream().filter(Outcome::returned)));
+  }
+
+  public static CastReply toCastReply(List<Outcome> outcomes) {
+    return new CastReply(
+        ranks(only(Kind.ACCEPTED, outcomes)),
+        ranks(only(Kind.NO_CONSUMER, outcomes)),
+        refusals(outcomes),
+        ends(outcomes));
+  }
+
+  public static List<Outcome> of(AskReply reply) {
+    List<Outcome> outcomes = new ArrayList<>();
+    reply.replies().forEach(one -> outcomes.add(Outcome.replied(one.ranks(), one.body())));
+    Stream.concat(
+            reply.refused().stream().map(Outcome::refused),
+            reply.ended().stream().map(Outcome::ended))
+        .forEach(
+            failure -> {
+              outcomes.add(failure.at(failure.ranks().minus(reply.missed())));
+              outcomes.add(failure.at(failure.ranks().intersect(reply.missed())).asReturned());
+            });
+    return outcomes;
+  }
+
+  public static List<Outcome> of(CastReply reply) {
+    List<Outcome> outcomes = new ArrayList<>();
+    outcomes.add(Outcome.of(Kind.ACCEPTED, reply.accepted()));
+    outcomes.add(Outcome.of(Kind.NO_CONSUMER, reply.withoutConsumer()));
+    for (AskReply.Refused refusal : reply.refused()) {
+      Outcome refused = Outcome.refused(refusal);
+      outcomes.add(refusal.code() == ErrorCode.CONFLICT.code() ? refused.asReturned() : refused);
+    }
+    reply.ended().forEach(end -> outcomes.add(Outcome.ended(end).asReturned()));
+    return outcomes;
+  }
+
+  private static AskReply.Reply reply(Outcome outcome) {
+    AskReply.Reply one = AskReply.Reply.of(0, outcome.body());
+    return new AskReply.Reply(outcome.ranks(), one.value(), one.buffer());
+  }
+
+  private static List<AskReply.Refused> refusals(List<Outcome> outcomes) {
+    return only(Kind.REFUSED, outcomes)
+        .map(one -> new AskReply.Refused(one.ranks(), one.code(), one.problem()))
+        .toList();
+  }
+
+  private static List<MeshEvent> ends(List<Outcome> outcomes) {
+    return only(Kind.ENDED, outcomes)
+        .map(one -> one.end().orElseThrow().withRanks(one.ranks()))
+        .toList();
+  }
+
+  private static Stream<Outcome> only(Kind kind, List<Outcome> outcomes) {
+    return outcomes.stream().filter(outcome -> outcome.kind() == kind);
+  }
+
+  private static Ranks ranks(Stream<Outcome> outcomes) {
+    return outcomes.map(Outcome::ranks).reduce(Ranks.none(), Ranks::union);
+  }
+}

@@ -1,0 +1,16 @@
+package dev.vertxmesh.protocol;
+
+import io.vertx.core.buffer.Buffer;
+import java.util.Optional;
+
+/**
+ * A message body, encoded by its event bus codec.
+ *
+ * @param codecId the id of a built-in codec, or {@link #USER_CODEC}
+ * @param codecName the name of a user's codec, else ""
+ * @param original what a user's codec encoded, for receivers in the same Vert.x instance
+ */
+public record Payload(byte codecId, String codecName, Buffer bytes, Optional<Object> original) {
+
+  static final byte USER_CODEC = -1;
+}

@@ -1,0 +1,237 @@
+package dev.vertxmesh.messaging;
+
+import static dev.vertxmesh.node.TestCluster.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.agent.Contexts;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.AgentMessages.WaitStatus;
+import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
+import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
+import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.Outcome;
+import dev.vertxmesh.subscription.FakeController;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** Moves between real procs, with a controller that the test plays. */
+class ActorMessengerTest extends MessagingFixture {
+
+  private static final Ranks RANK = Ranks.of(0);
+  private static final Duration LONG = Duration.ofSeconds(30);
+
+  private final class OneRank implements Destination {
+    final String name = newName();
+    final AtomicInteger questionsToLose = new AtomicInteger();
+    volatile FoundRanks.Running running = new FoundRanks.Running("", RANK, 0);
+    volatile Handler<MeshEvent> subscriber;
+
+    /** Starts the next incarnation on a new proc, and returns the deployment of that proc. */
+    String startElsewhere() {
+      String proc = newName();
+      String deployment = deployProc(proc);
+      long incarnation = running.incarnation() + 1;
+      JsonObject spawn =
+          JsonObject.of(
+              "mesh",
+              name,
+              "epoch",
+              1,
+              "controller",
+              "nobody",
+              "extent",
+              "actors=1",
+              "ranks",
+              "0",
+              "incarnation",
+              incarnation,
+              "type",
+              Echo.class.getName());
+      EventBusClient client = new EventBusClient(sender);
+      await(client.send(Addresses.proc(proc), Action.SPAWN_ACTORS, spawn, LONG));
+      await(
+          client.tell(
+              Addresses.proc(proc),
+              Action.WAIT_STATUS,
+              new WaitStatus(name, Status.RUNNING, LONG),
+              LONG));
+      running = new FoundRanks.Running(proc, RANK, incarnation);
+      return deployment;
+    }
+
+    void announceMove() {
+      MeshEvent moved =
+          new MeshEvent(name, RANK, FakeController.of(MeshEvent.Kind.MOVED, "moved"))
+              .ofIncarnation(running.incarnation());
+      await(
+          Contexts.on(
+              Outbox.of(sender).context(),
+              () -> {
+                subscriber.handle(moved);
+                return Future.succeededFuture();
+              }));
+    }
+
+    @Override
+    public String name() {
+      return name;
+    }
+
+    @Override
+    public int size() {
+      return 1;
+    }
+
+    @Override
+    public Map<String, Ranks> agentsOf(Ranks ranks) {
+      return Map.of(running.agent(), ranks);
+    }
+
+    @Override
+    public Future<FoundRanks> find(FindRanks query, Duration timeout) {
+      return questionsToLose.getAndDecrement() > 0
+          ? Promise.<FoundRanks>promise().future()
+          : sender.timer(1).map(later -> new FoundRanks(List.of(running), List.of(), Ranks.none()));
+    }
+
+    @Override
+    public Future<?> follow(Handler<MeshEvent> handler) {
+      subscriber = handler;
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<?> refresh() {
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Void> whileConnected(Supplier<Future<Void>> work) {
+      return work.get();
+    }
+  }
+
+  private OneRank rank;
+  private String firstProc;
+  private ActorMessenger messenger;
+
+  @BeforeEach
+  void start() {
+    rank = new OneRank();
+    firstProc = rank.startElsewhere();
+    messenger = new ActorMessenger(Outbox.of(sender), rank);
+    await(ask(0));
+  }
+
+  private Future<Outcome> send(Object body, DeliveryOptions options) {
+    return messenger.send(Action.ASK, () -> RANK, body, options).map(outcomes -> outcomes.get(0));
+  }
+
+  private Future<Outcome> ask(int number) {
+    return send(number, new DeliveryOptions())
+        .expecting(outcome -> outcome.kind() == Outcome.Kind.REPLIED);
+  }
+
+  /**
+   * Sends asks 1 to 99, which do not arrive; neither does anything else while {@code cut} holds.
+   */
+  private List<Future<Outcome>> askInVain(AtomicBoolean cut) {
+    AtomicLong link = new AtomicLong();
+    AtomicInteger lost = new AtomicInteger();
+    dropBatches(
+        batch -> {
+          link.compareAndSet(0, batch.link());
+          lost.addAndGet(batch.requests().size());
+          return cut.get() && batch.link() == link.get();
+        });
+    List<Future<Outcome>> asks = new ArrayList<>(sendEach(1, 100, this::ask));
+    Awaitility.await().pollInterval(Duration.ofMillis(5)).until(() -> lost.get() >= 99);
+    return asks;
+  }
+
+  @Test
+  @DisplayName(
+      "asks that an exiting proc never read go to its successor, though no event comes and find-ranks is lost")
+  void exitingProc() {
+    rank.startElsewhere();
+    rank.questionsToLose.set(1);
+    List<Future<Outcome>> asks = askInVain(new AtomicBoolean(true));
+    await(receiver.undeploy(firstProc));
+    asks.addAll(sendEach(100, 200, this::ask));
+    await(Future.all(asks));
+    assertReceivedOnceInOrder(200);
+  }
+
+  @Test
+  @DisplayName("after a start-first move, new messages do not overtake those under way")
+  void startFirst() {
+    rank.startElsewhere();
+    AtomicBoolean cut = new AtomicBoolean(true);
+    List<Future<Outcome>> asks = askInVain(cut);
+    rank.announceMove();
+    asks.addAll(sendEach(100, 200, this::ask));
+    Awaitility.await().until(() -> rank.questionsToLose.get() < -1);
+    cut.set(false);
+    await(Future.all(asks));
+    assertReceivedOnceInOrder(200);
+  }
+
+  @Test
+  @DisplayName("a slow ask of the old instance neither delays the new one nor is repeated there")
+  void slowAskDuringMove() {
+    rank.startElsewhere();
+    Future<Outcome> slow = send(1, doing("nothing"));
+    assertReceivedOnceInOrder(2);
+    rank.announceMove();
+    await(ask(2));
+    assertThat(slow.isComplete()).isFalse();
+    assertReceivedOnceInOrder(3);
+  }
+
+  @Test
+  @DisplayName("a proc that confirms nothing is sent one window; the rest times out at the sender")
+  void window() {
+    AtomicInteger written = new AtomicInteger();
+    dropBatches(batch -> written.addAndGet(batch.requests().size()) >= 0);
+    List<Future<Outcome>> asks =
+        sendEach(0, 5000, n -> send(null, new DeliveryOptions().setSendTimeout(1)));
+    await(Future.all(asks));
+    assertThat(written).hasValue(1024);
+    assertThat(asks).allMatch(ask -> ask.result().problem().endsWith("did not answer in time"));
+  }
+
+  @Test
+  @DisplayName("a sender refuses messages beyond its memory limit, until earlier ones complete")
+  void memoryLimit() {
+    // The other node has no outbox yet.
+    messenger = new ActorMessenger(new Outbox(receiver, 100_000), rank);
+    await(ask(1));
+    Future<Outcome> large =
+        send(Buffer.buffer(new byte[100_000]), doing("nothing").setSendTimeout(1000));
+    Outcome refused = await(send("", new DeliveryOptions()));
+    assertThat(refused.code()).isEqualTo(503);
+    assertThat(refused.problem()).startsWith("the sender is busy");
+    await(large);
+    await(ask(2));
+  }
+}

@@ -1,0 +1,227 @@
+package dev.vertxmesh.messaging;
+
+import static dev.vertxmesh.node.TestCluster.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.vertxmesh.ActorMesh;
+import dev.vertxmesh.Answer;
+import dev.vertxmesh.Mesh;
+import dev.vertxmesh.model.KeyMapping;
+import dev.vertxmesh.model.Ranks;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.eventbus.MessageCodec;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** Casts and asks through the public API. */
+class MessagingTest extends MessagingFixture {
+
+  /** Sends a text, and delivers its length. */
+  private record LengthCodec(String name) implements MessageCodec<String, Integer> {
+    @Override
+    public void encodeToWire(Buffer buffer, String text) {
+      buffer.appendInt(text.length());
+    }
+
+    @Override
+    public Integer decodeFromWire(int position, Buffer buffer) {
+      return buffer.getInt(position);
+    }
+
+    @Override
+    public Integer transform(String text) {
+      return text.length();
+    }
+
+    @Override
+    public byte systemCodecID() {
+      return -1;
+    }
+  }
+
+  @Test
+  @DisplayName("every built-in type keeps its type and value, a small Long too")
+  void types() {
+    ActorMesh actors = spawn(1);
+    for (Object body :
+        Arrays.asList(
+            null,
+            "Zürich",
+            7,
+            7L,
+            (short) 7,
+            (byte) 7,
+            0.1f,
+            0.1,
+            'c',
+            true,
+            new byte[] {1},
+            new BigDecimal("1.10"),
+            Buffer.buffer(),
+            Buffer.buffer("x".repeat(5_000_000)),
+            JsonObject.of("a", 1),
+            JsonArray.of(1, "b"))) {
+      assertThat(await(actors.ask(0, body))).isEqualTo(body);
+    }
+    assertThat(await(actors.ask(0, 7L, Long.class))).isEqualTo(7L);
+    assertThat(await(actors.ask(0, 7, Long.class))).isEqualTo(7L);
+    assertThat(await(actors.ask(0, 7L, Integer.class))).isEqualTo(7);
+    assertThat(await(actors.ask(0, 0.1f, Double.class))).isEqualTo(0.1);
+    assertThatThrownBy(() -> await(actors.ask(0, 1L << 40, Integer.class)))
+        .hasMessageContaining("is a Long");
+  }
+
+  @Test
+  @DisplayName("requests and replies use registered codecs; a missing one fails only its message")
+  void codecs() {
+    ActorMesh actors = spawn(1);
+    sender.eventBus().registerCodec(new LengthCodec("both")).registerCodec(new LengthCodec("here"));
+    receiver
+        .eventBus()
+        .registerCodec(new LengthCodec("both"))
+        .registerCodec(new LengthCodec("there"));
+    Function<DeliveryOptions, Object> ask =
+        options -> await(actors.ask(0, "four", Object.class, options));
+    for (String codec : List.of("here", "there")) {
+      assertThatThrownBy(() -> ask.apply(new DeliveryOptions().setCodecName(codec)))
+          .hasMessageContaining("no codec '" + codec + "'");
+    }
+    assertThatThrownBy(() -> ask.apply(new DeliveryOptions().addHeader("codec", "there")))
+        .hasMessageContaining("its reply cannot be read: no codec 'there'");
+    assertThat(ask.apply(new DeliveryOptions().setCodecName("both"))).isEqualTo(4);
+    assertThat(ask.apply(new DeliveryOptions().addHeader("codec", "both"))).isEqualTo(4);
+  }
+
+  @Test
+  @DisplayName("headers, timeouts and failure codes work as on the event bus")
+  void options() {
+    ActorMesh actors = spawn(2);
+    DeliveryOptions headers = doing("headers").addHeader("action", "a").addHeader("action", "b");
+    assertThat(await(actors.askAll("", headers)))
+        .extracting(Answer::body)
+        .containsExactly("[a, b]", "[a, b]");
+    assertThat(await(actors.askAll("", doing("fail"))))
+        .extracting(Answer::code)
+        .containsExactly(42, 42);
+    assertThatThrownBy(
+            () -> await(actors.ask(0, "", Object.class, doing("nothing").setSendTimeout(20))))
+        .hasMessageContaining("did not");
+  }
+
+  @Test
+  @DisplayName("a body may be changed as soon as the call returns")
+  void snapshot() {
+    ActorMesh actors = spawn(1);
+    JsonObject json = new JsonObject();
+    Buffer bytes = Buffer.buffer();
+    Future.all(
+            sendEach(
+                0,
+                100,
+                n ->
+                    Future.all(
+                        actors
+                            .ask(0, json.put("n", n), JsonObject.class)
+                            .expecting(reply -> reply.getInteger("n") == n),
+                        actors
+                            .ask(0, bytes.setInt(0, n), Buffer.class)
+                            .expecting(reply -> reply.getInt(0) == n))))
+        .await();
+  }
+
+  @Test
+  @DisplayName("more unanswered asks than the window holds do not delay another actor's reply")
+  void slowActor() {
+    ActorMesh actors = spawn(2);
+    List<Future<Object>> slow =
+        sendEach(0, 3000, n -> actors.ask(0, "", Object.class, doing("nothing")));
+    assertThat(await(actors.ask(1, "quick"))).isEqualTo("quick");
+    assertThat(slow).noneMatch(Future::isComplete);
+    await(actors.kill(Ranks.of(0), "too slow", Duration.ofSeconds(30)));
+    await(Future.join(slow).otherwiseEmpty());
+    assertThat(slow).allMatch(ask -> ask.cause().getMessage().contains("too slow"));
+  }
+
+  @Test
+  @DisplayName("casts and asks wait during planned restarts, and arrive once and in order")
+  void plannedRestarts() {
+    ActorMesh actors = spawn(1);
+    List<Future<?>> sent = new ArrayList<>();
+    for (int round = 0; round < 10; round++) {
+      Future<?> restarted = actors.restart("planned");
+      while (!restarted.isComplete()) {
+        int n = sent.size();
+        sent.add(n % 3 == 0 ? actors.ask(0, n) : actors.cast(0, n));
+        LockSupport.parkNanos(100_000);
+      }
+      await(restarted);
+    }
+    await(Future.all(sent));
+    assertReceivedOnceInOrder(sent.size());
+  }
+
+  @Test
+  @DisplayName("batches that a connection loses are sent again, the last one too")
+  void lostBatches() {
+    ActorMesh actors = spawn(1);
+    Set<Integer> toLose = new HashSet<>(Set.of(100, 999));
+    dropBatches(
+        batch ->
+            batch.requests().stream().anyMatch(one -> toLose.remove(one.body().bytes().getInt(0))));
+    await(Future.all(sendEach(0, 1000, n -> actors.ask(0, n))));
+    assertThat(toLose).isEmpty();
+    assertReceivedOnceInOrder(1000);
+  }
+
+  @Test
+  @DisplayName("a handle that only casts reaches the ranks that another node has added")
+  void scaledElsewhere() {
+    ActorMesh actors = spawn(2);
+    ActorMesh elsewhere = await(Mesh.create(receiver).findActors(actors.name()));
+    await(elsewhere.resize(3, "before the first cast"));
+    assertThat(await(actors.cast("")).accepted()).isEqualTo(Ranks.range(0, 3));
+    for (int size : List.of(5, 2, 4)) {
+      await(elsewhere.resize(size, "between casts"));
+      Awaitility.await().until(() -> actors.ranks() == size);
+      assertThat(await(actors.cast("")).accepted()).isEqualTo(Ranks.range(0, size));
+    }
+  }
+
+  @Test
+  @DisplayName("every node maps keys as the mesh was spawned")
+  void keys() {
+    ActorMesh actors = spawn(8, spec -> spec.keyMapping(KeyMapping.CONSISTENT));
+    ActorMesh elsewhere = await(Mesh.create(receiver).findActors(actors.name()));
+    for (String key : List.of("a", "b", "c", "d", "e")) {
+      assertThat(await(elsewhere.askKey(key, "", Integer.class, doing("rank"))))
+          .isEqualTo(KeyMapping.CONSISTENT.rankOf(key, 8))
+          .isEqualTo(actors.rankOf(key));
+    }
+    await(actors.castKey("a", 0));
+    assertReceivedOnceInOrder(1);
+  }
+
+  @Test
+  @DisplayName("a stop does not overtake the first ask")
+  void askThenStop() {
+    ActorMesh actors = spawn(1);
+    Future<Object> asked = actors.ask(0, "last");
+    await(actors.stop("done"));
+    assertThat(await(asked)).isEqualTo("last");
+  }
+}

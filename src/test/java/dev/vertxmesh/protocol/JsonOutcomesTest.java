@@ -1,0 +1,49 @@
+package dev.vertxmesh.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.ProcMessages.AskReply;
+import dev.vertxmesh.subscription.FakeController;
+import java.util.List;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+class JsonOutcomesTest {
+
+  private static Outcome ended(int rank) {
+    return Outcome.ended(new MeshEvent("scores", Ranks.of(rank), FakeController.failed("died")));
+  }
+
+  private static final Outcome STOPPING =
+      Outcome.refused(AskReply.Refused.stopping("scores", Ranks.of(2))).asReturned();
+
+  @Test
+  @DisplayName("the JSON reply to an ask keeps replies, refusals, ends and what may be sent again")
+  void ask() {
+    List<Outcome> outcomes =
+        List.of(
+            Outcome.replied(Ranks.of(0), "yes"),
+            Outcome.refused(Ranks.of(1), 409, "the actor's own"),
+            STOPPING,
+            ended(3),
+            ended(4).asReturned());
+    assertThat(JsonOutcomes.of(JsonOutcomes.toAskReply(outcomes)))
+        .filteredOn(outcome -> !outcome.ranks().isEmpty())
+        .isEqualTo(outcomes);
+  }
+
+  @Test
+  @DisplayName("a cast that a stopping or terminated rank missed may be sent again")
+  void cast() {
+    List<Outcome> outcomes =
+        List.of(
+            Outcome.of(Outcome.Kind.ACCEPTED, Ranks.of(0)),
+            Outcome.of(Outcome.Kind.NO_CONSUMER, Ranks.of(1)),
+            STOPPING,
+            Outcome.refused(AskReply.Refused.busy("scores", Ranks.of(3), 5)),
+            ended(4).asReturned());
+    assertThat(JsonOutcomes.of(JsonOutcomes.toCastReply(outcomes))).isEqualTo(outcomes);
+  }
+}
