@@ -41,7 +41,8 @@ public final class Bench {
           new RankStatesJob(),
           new CastJob(),
           new StopJob(),
-          new HealJob());
+          new HealJob(),
+          new AskJob());
 
   /** Those that run only when they are named. */
   static final List<Job> MORE = List.of(new LimitsJob(), new KeysJob(), new PeersJob());
@@ -59,7 +60,7 @@ public final class Bench {
       Usage: mesh bench [--quick] [--json] [<jobs>...]
       Measures how fast a mesh is, each figure beside what bare Vert.x or the JVM takes for the
       same in the same run. A missed target is shown, and fails nothing. Without jobs it runs J1 to
-      J11, which takes half an hour; --quick shows only that they run. PEERS measures the same
+      J12, which takes half an hour; --quick shows only that they run. PEERS measures the same
       with Apache Pekko. --json prints JSON. The report is left in target/bench.""";
 
   private Bench() {}

@@ -75,7 +75,7 @@ class BenchTest {
   void everyTargetIsMeasured() throws IOException {
     List<String> ids = Bench.JOBS.stream().map(Job::id).toList();
     assertThat(ids)
-        .containsExactly("J1", "J2", "J3", "J4", "J5", "J6", "J7", "J8", "J9", "J10", "J11");
+        .containsExactly("J1", "J2", "J3", "J4", "J5", "J6", "J7", "J8", "J9", "J10", "J11", "J12");
     String sources = sources();
     Arrays.stream(Goal.values())
         .forEach(goal -> assertThat(sources).contains("Goal." + goal.name()));

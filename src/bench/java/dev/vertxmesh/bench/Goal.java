@@ -69,7 +69,14 @@ enum Goal {
   /** The same with an archive of classes: over that without one. */
   J11_ARCHIVE(Target.ratioAtMost(0.6)),
   /** A throw → the actor answers again: milliseconds. */
-  J11_THROW(Target.valueAtMost(2));
+  J11_THROW(Target.valueAtMost(2)),
+
+  /** Asks of 100 B per second, 256 in flight: over bare requests. */
+  J12_PIPELINED(Target.ratioAtLeast(1.5)),
+  /** Asks of 100 B per second, one at a time: over bare requests. */
+  J12_SERIAL(Target.ratioAtLeast(0.8)),
+  /** Asks of 64 KiB per second, 16 in flight: over bare requests. */
+  J12_LARGE(Target.ratioAtLeast(0.8));
 
   private final Target.Kind kind;
   private final Target.Basis basis;

@@ -1,5 +1,6 @@
 package dev.vertxmesh.bench;
 
+import java.nio.ByteBuffer;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** What the actors of {@link PekkoNode}s tell each other. */
@@ -22,6 +23,10 @@ interface PekkoMessage {
   record Spawned() implements PekkoMessage {}
 
   record Ping(ActorRef<PekkoMessage> from) implements PekkoMessage {}
+
+  /** A node sends the content back. */
+  record Echo(long sentAt, String text, ByteBuffer bytes, ActorRef<PekkoMessage> from)
+      implements PekkoMessage {}
 
   record Pong() implements PekkoMessage {}
 }

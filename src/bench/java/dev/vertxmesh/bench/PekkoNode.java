@@ -1,5 +1,6 @@
 package dev.vertxmesh.bench;
 
+import dev.vertxmesh.bench.PekkoMessage.Echo;
 import dev.vertxmesh.bench.PekkoMessage.Failed;
 import dev.vertxmesh.bench.PekkoMessage.Ping;
 import dev.vertxmesh.bench.PekkoMessage.Pong;
@@ -8,6 +9,7 @@ import dev.vertxmesh.bench.PekkoMessage.Spawned;
 import dev.vertxmesh.bench.PekkoMessage.Throw;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.Behavior;
@@ -52,6 +55,7 @@ final class PekkoNode extends AbstractBehavior<PekkoMessage> {
   static final String END = "end";
   static final String SPAWN = "spawn";
   static final String FIND = "find";
+  static final String ASK = "ask";
 
   private static final PekkoMessage GO = new Pong();
   private static final Duration PAUSE = Duration.ofMillis(50);
@@ -105,6 +109,7 @@ final class PekkoNode extends AbstractBehavior<PekkoMessage> {
         .onMessage(Throw.class, this::haveThrown)
         .onMessage(Spawn.class, this::spawn)
         .onMessage(Ping.class, this::answer)
+        .onMessage(Echo.class, this::echo)
         .onSignal(ChildFailed.class, this::passOn)
         .onSignal(Terminated.class, this::writeDown)
         .build();
@@ -162,6 +167,7 @@ final class PekkoNode extends AbstractBehavior<PekkoMessage> {
                       args.getInteger("actors"),
                       answer));
       case FIND -> getContext().spawnAnonymous(finder(args.getString("name"), answer));
+      case ASK -> getContext().spawnAnonymous(asker(node(args.getString("node")), args, answer));
       default -> answer.fail("no order " + order.name());
     }
     return this;
@@ -340,6 +346,41 @@ final class PekkoNode extends AbstractBehavior<PekkoMessage> {
                 answer.complete(now());
                 return Behaviors.stopped();
               });
+        });
+  }
+
+  private Behavior<PekkoMessage> echo(Echo echo) {
+    echo.from().tell(new Echo(echo.sentAt(), echo.text(), echo.bytes(), null));
+    return this;
+  }
+
+  /** Request and response between two actors, without the timer and the actor of Pekko's ask. */
+  private static Behavior<PekkoMessage> asker(
+      ActorRef<PekkoMessage> node, JsonObject args, Promise<JsonObject> answer) {
+    byte[] bytes = new byte[args.getInteger("bytes")];
+    return Behaviors.setup(
+        context -> {
+          ClosedLoop loop = new ClosedLoop(args);
+          loop.result().onComplete(answer);
+          Runnable send =
+              () ->
+                  node.tell(
+                      new Echo(
+                          System.nanoTime(),
+                          AskRole.TEXT,
+                          ByteBuffer.wrap(bytes),
+                          context.getSelf()));
+          IntStream.range(0, loop.inFlight()).forEach(lane -> send.run());
+          return Behaviors.receive(PekkoMessage.class)
+              .onMessage(
+                  Echo.class,
+                  reply -> {
+                    if (loop.onReply(reply.sentAt())) {
+                      send.run();
+                    }
+                    return loop.result().isComplete() ? Behaviors.stopped() : Behaviors.same();
+                  })
+              .build();
         });
   }
 }
