@@ -16,10 +16,12 @@ public final class PendingSpawns {
   private static final class Pending {
     private final String mesh;
     private final long epoch;
+    private final long incarnation;
     private final Ranks ranks;
     private Optional<StopRanks> stop = Optional.empty();
 
-    Pending(String mesh, long epoch, Ranks ranks) {
+    Pending(String mesh, long epoch, long incarnation, Ranks ranks) {
+      this.incarnation = incarnation;
       this.mesh = mesh;
       this.epoch = epoch;
       this.ranks = ranks;
@@ -27,8 +29,9 @@ public final class PendingSpawns {
   }
 
   /** What {@code check} says; refused as a conflict if a stop comes before it is done. */
-  public <T> Future<T> until(String mesh, long epoch, Ranks ranks, Future<T> check) {
-    Pending one = new Pending(mesh, epoch, ranks);
+  public <T> Future<T> until(
+      String mesh, long epoch, long incarnation, Ranks ranks, Future<T> check) {
+    Pending one = new Pending(mesh, epoch, incarnation, ranks);
     pending.add(one);
     return check
         .onComplete(done -> pending.remove(one))
@@ -44,7 +47,7 @@ public final class PendingSpawns {
 
   public void stop(StopRanks stop) {
     pending.stream()
-        .filter(one -> one.mesh.equals(stop.mesh()) && one.epoch <= stop.epoch())
+        .filter(one -> one.mesh.equals(stop.mesh()) && stop.covers(one.epoch, one.incarnation))
         .filter(one -> one.ranks.intersects(stop.ranks()))
         .forEach(one -> one.stop = Optional.of(stop));
   }

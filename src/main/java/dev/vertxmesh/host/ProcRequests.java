@@ -78,7 +78,12 @@ final class ProcRequests {
       requireRoom(request.ranks().size(), procs.live().size());
     }
     return pending
-        .until(request.mesh(), request.epoch(), request.ranks(), planner.apply(request))
+        .until(
+            request.mesh(),
+            request.epoch(),
+            request.incarnation(),
+            request.ranks(),
+            planner.apply(request))
         .map(sound -> accept(request, sound));
   }
 

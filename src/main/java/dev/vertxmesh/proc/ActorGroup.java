@@ -8,11 +8,9 @@ import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
-import dev.vertxmesh.proc.ActorHost.Stop;
-import dev.vertxmesh.proc.ProcAgent.AgentContext;
-import dev.vertxmesh.proc.SupervisedActor.ActorType;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
+import dev.vertxmesh.protocol.AgentMessages.StopRanks;
 import dev.vertxmesh.protocol.AgentMessages.WaitStatus;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
@@ -180,6 +178,20 @@ final class ActorGroup {
           "an earlier incarnation of ranks %s of %s still runs; stop it first"
               .formatted(alive, mesh));
     }
+  }
+
+  void stop(StopRanks request) {
+    stop(covered(request), Stop.graceful(Stop.requested(request.reason()), request.deadline()));
+  }
+
+  void kill(StopRanks request) {
+    kill(covered(request), Stop.killed(request.reason()));
+  }
+
+  private Ranks covered(StopRanks request) {
+    return collect(
+            spawn -> request.covers(epoch, spawn.incarnation()) ? spawn.current() : Ranks.none())
+        .intersect(request.ranks());
   }
 
   void stop(Ranks ranks, Stop stop) {

@@ -2,14 +2,10 @@ package dev.vertxmesh.proc;
 
 import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.agent.PendingSpawns;
-import dev.vertxmesh.model.Cause;
-import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.Cause.ExceptionInfo;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
-import dev.vertxmesh.proc.ProcAgent.AgentContext;
-import dev.vertxmesh.proc.SupervisedActor.ActorType;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.AgentMessages.GetStates.Renewal;
@@ -49,32 +45,6 @@ final class ActorHost {
   private Optional<String> closed = Optional.empty();
   private final Promise<String> fatalError = Promise.promise();
   private boolean anyFailed;
-
-  /**
-   * How actors are to stop.
-   *
-   * @param cause why
-   * @param deadline how long each may take; an actor that has not ended by then is given up
-   * @param forAnswers how much of that it may spend on earlier asks
-   */
-  record Stop(Cause cause, Duration deadline, Duration forAnswers) {
-
-    static Stop graceful(Cause cause, Duration deadline) {
-      return new Stop(cause, deadline, Deadlines.forAnswers(deadline));
-    }
-
-    static Stop atOnce(Cause cause, Duration deadline) {
-      return new Stop(cause, deadline, Duration.ZERO);
-    }
-
-    static Cause requested(String reason) {
-      return Cause.of(DetectedBy.REQUEST, "asked to stop: " + reason);
-    }
-
-    static Cause killed(String reason) {
-      return Cause.of(DetectedBy.REQUEST, "killed: " + reason);
-    }
-  }
 
   /**
    * No actors yet.
@@ -129,7 +99,7 @@ final class ActorHost {
     requireAllowed(spawn);
     Future<ActorType> loaded = endEarlier(spawn).compose(ended -> load(spawn.type()));
     return pending
-        .until(spawn.mesh(), spawn.epoch(), spawn.ranks(), loaded)
+        .until(spawn.mesh(), spawn.epoch(), spawn.incarnation(), spawn.ranks(), loaded)
         .map(type -> start(spawn, type));
   }
 
@@ -271,17 +241,12 @@ final class ActorHost {
   // Stopping
 
   void stop(StopRanks order) {
-    obeyed(order)
-        .ifPresent(
-            group ->
-                group.stop(
-                    order.ranks(),
-                    Stop.graceful(Stop.requested(order.reason()), order.deadline())));
+    obeyed(order).ifPresent(group -> group.stop(order));
   }
 
   /** Gives ranks up at once; the deadline does not matter. */
   void kill(StopRanks order) {
-    obeyed(order).ifPresent(group -> group.kill(order.ranks(), Stop.killed(order.reason())));
+    obeyed(order).ifPresent(group -> group.kill(order));
   }
 
   private Optional<ActorGroup> obeyed(StopRanks order) {

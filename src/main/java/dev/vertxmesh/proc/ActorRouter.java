@@ -7,7 +7,6 @@ import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.proc.ActorGroup.Receivers;
-import dev.vertxmesh.proc.ProcAgent.AgentContext;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;

@@ -9,7 +9,6 @@ import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
-import dev.vertxmesh.proc.ProcAgent.AgentContext;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;

@@ -8,7 +8,6 @@ import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.proc.HeldLeases.Lease;
 import dev.vertxmesh.proc.HeldLeases.Outcome;
-import dev.vertxmesh.proc.ProcAgent.AgentContext;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.settings.MeshSettings;
 import java.time.Duration;

@@ -13,7 +13,6 @@ import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
-import dev.vertxmesh.proc.ActorHost.Stop;
 import dev.vertxmesh.proc.HeldLeases.Lease;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer;
@@ -84,24 +83,6 @@ public final class ProcAgent extends AgentVerticle {
   private Optional<RegistrationKeeper> registration = Optional.empty();
   private volatile Optional<Cause> endCause = Optional.empty();
   private boolean stopping;
-
-  /**
-   * What the parts of one agent share.
-   *
-   * @param forActors the Vertx that actors get
-   * @param context owns the state of the agent
-   * @param loops watches the event loops that carry actors
-   * @param inboxes counts what waits for actors
-   */
-  record AgentContext(
-      Vertx vertx,
-      SupervisedVertx forActors,
-      Context context,
-      Settings settings,
-      String proc,
-      EventBusClient client,
-      EventLoopMonitor loops,
-      Inboxes inboxes) {}
 
   /**
    * What a proc agent is started with.

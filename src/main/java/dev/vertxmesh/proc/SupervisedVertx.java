@@ -2,7 +2,6 @@ package dev.vertxmesh.proc;
 
 import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.model.Cause.ExceptionInfo;
-import dev.vertxmesh.proc.SupervisedActor.ActorType;
 import io.vertx.core.AbstractVerticle;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;

@@ -166,13 +166,16 @@ public final class AgentMessages {
    * Controller → agent: stop these ranks. Answered at once; each end is reported.
    *
    * @param ranks which of its ranks; ranks that the agent does not have are ignored
+   * @param incarnation the highest incarnation to stop, so that a late or duplicated request spares
+   *     newer instances; all if absent
    */
   public record StopRanks(
       String mesh,
       long epoch,
       Ranks ranks,
       String reason,
-      @JsonProperty("deadline-ms") Duration deadline)
+      @JsonProperty("deadline-ms") Duration deadline,
+      Optional<Long> incarnation)
       implements Order {
 
     public StopRanks {
@@ -180,6 +183,18 @@ public final class AgentMessages {
       ranks = Checks.someRanks(ranks);
       reason = Checks.line("reason", Checks.orElse(reason, "no reason given"));
       deadline = Checks.require("deadline-ms", deadline);
+    }
+
+    /** Creates a request that stops every incarnation of the ranks. */
+    public StopRanks(String mesh, long epoch, Ranks ranks, String reason, Duration deadline) {
+      this(mesh, epoch, ranks, reason, deadline, Optional.empty());
+    }
+
+    /** Whether this request applies to an instance of the given epoch and incarnation. */
+    public boolean covers(long instanceEpoch, long instanceIncarnation) {
+      return instanceEpoch == epoch
+          ? instanceIncarnation <= incarnation.orElse(Long.MAX_VALUE)
+          : instanceEpoch < epoch;
     }
   }
 

@@ -15,7 +15,7 @@ class PendingSpawnsTest {
 
   private final PendingSpawns spawns = new PendingSpawns();
   private final Promise<String> check = Promise.promise();
-  private final Future<String> spawn = spawns.until("scores", 7, Ranks.of(2, 3), check.future());
+  private final Future<String> spawn = spawns.until("scores", 7, 1, Ranks.of(2, 3), check.future());
 
   private void stop(String mesh, long epoch, Ranks ranks) {
     spawns.stop(new StopRanks(mesh, epoch, ranks, "enough", Duration.ofSeconds(1)));

@@ -8,7 +8,6 @@ import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.proc.HeldLeases.Lease;
-import dev.vertxmesh.proc.ProcAgent.AgentContext;
 import dev.vertxmesh.proc.TestActors.Obedient;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.AgentMessages.GetStates;

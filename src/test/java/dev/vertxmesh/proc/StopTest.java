@@ -6,18 +6,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
-import dev.vertxmesh.proc.ActorHost.Stop;
 import dev.vertxmesh.proc.TestActors.Obedient;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.AgentMessages.StopAll;
+import dev.vertxmesh.protocol.AgentMessages.StopRanks;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
 import dev.vertxmesh.protocol.ProcMessages.CastReply;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors.Threading;
 import java.time.Duration;
+import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -32,6 +33,24 @@ class StopTest {
   @AfterEach
   void close() {
     bench.close();
+  }
+
+  @Test
+  @DisplayName("A stop or kill of an earlier incarnation spares the current one")
+  void lateStop() {
+    bench.running(ProcBench.spawn(Obedient.class, 1));
+    stopUpTo(Action.STOP_ACTORS, 0);
+    stopUpTo(Action.KILL_ACTORS, 0);
+    assertThat(bench.state(1).status()).isEqualTo(Status.RUNNING);
+    stopUpTo(Action.STOP_ACTORS, 1);
+    bench.awaitStatus(1, Status.STOPPED);
+  }
+
+  private void stopUpTo(Action action, long incarnation) {
+    StopRanks stop =
+        new StopRanks(
+            ProcBench.MESH, 7, Ranks.of(1), "late", ProcBench.PATIENCE, Optional.of(incarnation));
+    ProcBench.get(bench.ask(action, stop, Ack.class));
   }
 
   @Test
