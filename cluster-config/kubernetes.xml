@@ -29,6 +29,8 @@
          max.no.heartbeat. Below 15 s a long garbage collection looks like a death; above 30 s failover is slow. -->
     <property name="hazelcast.heartbeat.interval.seconds">1</property>
     <property name="hazelcast.max.no.heartbeat.seconds">20</property>
+    <!-- If two members lose each other while both reach the oldest one, it removes one of them after so many more heartbeats. -->
+    <property name="hazelcast.partial.member.disconnection.resolution.heartbeat.count">5</property>
 
     <!-- Seconds that a starting member collects others before it joins. The default, 5, delays every start. Hosts that
          start at the same moment may form two clusters at 0; they merge a few seconds later (below). -->

@@ -30,7 +30,7 @@ public final class RestartAndKeepState {
         vertx
             .sharedData()
             .<Integer, JsonObject>getClusterWideMap("scores")
-            .compose(map -> map.put(mesh.rank(), state.put("token", mesh.incarnation())));
+            .compose(map -> map.put(mesh.rank(), state.put("token", mesh.fencingToken())));
     // end::state[]
     return kept;
   }

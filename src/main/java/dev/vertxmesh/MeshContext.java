@@ -74,10 +74,15 @@ public final class MeshContext {
   }
 
   /**
-   * Which life of this rank this is: a number that rises with each restart, and from one mesh to
-   * the next of the same name. Write it beside what this actor writes to a database, and refuse
-   * writes with a lower one: then an earlier life that was only frozen cannot overwrite anything.
+   * A number that is higher for each new instance of this rank: after a restart, after a failover,
+   * and in a later mesh of the same name. Store it with each write to a database, and reject writes
+   * with a lower one. Then an earlier instance that was only frozen cannot overwrite anything.
    */
+  public long fencingToken() {
+    return place.incarnation();
+  }
+
+  /** Identifies this instance of the rank; the same number as {@link #fencingToken()}. */
   public long incarnation() {
     return place.incarnation();
   }

@@ -40,6 +40,7 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
   Optional<Restart> restart = Optional.empty();
   Optional<EscapeAction> onEscape = Optional.empty();
   Optional<Integer> inbox = Optional.empty();
+  Optional<Boolean> fastFailover = Optional.empty();
   Optional<KeyMapping> keyMapping = Optional.empty();
 
   MeshSpec(MeshKind kind, String name) {
@@ -135,7 +136,7 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty(),
+        fastFailover,
         keyMapping);
   }
 }

@@ -54,6 +54,16 @@ public final class ProcSpec extends MeshSpec<ProcSpec> {
     return this;
   }
 
+  /**
+   * Replaces the procs of a lost host after about 20 seconds, without waiting for their lease. In
+   * return, a host kills them when it has not reached a majority for {@code mesh.quorum.timeout}.
+   * For {@link #resident() resident} meshes with a {@link #restart restart policy}.
+   */
+  public ProcSpec fastFailover() {
+    fastFailover = Optional.of(true);
+    return this;
+  }
+
   @Override
   ProcSpec self() {
     return this;

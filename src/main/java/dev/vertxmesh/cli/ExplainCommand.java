@@ -3,13 +3,16 @@ package dev.vertxmesh.cli;
 import static dev.vertxmesh.node.HostNode.clusterProperty;
 import static dev.vertxmesh.settings.MeshSettings.HANG_TIMEOUT;
 import static dev.vertxmesh.settings.MeshSettings.ORPHAN_TIMEOUT;
+import static dev.vertxmesh.settings.MeshSettings.QUORUM_TIMEOUT;
 import static dev.vertxmesh.settings.MeshSettings.SUPERVISION_POLL_FREQUENCY;
 
+import dev.vertxmesh.quorum.Voter;
 import dev.vertxmesh.settings.DurationText;
 import dev.vertxmesh.settings.Setting;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -18,7 +21,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "explain",
     description = {
-      "Shows after how long subscribers know of a fault at the latest, by the present settings.",
+      "Shows how long it takes at most to detect a fault and to fail over, by the present settings.",
       "If settings contradict each other, no host starts with them, and the exit code is 2."
     },
     footer = "  ${COMMAND-FULL-NAME} --set mesh.hang-timeout=5s")
@@ -52,7 +55,13 @@ final class ExplainCommand extends MeshCommand.NodeCommand {
   ExitCode run() {
     Settings settings = settings();
     List<Bound> bounds =
-        List.of(ofVerticle(settings), ofProc(settings), ofLoop(settings), ofHost(settings));
+        List.of(
+            ofVerticle(settings),
+            ofProc(settings),
+            ofLoop(settings),
+            ofHost(settings),
+            ofFastFailover(settings),
+            ofLeaseFailover(settings));
     if (json) {
       console.json(bounds.stream().map(Bound::json).toList());
     } else {
@@ -102,6 +111,30 @@ final class ExplainCommand extends MeshCommand.NodeCommand {
         Duration.ofSeconds(silence + heartbeat),
         "hazelcast.max.no.heartbeat.seconds = " + silence + " + a heartbeat of " + heartbeat + "s",
         "The cluster removes the silent member; if only its JVM is killed, it does so at once.");
+  }
+
+  /** A lost host is fenced once it has left the cluster and its quorum has expired. */
+  private static Bound ofFastFailover(Settings settings) {
+    Duration timeout = settings.get(QUORUM_TIMEOUT);
+    Duration expired = Voter.fencedAfter(timeout).plus(Voter.heartbeatInterval(timeout));
+    return new Bound(
+        "its singletons and controllers start elsewhere",
+        Collections.max(List.of(expired.plus(TRAVEL), ofHost(settings).within())),
+        "the later of 'a host is lost' and 6/5 of "
+            + written(QUORUM_TIMEOUT, settings)
+            + " + a heartbeat + 1s for messages",
+        "The host has killed its procs with fast failover by then; add the start of a JVM.");
+  }
+
+  private static Bound ofLeaseFailover(Settings settings) {
+    Duration lease = settings.get(ORPHAN_TIMEOUT);
+    Duration wait =
+        lease.plus(Collections.max(List.of(lease.dividedBy(2), Duration.ofSeconds(15))));
+    return new Bound(
+        "its other stop-first procs start elsewhere",
+        lease.isZero() ? lease : ofFastFailover(settings).within().plus(wait),
+        "the time above + " + written(ORPHAN_TIMEOUT, settings) + " + a margin",
+        "Their leases have expired by then; `mesh hosts forget` skips the wait.");
   }
 
   private static String written(Setting<Duration> setting, Settings settings) {

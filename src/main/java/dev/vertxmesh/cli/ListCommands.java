@@ -77,10 +77,9 @@ final class ListCommands {
   @Command(
       name = "hosts",
       description = {
-        "Lists the hosts of a cluster, and which others are silent: they left without a goodbye,",
-        "and may live on. The others go on with what was controlled there if they are more, or as",
-        "many and the oldest host is among them.",
-        "With `forget` a silent host counts no more: only say so if it is dead for good."
+        "Lists the hosts of a cluster, and names those that are unreachable but still count for the",
+        "quorum. `forget` declares a host dead: its vote is no longer needed, and its ranks are",
+        "replaced at once. Use it only for a host that is certainly down."
       },
       footer = {
         "  ${COMMAND-FULL-NAME} --cluster production",
@@ -94,7 +93,7 @@ final class ListCommands {
         paramLabel = "forget <host>",
         arity = "0..2",
         hideParamSyntax = true,
-        description = "A silent host that is dead.")
+        description = "An unreachable host that is dead.")
     private final List<String> words = new ArrayList<>();
 
     @Override

@@ -174,6 +174,11 @@ final class SpawnCommand {
     @Option(names = "--jvm-options", defaultValue = "", description = "The name of JVM options.")
     private String jvmOptions;
 
+    @Option(
+        names = "--fast-failover",
+        description = "Kills them on a host without quorum, to replace them after about 20 s.")
+    private boolean fastFailover;
+
     @Option(names = "--proc-setting", paramLabel = "<key=value>", description = "For the procs.")
     private final Map<String, String> settings = new LinkedHashMap<>();
 
@@ -181,6 +186,9 @@ final class SpawnCommand {
     ExitCode run() {
       JsonObject body = new JsonObject().put("hosts", hosts).put("settings", settings);
       body.put("class-path", new JsonArray(classPath)).put("jvm-options", jvmOptions);
+      if (fastFailover) {
+        body.put("fast-failover", true);
+      }
       return spawn("procs", procs, body);
     }
   }

@@ -42,6 +42,7 @@ final class Failover {
   private final PeriodicTask rounds;
   private final List<Registration> watches = new ArrayList<>();
   private final Set<String> resuming = new HashSet<>();
+  private final Set<String> blocked = new HashSet<>();
   private long retryTimer = Scheduler.NO_TIMER;
 
   Failover(ControllerNode node, Settings settings) {
@@ -70,6 +71,7 @@ final class Failover {
     health.start();
     rounds.start();
     watches.add(registry.membership().watch(this::onMembership));
+    watches.add(node.quorum().watch(this::sweep));
     return sweep().otherwiseEmpty();
   }
 
@@ -113,7 +115,7 @@ final class Failover {
     sweep();
   }
 
-  /** Looks for meshes whose controller ran on a node that has left. */
+  /** Looks for meshes whose controller ran on a node that has left or is fenced. */
   Future<?> sweep() {
     return node.quorum()
         .review()
@@ -124,21 +126,32 @@ final class Failover {
                     .nodes()
                     .compose(
                         nodes ->
-                            recover(
-                                meshes.stream()
-                                    .filter(mesh -> !nodes.contains(mesh.node()))
-                                    .toList())))
+                            recover(meshes.stream().filter(mesh -> isLost(mesh, nodes)).toList())))
         .onFailure(failure -> LOG.warn("cannot fail over controllers: {}", failure.getMessage()));
   }
 
+  private boolean isLost(MeshRecord mesh, Set<String> nodes) {
+    return !nodes.contains(mesh.node()) || isFenced(mesh);
+  }
+
+  private boolean isFenced(MeshRecord mesh) {
+    Quorum quorum = node.quorum();
+    return mesh.takeovers().isPresent()
+        && quorum.fencesItself(mesh.node())
+        && !quorum.mayStillControl(mesh.node());
+  }
+
   private Future<?> recover(List<MeshRecord> lost) {
-    if (lost.isEmpty() || health.maySeeDepartures()) {
-      return Future.join(lost.stream().map(this::recover).toList());
+    if (!lost.isEmpty()) {
+      node.scheduler().cancel(retryTimer);
+      retryTimer = node.scheduler().after(health.limits().hold(), this::sweep);
     }
-    // This node was frozen or partitioned: nodes seem to have left that have not.
-    node.scheduler().cancel(retryTimer);
-    retryTimer = node.scheduler().after(health.limits().hold(), this::sweep);
-    return Future.succeededFuture();
+    // After a freeze or a merge of this node, others seem to have left that have not.
+    return Future.join(
+        lost.stream()
+            .filter(mesh -> isFenced(mesh) || health.maySeeDepartures())
+            .map(this::recover)
+            .toList());
   }
 
   private Future<Void> recover(MeshRecord mesh) {
@@ -156,12 +169,16 @@ final class Failover {
   private boolean isSuccessor(MeshRecord mesh) {
     Quorum quorum = node.quorum();
     if (!quorum.holds()) {
-      LOG.warn("cannot fail over mesh {}: no quorum, {}", mesh.name(), quorum.reason());
+      if (blocked.add(mesh.name())) {
+        LOG.warn("cannot fail over mesh {}: no quorum, {}", mesh.name(), quorum.reason());
+      }
       return false;
     }
-    return successor(mesh.name(), quorum.voters().stream())
-        .filter(registry.membership().localNode()::equals)
-        .isPresent();
+    blocked.clear();
+    return !quorum.mayStillControl(mesh.node())
+        && successor(mesh.name(), quorum.voters().stream())
+            .filter(registry.membership().localNode()::equals)
+            .isPresent();
   }
 
   private Future<Void> resume(MeshRecord mesh, SavedMesh saved) {

@@ -8,8 +8,6 @@ import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
-import dev.vertxmesh.registry.Majority;
-import dev.vertxmesh.registry.Majority.Voter;
 import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
@@ -21,11 +19,9 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,7 +37,7 @@ public final class MeshSpawnService extends VerticleBase {
   private final String host;
   private final List<ActionConsumer> consumers = new ArrayList<>();
   private Optional<Failover> failover = Optional.empty();
-  private Optional<Voter> voter = Optional.empty();
+
   private Optional<Registration> membership = Optional.empty();
 
   public record SpawnedMesh(MeshState state, MeshRecord record) {}
@@ -92,38 +88,33 @@ public final class MeshSpawnService extends VerticleBase {
     membership = Optional.of(registry.membership().watch(this::onMembership));
     return orders
         .open()
-        .compose(open -> host.isEmpty() ? Future.succeededFuture() : vote(registry, settings));
+        .compose(
+            open -> host.isEmpty() ? Future.succeededFuture() : startFailover(registry, settings));
   }
 
   private Future<MeshState> spawn(SpawnMesh spec, Settings settings) {
     return spawn(vertx, spec, settings, Optional.empty()).map(SpawnedMesh::state);
   }
 
-  /** From now on this host takes over controllers, and counts when it is decided who does. */
-  private Future<?> vote(Registry registry, Settings settings) {
+  /** From now on this host takes over controllers. */
+  private Future<?> startFailover(Registry registry, Settings settings) {
     Membership cluster = registry.membership();
     Failover controllers = new Failover(new VertxNode(vertx), settings);
     failover = Optional.of(controllers);
-    Voter record = new Voter(host, cluster.localNode(), cluster.localAddress(), Instant.now());
+
     ActionConsumer orders =
         ActionConsumer.at(vertx, Addresses.spawn(cluster.localNode()))
             .on(Action.SPAWN_MESH, SpawnMesh.class, spec -> spawn(spec, settings))
             .on(Action.TAKE_OVER, MeshQuery.class, controllers::onHandover);
-    voter = Optional.of(record);
+
     consumers.add(orders);
-    return orders
-        .open()
-        .compose(open -> Majority.of(vertx).join(record))
-        .compose(joined -> controllers.start());
+    return orders.open().compose(open -> controllers.start());
   }
 
   /** The cluster may have forgotten the address. */
   private void onMembership(MembershipChange change) {
     if (change.addressesForgotten()) {
       consumers.forEach(this::reopen);
-    }
-    if (change.entriesForgotten()) {
-      voter.ifPresent(record -> Majority.of(vertx).join(record));
     }
   }
 
@@ -137,10 +128,6 @@ public final class MeshSpawnService extends VerticleBase {
   public Future<?> stop() {
     membership.ifPresent(Registration::close);
     failover.ifPresent(Failover::stop);
-    return Future.join(
-        Stream.concat(
-                consumers.stream().map(ActionConsumer::close),
-                voter.stream().map(record -> Majority.of(vertx).leave(record)))
-            .toList());
+    return Future.join(consumers.stream().map(ActionConsumer::close).toList());
   }
 }

@@ -7,8 +7,8 @@ import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.registry.HostRecord;
-import dev.vertxmesh.registry.Majority;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
@@ -38,7 +38,7 @@ record VertxNode(Vertx vertx, Scheduler scheduler, MeshRegistry registry)
 
   @Override
   public Quorum quorum() {
-    return Majority.of(vertx);
+    return NodeQuorum.of(vertx);
   }
 
   @Override

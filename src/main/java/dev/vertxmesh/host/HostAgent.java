@@ -28,7 +28,6 @@ import dev.vertxmesh.protocol.HostMessages.ReadLog;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.HostRecord;
-import dev.vertxmesh.registry.Majority;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
@@ -188,7 +187,7 @@ public final class HostAgent extends AgentVerticle {
                         procs -> {
                           leftovers += procs;
                           Host starting = new Host(options, directory);
-                          return starting.registration.begin().onSuccess(known -> begun(starting));
+                          return starting.join().onSuccess(known -> begun(starting));
                         })
                     .recover(
                         failure ->
@@ -293,6 +292,23 @@ public final class HostAgent extends AgentVerticle {
           .on(Action.DRILL, Drill.class, diagnostics::onDrill);
     }
 
+    /** Claims the name of the host, then its vote. */
+    Future<Void> join() {
+      return registration
+          .begin()
+          .compose(
+              claimed ->
+                  directory
+                      .joinQuorum(options, runner.fencer()::onLease)
+                      .recover(
+                          failure -> deregister().transform(left -> Future.failedFuture(failure))));
+    }
+
+    private Future<?> deregister() {
+      return Future.join(registration.end(), directory.leaveQuorum())
+          .onComplete(left -> runner.fencer().stop());
+    }
+
     void begin() {
       settings.warnings().forEach(LOG::warn);
       heartbeats.start();
@@ -304,7 +320,7 @@ public final class HostAgent extends AgentVerticle {
                   record.name(),
                   record.maxProcs(),
                   leftovers,
-                  () -> directory.majority().holds(),
+                  directory::hasQuorum,
                   () -> usage.samples(context));
       LOG.info(
           "host {}: starting → running: takes up to {} procs; their logs are in {}",
@@ -328,6 +344,7 @@ public final class HostAgent extends AgentVerticle {
     }
 
     private Future<List<ProcPlan>> plan(SpawnProcs request) {
+      runner.fencer().requireQuorum(request);
       return obstacle()
           .compose(
               obstacle ->
@@ -351,7 +368,6 @@ public final class HostAgent extends AgentVerticle {
     }
 
     private HostState describe() {
-      Majority.Verdict majority = directory.majority();
       return new HostState(
           record.name(),
           record.node(),
@@ -364,8 +380,8 @@ public final class HostAgent extends AgentVerticle {
           planner.options().jvmOptions().keySet().stream().sorted().toList(),
           procs.describe(),
           leftovers,
-          majority.holds(),
-          majority.silent().stream().map(Majority.Voter::name).toList());
+          directory.hasQuorum(),
+          directory.unreachableHosts());
     }
 
     /** Ends all procs for good, and takes none any more. */
@@ -398,7 +414,7 @@ public final class HostAgent extends AgentVerticle {
       Duration patience = settings.get(MeshSettings.NOTICE_TIMEOUT);
       Future<Void> told = procs.reporter().quiet();
       return Deadlines.within(vertx, patience, "reporting the last states", told)
-          .transform(done -> registration.end())
+          .transform(done -> deregister())
           .transform(closed -> launcher.close());
     }
   }

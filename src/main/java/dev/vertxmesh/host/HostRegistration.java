@@ -4,19 +4,22 @@ import dev.vertxmesh.agent.RegistrationKeeper;
 import dev.vertxmesh.host.LaunchPlanner.JoinInfo;
 import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.QuorumLease;
+import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.registry.AttachedNodes;
 import dev.vertxmesh.registry.AttachedNodes.Attachment;
 import dev.vertxmesh.registry.HostRecord;
-import dev.vertxmesh.registry.Majority;
 import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.storage.StateDirectory;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -168,14 +171,31 @@ final class HostRegistration {
       return registry().hosts().remove(host);
     }
 
-    /** Whether this side of the cluster may act, as far as is known now. */
-    Majority.Verdict majority() {
-      return Majority.of(vertx).verdict();
+    /** Makes the host a voter; {@code leases} is called each time its quorum is extended. */
+    Future<Void> joinQuorum(HostAgentOptions options, Consumer<QuorumLease> leases) {
+      // The hosts of one machine reboot together, so their voter list need not survive that.
+      Path state =
+          isLoopback()
+              ? options.directory().resolve("voters").resolve(options.name())
+              : StateDirectory.of(options.settings(), joinInfo().clusterName(), options.name());
+      return NodeQuorum.of(vertx).join(options.name(), state, options.settings(), leases);
+    }
+
+    Future<?> leaveQuorum() {
+      return NodeQuorum.of(vertx).leave();
+    }
+
+    boolean hasQuorum() {
+      return NodeQuorum.of(vertx).holds();
+    }
+
+    List<String> unreachableHosts() {
+      return NodeQuorum.of(vertx).unreachable();
     }
 
     /** That host is dead for good; false if it is not silent. */
     Future<Boolean> forget(String silent) {
-      return Majority.of(vertx).forget(silent);
+      return NodeQuorum.of(vertx).forget(silent);
     }
 
     /** Tells the controller of a mesh, also while another host takes it over. */

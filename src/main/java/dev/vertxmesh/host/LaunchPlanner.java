@@ -305,6 +305,7 @@ final class LaunchPlanner {
         request.epoch(),
         request.incarnation(),
         version,
+        request.fastFailover().orElse(false),
         change.apply(launch));
   }
 
@@ -361,6 +362,7 @@ final class LaunchPlanner {
       long epoch,
       long incarnation,
       String version,
+      boolean fastFailover,
       LaunchPlan launch) {
 
     /** For people: "rank 3 of procs". */

@@ -1,6 +1,8 @@
 package dev.vertxmesh.host;
 
 import dev.vertxmesh.agent.Deadlines;
+import dev.vertxmesh.agent.PeriodicTask.Ticker;
+import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.host.LaunchPlanner.ProcPlan;
 import dev.vertxmesh.process.LaunchedProcess;
 import dev.vertxmesh.protocol.Action;
@@ -9,6 +11,7 @@ import dev.vertxmesh.protocol.AgentMessages.StopAll;
 import dev.vertxmesh.protocol.ControlMessage;
 import dev.vertxmesh.protocol.ControlMessage.Verb;
 import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.QuorumLease;
 import dev.vertxmesh.registry.AttachedNodes.Attachment;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.settings.MeshSettings;
@@ -47,6 +50,7 @@ final class ProcRunner implements ProcLauncher {
   private final ExitReporter exits;
   private final HeartbeatMonitor heartbeats;
   private final ProcDiagnostics diagnostics;
+  private final ProcFencer fencer;
   private final Duration exitTimeout;
   private final Duration terminateTimeout;
   private final ConcurrencyLimit starts;
@@ -70,10 +74,21 @@ final class ProcRunner implements ProcLauncher {
     this.exits = new ExitReporter(vertx, procs, settings);
     this.heartbeats = heartbeats;
     this.diagnostics = diagnostics;
+    this.fencer =
+        new ProcFencer(
+            Scheduler.of(vertx, Ticker.sinceBoot()), procs, this::kill, ProcRunner::send);
     this.exitTimeout = settings.get(MeshSettings.PROCESS_EXIT_TIMEOUT);
     this.terminateTimeout = settings.get(MeshSettings.PROCESS_TERMINATE_TIMEOUT);
     this.starts = new ConcurrencyLimit(settings.get(MeshSettings.HOST_LAUNCH_CONCURRENCY));
     this.ends = new ConcurrencyLimit(settings.get(MeshSettings.TERMINATE_CONCURRENCY));
+  }
+
+  ProcFencer fencer() {
+    return fencer;
+  }
+
+  private static void send(LaunchedProc proc, QuorumLease lease) {
+    proc.process().ifPresent(process -> process.send(lease.message()));
   }
 
   /** Launches it when fewer than the limit are starting, unless it was stopped before. */
@@ -116,6 +131,7 @@ final class ProcRunner implements ProcLauncher {
     process.remains().onSuccess(remains -> exits.exited(proc, process, remains));
     return process
         .ready()
+        .onSuccess(address -> fencer.onReady(proc))
         .compose(address -> node.enter(record(proc, process, node.node(), address)))
         .transform(
             ready -> {

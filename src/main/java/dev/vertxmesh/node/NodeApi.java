@@ -16,7 +16,8 @@ import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
-import dev.vertxmesh.registry.Majority;
+import dev.vertxmesh.quorum.NodeQuorum;
+import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.settings.AdminSettings;
 import dev.vertxmesh.settings.DurationText;
@@ -174,7 +175,7 @@ final class NodeApi {
             new Check("member", () -> Future.succeededFuture(ended(hazelcast)))),
         List.of(
             new Check("work", agent::refusal),
-            new Check("majority", () -> Majority.of(vertx).review().map(NodeApi::missing)),
+            new Check("majority", () -> missing(NodeQuorum.of(vertx))),
             new Check("registry", () -> unregistered(vertx, agent.name())),
             new Check("cluster", () -> Future.succeededFuture(inactive(hazelcast))),
             new Check(
@@ -208,10 +209,12 @@ final class NodeApi {
                     : Optional.of("the registry does not know host '" + host + "' here"));
   }
 
-  private static Optional<String> missing(Majority.Verdict majority) {
-    return majority.holds()
-        ? Optional.empty()
-        : Optional.of(majority.reason() + ": the others may go on with what is controlled here");
+  private static Future<Optional<String>> missing(Quorum quorum) {
+    return quorum
+        .review()
+        .map(
+            current ->
+                quorum.holds() ? Optional.empty() : Optional.of("no quorum: " + quorum.reason()));
   }
 
   /** Another member, or an operator of Hazelcast, can shut it down: it never comes back. */

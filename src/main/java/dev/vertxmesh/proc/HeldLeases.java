@@ -74,6 +74,13 @@ public final class HeldLeases {
     return present != null && present.epoch() == epoch ? Outcome.RENEWED : Outcome.GRANTED;
   }
 
+  /** Renews the lease of {@code mesh} on behalf of its holder, unless it has already lapsed. */
+  public void renew(String mesh, Duration now) {
+    find(mesh)
+        .filter(lease -> !lease.lapsed(now))
+        .ifPresent(lease -> leases.put(mesh, lease.until(now.plus(lease.length()), false)));
+  }
+
   /** The epoch below which nobody is obeyed about {@code mesh}; none if there was none lately. */
   public Optional<Long> obeyed(String mesh, Duration now) {
     past.values().removeIf(one -> now.compareTo(one.until()) > 0);

@@ -63,6 +63,10 @@ final class LeaseMonitor {
     checkSooner();
   }
 
+  void renew(String mesh) {
+    leases.renew(mesh, ticker.now());
+  }
+
   static Cause lapsed(Lease lease) {
     return Cause.of(
         DetectedBy.LEASE,

@@ -465,6 +465,11 @@ public final class ProcAgent extends AgentVerticle {
     return endCause.filter(cause -> cause.learned() == DetectedBy.REQUEST).isPresent();
   }
 
+  /** Renews the leases of meshes whose controllers are failing over. From any thread. */
+  void renewLeases(List<String> meshes) {
+    context.runOnContext(turn -> meshes.forEach(leases::renew));
+  }
+
   /** Stops all actors; a JVM that a host started then ends. From any thread. */
   void end(String reason, Duration deadline) {
     context.runOnContext(turn -> stopActors(Stop.graceful(Stop.requested(reason), deadline)));

@@ -1,6 +1,7 @@
 package dev.vertxmesh.proc;
 
 import dev.vertxmesh.agent.Contexts;
+import dev.vertxmesh.agent.Fence;
 import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.process.ControlSocket;
@@ -9,6 +10,7 @@ import dev.vertxmesh.protocol.ControlMessage;
 import dev.vertxmesh.protocol.ControlMessage.ThreadDumpPart;
 import dev.vertxmesh.protocol.ControlMessage.Verb;
 import dev.vertxmesh.protocol.ProcMessages.ProcBootstrap;
+import dev.vertxmesh.protocol.QuorumLease;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.DeploymentOptions;
@@ -23,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -44,6 +47,8 @@ public final class ProcMain {
   private final Map<String, String> environment;
   private final Jvm jvm;
   private final Function<Vertx, ProcRegistration> directories;
+  private final Ticker clock = Ticker.sinceBoot();
+  private final Fence fence = new Fence(clock, this::onQuorumExpired);
   private final AtomicBoolean hostGone = new AtomicBoolean();
   private final CountDownLatch ended = new CountDownLatch(1);
   private final Promise<ProcAgent> agent = Promise.promise();
@@ -128,6 +133,9 @@ public final class ProcMain {
 
   void begin() {
     if (connect()) {
+      if (bootstrap.fastFailover().orElse(false)) {
+        watchFence();
+      }
       node.join(text -> say(Verb.CLUSTER, text)).compose(this::deploy).onComplete(agent);
       agent
           .future()
@@ -174,11 +182,41 @@ public final class ProcMain {
   /** Runs on the control socket's own thread: it answers while every event loop is blocked. */
   private void onMessage(ControlMessage message) {
     ThreadDumpPart.of(message).filter(ThreadDumpPart::asks).ifPresent(this::tellThreads);
+    QuorumLease.of(message).ifPresent(this::onLease);
     switch (message.verb()) {
       case CLUSTER -> node.hear(message.text());
       case STOP -> stop(message.text());
       default -> LOG.debug("the host says: {}", message);
     }
+  }
+
+  private void onLease(QuorumLease lease) {
+    if (bootstrap.fastFailover().orElse(false)) {
+      fence.extend(lease.deadline());
+    }
+    if (!lease.failingOver().isEmpty() && clock.now().compareTo(lease.deadline()) < 0) {
+      agent.future().onSuccess(deployed -> deployed.renewLeases(lease.failingOver()));
+    }
+  }
+
+  /** Uses a thread of its own, so that neither the host nor an event loop has to be working. */
+  private void watchFence() {
+    Thread watching =
+        new Thread(
+            () -> {
+              while (ended.getCount() > 0) {
+                fence.check();
+                LockSupport.parkNanos(Fence.CHECK_INTERVAL.toNanos());
+              }
+            },
+            "mesh-fence");
+    watching.setDaemon(true);
+    watching.start();
+  }
+
+  private void onQuorumExpired() {
+    LOG.error("this proc exits at once: its host has lost quorum, and its mesh uses fast failover");
+    jvm.endGroup();
   }
 
   private void stop(String reason) {

@@ -57,6 +57,8 @@ public enum Action {
   // to spawn services
   SPAWN_MESH,
   TAKE_OVER,
+  // between hosts
+  CONFIRM_QUORUM,
   // to subscribers and owners
   NOTICE;
 

@@ -43,6 +43,11 @@ public final class Addresses {
     return ROOT + "results";
   }
 
+  /** Where the host on that node receives the heartbeats of other hosts. */
+  public static String quorum(String node) {
+    return ROOT + "quorum." + node;
+  }
+
   public static String hub(String node) {
     return ROOT + "hub." + node;
   }
@@ -57,6 +62,7 @@ public final class Addresses {
     return address.startsWith(spawn())
         || address.startsWith(host(""))
         || address.startsWith(registry(""))
+        || address.startsWith(quorum(""))
         || (address.startsWith(proc("")) && !address.equals(proc(proc)));
   }
 

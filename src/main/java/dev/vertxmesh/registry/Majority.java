@@ -20,11 +20,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Whether the hosts that see each other may act for the whole cluster: take over controllers, and
- * go on with those that others could take over. So at most one side of a cut does. Every host has
- * the whole list of hosts, also when it is cut off.
+ * The quorum rule of hosts that send no heartbeats: a majority of the listed hosts are members, and
+ * a host whose machine refuses connections counts as dead. Every host is listed here, so that older
+ * ones count it.
  */
 public final class Majority implements Quorum, Shareable {
 
@@ -42,7 +43,20 @@ public final class Majority implements Quorum, Shareable {
    * @param address where its member listens, as {@code host:port}
    * @param since by its own clock
    */
-  public record Voter(String name, String node, String address, Instant since) {}
+  public record Voter(String name, String node, String address, Instant since) {
+
+    /**
+     * A host that sends heartbeats, marked by a zero before its port. An extra field would not do:
+     * older hosts remove an entry only if it equals their own encoding of it.
+     */
+    public static Voter current(String name, String node, String address, Instant since) {
+      return new Voter(name, node, address.replaceFirst(":(\\d+)$", ":0$1"), since);
+    }
+
+    boolean isOlder() {
+      return !address.startsWith(":0", address.lastIndexOf(':'));
+    }
+  }
 
   /**
    * What a host knows of the others.
@@ -50,6 +64,15 @@ public final class Majority implements Quorum, Shareable {
    * @param silent the hosts that left without a goodbye, and may live on
    */
   public record Verdict(boolean holds, List<Voter> present, List<Voter> silent) {
+
+    public Stream<Voter> all() {
+      return Stream.concat(present.stream(), silent.stream());
+    }
+
+    /** Whether a host that knows only this rule may be running. */
+    public boolean hasOlderHosts() {
+      return all().anyMatch(Voter::isOlder);
+    }
 
     /** For people; "" if no host is silent. */
     public String reason() {
@@ -157,7 +180,8 @@ public final class Majority implements Quorum, Shareable {
             });
   }
 
-  private Future<Verdict> look() {
+  /** Updates the verdict without probing silent hosts. */
+  public Future<Verdict> look() {
     return storedVoters()
         .map(voters -> judge(voters, registry.membership()::isPresent))
         .onSuccess(found -> verdict = found);

@@ -86,6 +86,14 @@ public final class Membership implements Members {
     return !dataAddresses().isEmpty();
   }
 
+  /** The members that hold data; every host is one of them. */
+  public List<String> dataNodes() {
+    return source.view().members().stream()
+        .filter(member -> member.data() && !member.node().isEmpty())
+        .map(Member::node)
+        .toList();
+  }
+
   /** Where the members that hold data listen, as {@code host:port}: new members join them. */
   public List<String> dataAddresses() {
     return source.view().members().stream().filter(Member::data).map(Member::address).toList();

@@ -27,6 +27,19 @@ public interface Quorum {
    */
   Optional<Duration> fencedFor(String node);
 
+  /**
+   * Whether the host on {@code node} is known to kill its procs with fast failover when its quorum
+   * expires. If not, their leases have to expire before they are replaced.
+   */
+  default boolean fencesItself(String node) {
+    return false;
+  }
+
+  /** Whether controllers on {@code node} may still act, although it has left the cluster. */
+  default boolean mayStillControl(String node) {
+    return false;
+  }
+
   /** Brings the answers up to date with the membership. */
   Future<?> review();
 

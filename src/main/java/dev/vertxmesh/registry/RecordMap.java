@@ -181,6 +181,11 @@ public final class RecordMap<R> implements Records<R> {
             });
   }
 
+  /** The records that this node knows without asking the cluster; none before its first read. */
+  public List<R> cached() {
+    return known.all().orElse(List.of());
+  }
+
   private Optional<List<R>> known(Verb verb, Collection<String> keys) {
     return (verb == Verb.LIST ? known.all() : known.get(keys)).map(this::sorted);
   }

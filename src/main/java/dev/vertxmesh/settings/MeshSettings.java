@@ -423,6 +423,18 @@ public final class MeshSettings {
               "Whether a node without keys may listen to other machines.",
               "true: whoever reaches its ports can run programs on all machines of the cluster.");
 
+  public static final Setting<Duration> QUORUM_TIMEOUT =
+      declare("mesh.quorum.timeout", duration(), "15s")
+          .means(
+              "A host that no majority has confirmed for so long kills its fast-failover procs.",
+              "Short: a pause restarts singletons. Long: they and controllers fail over late.");
+
+  public static final Setting<Integer> QUORUM_INITIAL_HOSTS =
+      declare("mesh.quorum.initial-hosts", integer(1, 1000), "1")
+          .means(
+              "How many hosts without a stored voter list it takes to form a new cluster.",
+              "1: a partitioned host with an empty disk forms its own. High: no quorum until then.");
+
   // Traces
   public static final Setting<Boolean> TRACING =
       declare("mesh.tracing", bool(), "false")

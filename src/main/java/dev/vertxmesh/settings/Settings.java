@@ -27,6 +27,8 @@ public final class Settings {
       Pattern.compile("(?<!\\S)(-(?:D|javaagent:|agentlib:|agentpath:)[^\\s=]*=)\\S+");
 
   private static final int POLLS_PER_LEASE = 3;
+
+  private static final Duration SHORTEST_QUORUM_TIMEOUT = Duration.ofSeconds(5);
   private static final int MOST_PROBLEMS = 20;
 
   private final List<SettingsLayer> layers;
@@ -176,6 +178,13 @@ public final class Settings {
    * @throws IllegalArgumentException with the settings and numbers concerned, and what to do
    */
   public void requireSound() {
+    if (get(MeshSettings.QUORUM_TIMEOUT).compareTo(SHORTEST_QUORUM_TIMEOUT) < 0) {
+      throw new IllegalArgumentException(
+          "%s leaves procs too little time to exit before they are replaced. Raise it to %s or more."
+              .formatted(
+                  written(MeshSettings.QUORUM_TIMEOUT),
+                  DurationText.spoken(SHORTEST_QUORUM_TIMEOUT)));
+    }
     Duration polls = get(MeshSettings.SUPERVISION_POLL_FREQUENCY).multipliedBy(POLLS_PER_LEASE);
     Duration lease = get(MeshSettings.ORPHAN_TIMEOUT);
     if (!lease.isZero() && lease.compareTo(polls) < 0) {

@@ -120,6 +120,7 @@ final class LocalCommandsTest {
     assertThat(mesh.runAlone("explain", "--set", "mesh.hang-timeout=4s")).isZero();
     assertThat(mesh.stdout())
         .contains("a proc is killed: 11s", "an event loop hangs: 7s", "a host is lost: 17s")
+        .contains("its singletons and controllers start elsewhere: 20s")
         .contains("= 3/2 of mesh.hang-timeout = 4s + 1s for messages");
   }
 

@@ -10,14 +10,19 @@ import dev.vertxmesh.model.Status;
 import dev.vertxmesh.node.TestCluster;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.registry.ControllerRecord;
+import dev.vertxmesh.registry.Majority;
+import dev.vertxmesh.registry.Majority.Voter;
+import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.MeshRecord;
 import io.vertx.core.Completable;
 import io.vertx.core.Vertx;
 import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -31,6 +36,7 @@ class TakeoverTest {
   @RegisterExtension final ControllerTestSupport mesh = new ControllerTestSupport();
 
   private Vertx first;
+  private Voter voter;
   private FakeProc proc;
   private FakeSubscriber subscriber;
 
@@ -40,11 +46,19 @@ class TakeoverTest {
     first = mesh.guestHost();
     proc = mesh.procMesh("workers", "hosts=1,procs=1", mesh.host("alpha")).get(0);
     TestCluster.await(mesh.vertx().deployVerticle(new MeshSpawnService(mesh.settings(), "alpha")));
+    Membership cluster = mesh.registry().membership();
+    voter = new Voter("alpha", cluster.localNode(), cluster.localAddress(), Instant.now());
+    TestCluster.await(Majority.of(mesh.vertx()).join(voter));
     Order order = Order.actors("scores", "workers").each("actors=3").put("restart", "on-failure");
     TestCluster.await(
         MeshSpawnService.spawn(first, order.spec(), mesh.settings(), Optional.empty()));
     subscriber = mesh.hub();
     subscriber.subscribesTo("scores");
+  }
+
+  @AfterEach
+  void leave() {
+    TestCluster.await(Majority.of(mesh.vertx()).leave(voter));
   }
 
   private MeshRecord record() {

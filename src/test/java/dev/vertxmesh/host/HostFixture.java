@@ -22,9 +22,9 @@ import dev.vertxmesh.protocol.AgentMessages.StopRanks;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.HostState;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
+import dev.vertxmesh.protocol.QuorumLease;
 import dev.vertxmesh.registry.AttachedNodes.Attachment;
 import dev.vertxmesh.registry.HostRecord;
-import dev.vertxmesh.registry.Majority;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.ProcRecord;
@@ -347,8 +347,23 @@ final class HostFixture implements AutoCloseable {
     }
 
     @Override
-    public Majority.Verdict majority() {
-      return new Majority.Verdict(true, List.of(), List.of());
+    Future<Void> joinQuorum(HostAgentOptions options, Consumer<QuorumLease> leases) {
+      return Future.succeededFuture();
+    }
+
+    @Override
+    Future<?> leaveQuorum() {
+      return Future.succeededFuture();
+    }
+
+    @Override
+    boolean hasQuorum() {
+      return true;
+    }
+
+    @Override
+    List<String> unreachableHosts() {
+      return List.of();
     }
 
     @Override

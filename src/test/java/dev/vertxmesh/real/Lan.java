@@ -88,6 +88,24 @@ final class Lan implements AutoCloseable {
       bridge.ip("link set port" + number + " up");
     }
 
+    /**
+     * Applies an nftables verdict, such as drop or reject, to TCP between this and {@code peer}.
+     */
+    void block(String peer, String verdict) {
+      String rule =
+          "add chain ip firewall %1$s { type filter hook %1$s priority 0; }; add rule ip firewall %1$s ip %2$s %3$s ip protocol tcp %4$s;";
+      run(
+          space.command(
+              "nft",
+              "add table ip firewall;",
+              rule.formatted("input", "saddr", peer, verdict),
+              rule.formatted("output", "daddr", peer, verdict)));
+    }
+
+    void unblock() {
+      run(space.command("nft", "delete table ip firewall"));
+    }
+
     /** From now on it reaches only the others to which that happened. */
     void strand() {
       bridge.ip("link set port" + number + " master " + ISLAND);
@@ -117,8 +135,16 @@ final class Lan implements AutoCloseable {
 
   /** Whether this JVM may make network namespaces, and finds the command {@code ip}. */
   static boolean isPermitted() {
+    return succeeds("unshare --net ip -V");
+  }
+
+  static boolean hasFirewall() {
+    return succeeds("unshare --net nft list ruleset");
+  }
+
+  private static boolean succeeds(String command) {
     try {
-      return start(words("unshare --net ip -V")).waitFor() == 0;
+      return start(words(command)).waitFor() == 0;
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       return false;

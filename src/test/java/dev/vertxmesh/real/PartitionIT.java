@@ -8,35 +8,25 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.ActorSpec;
 import dev.vertxmesh.Mesh;
-import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.ProcMesh;
 import dev.vertxmesh.ProcSpec;
 import dev.vertxmesh.model.MeshEvent.Kind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
-import dev.vertxmesh.node.ClientNode;
 import dev.vertxmesh.real.RealActors.Diarist;
 import dev.vertxmesh.real.RealActors.Obedient;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.Registry;
-import dev.vertxmesh.security.KeyFile;
-import dev.vertxmesh.settings.Settings;
-import dev.vertxmesh.settings.SettingsLayer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
@@ -143,7 +133,7 @@ class PartitionIT {
               .put("config", new JsonObject().put(RealActors.DIARY, diary.toString()));
       for (JsonObject order : List.of(procs, actors)) {
         order.put("restart", "on-failure").put("lease-ms", LONG_LEASE.toMillis());
-        RealCluster.spawnAt(cluster.client.vertx(), "host-" + (hosts - 1), order);
+        RealCluster.spawnAt(cluster.vertx(), "host-" + (hosts - 1), order);
       }
       ActorMesh settlers = await(cluster.mesh().findActors("settlers"));
 
@@ -258,122 +248,5 @@ class PartitionIT {
     assertThat(procs).allMatch(proc -> nodes.contains(proc.node()));
     assertThat(meshes).allMatch(one -> nodes.contains(one.node()));
     assertThat(running).isSubsetOf(meshes.stream().map(MeshRecord::name).toList());
-  }
-
-  /**
-   * A cluster on a {@link Lan}: a host {@code host-0} and so on, one on each machine, and a client
-   * in this JVM. Its configuration is that for several machines, only faster to judge and to merge.
-   */
-  private static final class LanCluster implements AutoCloseable {
-
-    private static final int PORT = 5701;
-
-    private final Lan lan;
-    private final Path directory;
-    private final Map<String, String> settings = new HashMap<>();
-    private final List<TestJvm> hosts = new ArrayList<>();
-    private ClientNode client;
-
-    private LanCluster(Lan lan, Path directory, int count) {
-      this.lan = lan;
-      this.directory = directory;
-      settings.put(
-          "mesh.cluster.config",
-          RealCluster.quickConfiguration("lan.xml", 5, directory).toString());
-      settings.put("mesh.cluster.name", "lan-" + UUID.randomUUID());
-      settings.put("mesh.cluster.keys", makeKeys(directory).toString());
-      settings.put(
-          "mesh.cluster.members",
-          String.join(
-              ",",
-              IntStream.range(0, count)
-                  .mapToObj(index -> lan.machine(index).address() + ":" + PORT)
-                  .toList()));
-      settings.put("mesh.spawn.allow", "dev.vertxmesh.");
-      settings.put("mesh.registry.reconcile-interval", "2s");
-    }
-
-    private static Path makeKeys(Path directory) {
-      try {
-        return KeyFile.make(directory.resolve(UUID.randomUUID() + ".p12"));
-      } catch (IOException failure) {
-        throw new UncheckedIOException(failure);
-      }
-    }
-
-    /** Starts hosts, one on each of so many machines; their files go to {@code directory}. */
-    static LanCluster start(int hosts, Path directory) {
-      LanCluster cluster = new LanCluster(Lan.of(hosts), directory, hosts);
-      try {
-        for (int index = 0; index < hosts; index++) {
-          cluster.hosts.add(cluster.startHost(index).awaitUp());
-        }
-        cluster.client = await(ClientNode.join(cluster.settings(cluster.lan.here())));
-        // On a busy machine the second may have found nobody in time: two clusters, which merge.
-        RealCluster.eventually(
-            () -> assertThat(await(cluster.registry().hosts().list())).hasSize(hosts));
-        return cluster;
-      } catch (RuntimeException | AssertionError failure) {
-        cluster.close();
-        throw failure;
-      }
-    }
-
-    private Settings settings(String address) {
-      Map<String, String> own = new HashMap<>(settings);
-      own.put("mesh.cluster.interface", address);
-      return Settings.of(SettingsLayer.commandLine(own));
-    }
-
-    private TestJvm startHost(int index) {
-      Map<String, String> own = new HashMap<>(settings);
-      own.put("mesh.cluster.interface", lan.machine(index).address());
-      own.put("mesh.cluster.port", Integer.toString(PORT));
-      own.put("mesh.host.name", "host-" + index);
-      own.put("mesh.host.directory", directory.resolve("host-" + index).toString());
-      return TestJvm.host(directory, own, lan.machine(index).command(List.of()));
-    }
-
-    /** The machine of a host. */
-    Lan.Machine machine(int index) {
-      return lan.machine(index);
-    }
-
-    /** A host. */
-    TestJvm host(int index) {
-      return hosts.get(index);
-    }
-
-    /** Starts a host anew that was killed. */
-    void restart(int index) {
-      hosts.set(index, startHost(index).awaitUp());
-    }
-
-    /** The client's registry. */
-    Registry registry() {
-      return Registry.of(client.vertx());
-    }
-
-    /** The facade on the client. */
-    Mesh mesh() {
-      return Mesh.create(client.vertx(), new MeshOptions(new JsonObject(new HashMap<>(settings))));
-    }
-
-    /** Until the client sees so many hosts in its cluster. */
-    void awaitDataNodes(int count) {
-      Awaitility.await(count + " hosts in the cluster")
-          .atMost(RealCluster.GENEROUS)
-          .untilAsserted(() -> assertThat(registry().membership().dataAddresses()).hasSize(count));
-    }
-
-    @Override
-    public void close() {
-      if (client != null) {
-        await(client.close());
-      }
-      hosts.forEach(TestJvm::close);
-      lan.close();
-      ProcessList.awaitNoneLeft();
-    }
   }
 }

@@ -1,0 +1,31 @@
+package dev.vertxmesh.quorum;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * The request and the reply of {@code confirm-quorum}. A reply with the requester's own digest is a
+ * vote for the requester.
+ *
+ * @param digest of the roster that the sender has stored; empty if it has none yet
+ * @param roster absent if the receiver is known to have the same one
+ * @param quorum whether the sender has quorum; only set along with a roster
+ * @param settles whether the sender's votes for all hosts that the newest list removes have expired
+ * @param unreachable if the sender is no voter, the nodes of the voters that do not answer it
+ */
+record Heartbeat(
+    Voter from,
+    String digest,
+    Optional<Roster> roster,
+    boolean quorum,
+    boolean settles,
+    List<String> unreachable) {
+
+  Heartbeat {
+    Objects.requireNonNull(from, "from");
+    unreachable = List.copyOf(Objects.requireNonNullElse(unreachable, List.of()));
+    digest = Objects.requireNonNullElse(digest, "");
+    roster = Objects.requireNonNullElse(roster, Optional.empty());
+  }
+}

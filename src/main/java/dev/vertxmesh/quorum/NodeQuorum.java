@@ -1,0 +1,289 @@
+package dev.vertxmesh.quorum;
+
+import dev.vertxmesh.agent.Contexts;
+import dev.vertxmesh.agent.PeriodicTask.Ticker;
+import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.QuorumLease;
+import dev.vertxmesh.quorum.Roster.Liveness;
+import dev.vertxmesh.registry.Majority;
+import dev.vertxmesh.registry.Majority.Verdict;
+import dev.vertxmesh.registry.Membership.MembershipChange;
+import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Settings;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.shareddata.Shareable;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The quorum of a Vert.x instance. A host answers by {@link VotingQuorum}. The older rule, {@link
+ * Majority}, applies on other nodes, and while the cluster has a host that knows no other.
+ */
+public final class NodeQuorum implements Quorum, Shareable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(NodeQuorum.class);
+
+  /** A host that is partitioned as an upgrade completes keeps the older rule, and fences later. */
+  private static final Duration UPGRADE_OVERLAP = Duration.ofMinutes(2);
+
+  private final Vertx vertx;
+  private final Registry registry;
+  private final Majority majority;
+  private final Scheduler scheduler;
+  private final Map<Runnable, Context> listeners = new ConcurrentHashMap<>();
+  private volatile Optional<Vote> vote = Optional.empty();
+
+  private NodeQuorum(Vertx vertx) {
+    this.vertx = vertx;
+    this.registry = Registry.of(vertx);
+    this.majority = Majority.of(vertx);
+    this.scheduler = Scheduler.of(vertx, Ticker.sinceBoot());
+  }
+
+  public static NodeQuorum of(Vertx vertx) {
+    return vertx
+        .sharedData()
+        .<String, NodeQuorum>getLocalMap(NodeQuorum.class.getName())
+        .computeIfAbsent("", absent -> new NodeQuorum(vertx));
+  }
+
+  /**
+   * Makes this node a voter, on the caller's context.
+   *
+   * @param leases is called each time the quorum is extended
+   */
+  public Future<Void> join(
+      String host, Path directory, Settings settings, Consumer<QuorumLease> leases) {
+    String node = registry.membership().localNode();
+    String machine = registry.membership().localHost();
+    Duration timeout = settings.get(MeshSettings.QUORUM_TIMEOUT);
+    return vertx
+        .executeBlocking(() -> new VoterFile(vertx, directory, host, node, machine, timeout), false)
+        .compose(
+            file -> {
+              Vote joining = new Vote(file, settings, leases);
+              vote = Optional.of(joining);
+              return joining.start();
+            });
+  }
+
+  /** Gives up the vote. The procs of this host must have exited. */
+  public Future<?> leave() {
+    return vote.isPresent() ? vote.get().stop() : Future.succeededFuture();
+  }
+
+  /** Declares an unreachable host dead; false if there is none with this name. */
+  public Future<Boolean> forget(String host) {
+    Optional<VotingQuorum> voting = voting();
+    return voting.isPresent()
+        ? voting.get().forget(host)
+        : majority.forget(host).onComplete(done -> notifyListeners());
+  }
+
+  /** The names of the voters that are unreachable. */
+  public List<String> unreachable() {
+    return voting()
+        .map(voting -> VotingQuorum.names(voting.unreachable()))
+        .orElseGet(() -> majority.verdict().silent().stream().map(Majority.Voter::name).toList());
+  }
+
+  private Optional<VotingQuorum> voting() {
+    return vote.filter(any -> !majority.verdict().hasOlderHosts()).map(own -> own.voting);
+  }
+
+  private Quorum rule() {
+    return voting().<Quorum>map(voting -> voting).orElse(majority);
+  }
+
+  @Override
+  public boolean holds() {
+    return rule().holds();
+  }
+
+  @Override
+  public String reason() {
+    return rule().reason();
+  }
+
+  @Override
+  public List<String> voters() {
+    return rule().voters();
+  }
+
+  @Override
+  public boolean isDead(String node) {
+    return rule().isDead(node);
+  }
+
+  @Override
+  public Optional<Duration> fencedFor(String node) {
+    return rule().fencedFor(node);
+  }
+
+  @Override
+  public boolean fencesItself(String node) {
+    return rule().fencesItself(node)
+        && vote.filter(own -> scheduler.now().compareTo(own.upgradedAt) >= 0).isPresent();
+  }
+
+  @Override
+  public boolean mayStillControl(String node) {
+    // On one machine, a node that no voter list has named ran before the last reboot.
+    return rule().mayStillControl(node)
+        && (rule().fencesItself(node)
+            || vote.filter(own -> HostLock.isLoopback(own.self.machine())).isEmpty());
+  }
+
+  @Override
+  public Future<?> review() {
+    return rule().review();
+  }
+
+  @Override
+  public Registration watch(Runnable listener) {
+    listeners.put(listener, vertx.getOrCreateContext());
+    Registration members = majority.watch(listener);
+    return () -> {
+      listeners.remove(listener);
+      members.close();
+    };
+  }
+
+  private void notifyListeners() {
+    listeners.forEach(
+        (listener, context) ->
+            Contexts.dispatch(
+                context,
+                () -> {
+                  if (listeners.containsKey(listener)) {
+                    listener.run();
+                  }
+                }));
+  }
+
+  private List<String> hosts() {
+    try {
+      return registry.membership().dataNodes();
+    } catch (IllegalStateException leftCluster) {
+      return List.of();
+    }
+  }
+
+  /** The participation of this host under both rules. */
+  private final class Vote {
+
+    private final VoterFile file;
+    private final Voter self;
+    private final Majority.Voter entry;
+    private final VotingQuorum voting;
+    private final Consumer<QuorumLease> leases;
+    private final List<Registration> watches = new ArrayList<>();
+    private volatile Duration upgradedAt = scheduler.now();
+    private Future<?> looking = Future.succeededFuture();
+    private Verdict notified = majority.verdict();
+
+    Vote(VoterFile file, Settings settings, Consumer<QuorumLease> leases) {
+      this.file = file;
+      this.self = file.host();
+      this.leases = leases;
+      this.entry =
+          Majority.Voter.current(
+              self.name(), self.node(), registry.membership().localAddress(), self.startedAt());
+      this.voting =
+          new VotingQuorum(
+              self, scheduler, new EventBusClient(vertx), NodeQuorum.this::hosts, file, settings);
+    }
+
+    Future<Void> start() {
+      voting.onExtended(this::onExtended);
+      watches.add(voting.watch(NodeQuorum.this::notifyListeners));
+      watches.add(registry.membership().watch(this::onMembership));
+      watches.add(scheduler.every(Voter.heartbeatInterval(self.timeout()), this::onTick)::run);
+      return Future.all(majority.join(entry).compose(joined -> look()), voting.start()).mapEmpty();
+    }
+
+    /** The last answers stay valid until they expire: controllers are handed over meanwhile. */
+    Future<?> stop() {
+      watches.forEach(Registration::close);
+      Contexts.run(vertx, () -> vertx.timer(self.timeoutMs()))
+          .onSuccess(expired -> vote = vote.filter(current -> current != this));
+      return Future.join(voting.leave(), majority.leave(entry)).eventually(file::close);
+    }
+
+    private void onExtended() {
+      if (voting().isPresent()) {
+        leases.accept(voting.lease(registry.meshes()::cached));
+      }
+    }
+
+    private void onMembership(MembershipChange change) {
+      if (change.data()) {
+        voting.onMembership(change.addressesForgotten());
+      }
+      if (change.entriesForgotten()) {
+        majority.join(entry);
+      }
+    }
+
+    private void onTick() {
+      Verdict known = majority.verdict();
+      List<String> present = known.present().stream().map(Majority.Voter::node).sorted().toList();
+      boolean isCurrent =
+          known.silent().isEmpty() && present.equals(hosts().stream().sorted().toList());
+      if (looking.isComplete() && (known.hasOlderHosts() || !isCurrent)) {
+        looking = look();
+      }
+    }
+
+    private Future<?> look() {
+      return (voting().isPresent() ? majority.look() : majority.review())
+          .onSuccess(this::onVerdict);
+    }
+
+    private void onVerdict(Verdict verdict) {
+      if (verdict.hasOlderHosts()) {
+        followOlderRule(verdict);
+      } else {
+        verdict.silent().stream()
+            .filter(lost -> voting.fencedFor(lost.node()).isPresent())
+            .forEach(majority::leave);
+      }
+      if (verdict.hasOlderHosts() != notified.hasOlderHosts()) {
+        LOG.info(
+            verdict.hasOlderHosts()
+                ? "the cluster has hosts of an older version: their failover rules apply"
+                : "the cluster has no host of an older version any more");
+      }
+      if (!verdict.equals(notified)) {
+        notified = verdict;
+        notifyListeners();
+      }
+    }
+
+    private void followOlderRule(Verdict verdict) {
+      upgradedAt = scheduler.now().plus(UPGRADE_OVERLAP);
+      if (verdict.holds()) {
+        leases.accept(new QuorumLease(scheduler.now().plus(self.timeout()), List.of()));
+        // Hosts that are dead by the older rule must not block the quorum after the upgrade.
+        voting.unreachable().stream()
+            .map(Voter::node)
+            .filter(node -> verdict.all().noneMatch(voter -> voter.node().equals(node)))
+            .forEach(node -> voting.declare(node, Liveness.FORGOTTEN));
+      }
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package dev.vertxmesh.quorum;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/** What a host has observed of one node. All times are on the observer's clock. */
+final class Peer {
+
+  /** Its latest reply. */
+  Optional<Heartbeat> reply = Optional.empty();
+
+  /** When the request of that reply was sent. */
+  Duration askedAt;
+
+  /** When it last replied, joined the cluster, or was added to the voter list. */
+  Duration seenAt;
+
+  /** The latest time at which it may have received a vote of the observer. */
+  Duration votedAt;
+
+  /** Since when it has had no quorum, if it is in no voter list. */
+  Duration fencedAt;
+
+  /** When its procs will have exited, once it is known to be dead. */
+  Optional<Duration> deadAt = Optional.empty();
+
+  /** The digest in its latest request or reply. */
+  String digest = "";
+
+  /** Whether it has ever been in a voter list. */
+  boolean wasListed;
+
+  /** Whether it has ever replied with the observer's roster. */
+  boolean hasVoted;
+
+  /** Whether nothing listened for heartbeats there at the last attempt. */
+  boolean abstains;
+
+  Peer(Duration now, Duration fencedAfter) {
+    askedAt = now;
+    seenAt = now;
+    votedAt = now;
+    fencedAt = now.plus(fencedAfter);
+  }
+
+  boolean isUnseenFor(Duration time, Duration now) {
+    return now.minus(seenAt).compareTo(time) >= 0;
+  }
+
+  /** The host, if it has answered a request that was sent at {@code time} or later. */
+  Optional<Voter> answeredSince(Duration time) {
+    return reply.filter(any -> askedAt.compareTo(time) >= 0).map(Heartbeat::from);
+  }
+}

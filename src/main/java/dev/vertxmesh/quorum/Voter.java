@@ -1,0 +1,50 @@
+package dev.vertxmesh.quorum;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+
+/**
+ * One run of a host.
+ *
+ * @param seat identifies its voter file: a host that restarts with its disk keeps its vote
+ * @param node its Vert.x node id, which is new after each restart
+ * @param machine the IP address on which it listens
+ * @param lock the file that it keeps locked while it runs
+ * @param timeoutMs how long its quorum lasts after a confirmation
+ */
+public record Voter(
+    String seat,
+    String name,
+    String node,
+    String machine,
+    String lock,
+    long timeoutMs,
+    Instant startedAt) {
+
+  public Voter {
+    Objects.requireNonNull(seat, "seat");
+    Objects.requireNonNull(name, "name");
+    Objects.requireNonNull(node, "node");
+    Objects.requireNonNull(machine, "machine");
+    Objects.requireNonNull(lock, "lock");
+    if (timeoutMs <= 0) {
+      throw new IllegalArgumentException("timeout-ms must be positive, not " + timeoutMs);
+    }
+    Objects.requireNonNull(startedAt, "started-at");
+  }
+
+  Duration timeout() {
+    return Duration.ofMillis(timeoutMs);
+  }
+
+  /** The time between two heartbeats of a host with this quorum timeout. */
+  public static Duration heartbeatInterval(Duration timeout) {
+    return timeout.dividedBy(15);
+  }
+
+  /** The quorum timeout, and a margin for clock drift and for procs to exit. */
+  public static Duration fencedAfter(Duration timeout) {
+    return timeout.plus(timeout.dividedBy(5));
+  }
+}

@@ -1,0 +1,58 @@
+package dev.vertxmesh.quorum;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * One version of the list of voters.
+ *
+ * @param author the node that wrote it; orders lists of the same version
+ * @param voters the first one breaks a tie
+ */
+record VoterList(long version, String author, List<Voter> voters) {
+
+  static final Comparator<VoterList> ORDER =
+      Comparator.comparingLong(VoterList::version).thenComparing(VoterList::author);
+
+  VoterList {
+    Objects.requireNonNull(author, "author");
+    voters = List.copyOf(voters);
+    if (voters.isEmpty()) {
+      throw new IllegalArgumentException("version " + version + " of the voter list is empty");
+    }
+  }
+
+  boolean contains(String node) {
+    for (Voter voter : voters) {
+      if (voter.node().equals(node)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Whether {@code votes} are more than half of the voters, or half including the first, or all
+   * that are not excused.
+   *
+   * <p>A first voter that has restarted breaks no tie, because the others may have excused it.
+   * Excused voters do not simply shrink the list: they may have helped any of the remaining voters
+   * to a newer one.
+   */
+  boolean isMajority(Collection<Voter> votes, Predicate<String> isExcused) {
+    Set<String> seats = new HashSet<>();
+    votes.forEach(vote -> seats.add(vote.seat()));
+    List<Voter> missing = new ArrayList<>(voters);
+    missing.removeIf(voter -> seats.contains(voter.seat()));
+    int lead = voters.size() - 2 * missing.size();
+    return lead > 0
+        || (lead == 0 && votes.stream().map(Voter::node).anyMatch(voters.get(0).node()::equals))
+        || missing.stream().map(Voter::node).allMatch(isExcused);
+  }
+}

@@ -1,0 +1,32 @@
+package dev.vertxmesh.quorum;
+
+import io.vertx.core.Future;
+import java.util.Objects;
+import java.util.Optional;
+
+/** The disk of a voting host. */
+public interface VoterStore {
+
+  /** A roster, and the run of the host that stored it. */
+  record Stored(Voter host, Roster roster) {
+
+    public Stored {
+      Objects.requireNonNull(host, "host");
+      Objects.requireNonNull(roster, "roster");
+    }
+  }
+
+  /** What an earlier run of this host stored last. */
+  Optional<Stored> restored();
+
+  /** Whether an earlier run stored something that is unreadable: others may have the roster. */
+  default boolean isDamaged() {
+    return false;
+  }
+
+  /** Completes once {@code stored} would survive a power loss. Writes keep their order. */
+  Future<Void> save(Stored stored);
+
+  /** Whether {@code other} ran on this machine, and its lock has been released. */
+  Future<Boolean> hasReleasedLock(Voter other);
+}

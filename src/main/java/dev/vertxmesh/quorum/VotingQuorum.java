@@ -1,0 +1,432 @@
+package dev.vertxmesh.quorum;
+
+import dev.vertxmesh.agent.PeriodicTask;
+import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.AttachMessages;
+import dev.vertxmesh.protocol.Endpoint;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.QuorumLease;
+import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.quorum.Roster.Liveness;
+import dev.vertxmesh.quorum.VoterStore.Stored;
+import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Settings;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The quorum of a voting host: exchanges heartbeats, and stores each roster before it acts on it.
+ * Queries are safe from any thread; everything else belongs to the scheduler's event loop, where
+ * listeners are called too.
+ */
+public final class VotingQuorum implements Quorum {
+
+  private static final Logger LOG = LoggerFactory.getLogger(VotingQuorum.class);
+  private static final Duration KILL_TIME = Duration.ofSeconds(1);
+  private static final long MAX_HEARTBEAT_BYTES = 8 << 20;
+
+  private final Voter self;
+  private final Scheduler scheduler;
+  private final Transport transport;
+  private final Supplier<List<String>> hosts;
+  private final VoterStore store;
+  private final Duration patience;
+  private final QuorumState state;
+  private final Endpoint endpoint;
+  private final PeriodicTask ticks;
+  private final List<Runnable> listeners = new ArrayList<>();
+  private final List<Runnable> awaitingDisk = new ArrayList<>();
+  private final Set<String> greeted = new HashSet<>();
+
+  /** The node on which each host name last voted, so that a removed host can be forgotten. */
+  private final Map<String, String> lastNodes = new HashMap<>();
+
+  private final Promise<Void> confirmed = Promise.promise();
+  private Optional<Promise<Void>> left = Optional.empty();
+  private Runnable onExtended = () -> {};
+  private Answers published = new Answers(false, "", List.of(), List.of());
+  private String storedDigest = "";
+  private boolean saving;
+  private boolean diskFailed;
+
+  /** Listeners are called when one of these changes. */
+  private record Answers(boolean holds, String digest, List<String> voters, List<String> fenced) {}
+
+  /**
+   * Creates a host that does not vote yet.
+   *
+   * @param scheduler its clock must keep running while the machine is suspended
+   * @param hosts the nodes that share a registry with this one, and may be hosts
+   */
+  public VotingQuorum(
+      Voter self,
+      Scheduler scheduler,
+      Transport transport,
+      Supplier<List<String>> hosts,
+      VoterStore store,
+      Settings settings) {
+    this.self = self;
+    this.scheduler = scheduler;
+    this.transport = transport;
+    this.hosts = hosts;
+    this.store = store;
+    this.patience = self.timeout().dividedBy(3);
+    this.state =
+        new QuorumState(
+            self,
+            Math.max(settings.get(MeshSettings.QUORUM_INITIAL_HOSTS), store.isDamaged() ? 2 : 1),
+            settings.get(MeshSettings.LIFELINE_CLOSE_GRACE).plus(KILL_TIME),
+            scheduler.now());
+    this.endpoint =
+        transport
+            .endpoint(Addresses.quorum(self.node()), MAX_HEARTBEAT_BYTES)
+            .on(Action.CONFIRM_QUORUM, Heartbeat.class, this::onRequest);
+    Duration interval = Voter.heartbeatInterval(self.timeout());
+    this.ticks = new PeriodicTask(scheduler, () -> interval, (due, now) -> tick());
+  }
+
+  /** Starts voting. Completes once this host has quorum, or has waited briefly for it in vain. */
+  public synchronized Future<Void> start() {
+    store.restored().ifPresent(state()::restore);
+    return endpoint
+        .open()
+        .compose(
+            open -> {
+              ticks.start();
+              tick();
+              return scheduler.within(patience, "quorum", confirmed.future()).recover(this::warn);
+            });
+  }
+
+  private Future<Void> warn(Throwable late) {
+    LOG.warn("host {} starts without quorum: {}", self.name(), reason());
+    return Future.succeededFuture();
+  }
+
+  /** Gives up the vote of this host, whose procs must have exited, and stops the heartbeats. */
+  public synchronized Future<Void> leave() {
+    Promise<Void> removed = Promise.promise();
+    left = Optional.of(removed);
+    state().leave();
+    advance();
+    return scheduler
+        .within(patience, "leaving the voter list", removed.future())
+        .onFailure(late -> LOG.warn("host {} remains in the voter list: {}", self.name(), reason()))
+        .transform(done -> stop());
+  }
+
+  private synchronized Future<Void> stop() {
+    ticks.stop();
+    return endpoint.close();
+  }
+
+  /** Reacts to a host that has joined or left, or to a merge. */
+  public void onMembership(boolean addressesForgotten) {
+    if (addressesForgotten) {
+      endpoint.reopen().onFailure(failure -> LOG.warn("cannot receive heartbeats", failure));
+    }
+    tick();
+  }
+
+  /** Sets what is called each time there is a longer {@link #lease}. */
+  public void onExtended(Runnable listener) {
+    onExtended = listener;
+  }
+
+  /** Declares the unreachable hosts with this name dead; false if there is none. */
+  public synchronized Future<Boolean> forget(String host) {
+    List<String> nodes = new ArrayList<>();
+    state().unreachableVoters().stream()
+        .filter(voter -> voter.name().equals(host))
+        .forEach(voter -> nodes.add(voter.node()));
+    Optional.ofNullable(lastNodes.get(host))
+        .filter(node -> !state.isReachable(node) && !state.hasExited(node))
+        .ifPresent(nodes::add);
+    nodes.forEach(node -> declare(node, Liveness.FORGOTTEN));
+    return whenStored(() -> !nodes.isEmpty());
+  }
+
+  synchronized void declare(String node, Liveness liveness) {
+    state().declare(node, liveness);
+    advance();
+  }
+
+  private QuorumState state() {
+    return state.at(scheduler.now(), hosts.get());
+  }
+
+  // Heartbeats
+
+  private synchronized void tick() {
+    if (!ticks.isRunning()) {
+      return;
+    }
+    greeted.clear();
+    state().unreachableVoters().forEach(this::checkLock);
+    if (published.holds() && !state.holds()) {
+      publish();
+    }
+    if (isStored()) {
+      if (diskFailed && !saving) {
+        save();
+      }
+      state.otherMembers().forEach(this::ask);
+    }
+    advance();
+  }
+
+  private void checkLock(Voter voter) {
+    store
+        .hasReleasedLock(voter)
+        .onSuccess(
+            released -> {
+              if (released) {
+                declare(voter.node(), Liveness.CRASHED);
+              }
+            });
+  }
+
+  private void ask(String node) {
+    Duration askedAt = scheduler.now();
+    Heartbeat request = state.request(node);
+    transport
+        .ask(Addresses.quorum(node), Action.CONFIRM_QUORUM, request, Heartbeat.class, patience)
+        .onComplete(reply -> onReply(reply, askedAt), failure -> onFailure(node, failure));
+  }
+
+  private synchronized void onReply(Heartbeat reply, Duration askedAt) {
+    boolean isRoutine = state().isRoutine(reply) && isStored();
+    state.onReply(reply, askedAt);
+    if (isRoutine) {
+      count(state::confirm);
+    } else {
+      advance();
+    }
+  }
+
+  private synchronized void onFailure(String node, Throwable failure) {
+    if (EventBusClient.isNobodyThere(failure)) {
+      state().onNobodyThere(node);
+      advance();
+    }
+  }
+
+  private synchronized Future<Heartbeat> onRequest(Heartbeat request) {
+    String node = request.from().node();
+    if (!state().isMember(node)) {
+      throw ErrorCode.UNAVAILABLE.because(
+          "host %s is not a cluster member on host %s"
+              .formatted(request.from().name(), self.name()));
+    }
+    state.onRequest(request);
+    if (!isStored()) {
+      advance();
+    } else if (!state.hasVote(node) && greeted.add(node + request.digest())) {
+      ask(node);
+    }
+    return whenStored(() -> state.reply(node));
+  }
+
+  private void advance() {
+    if (!ticks.isRunning()) {
+      return;
+    }
+    if (isStored()) {
+      count(state::advance);
+    }
+    publish();
+    if (!isStored() && !saving) {
+      save();
+    }
+  }
+
+  private void count(Runnable step) {
+    Duration before = state.deadline();
+    step.run();
+    if (!state.deadline().equals(before)) {
+      scheduler.execute(onExtended);
+    }
+  }
+
+  private void publish() {
+    List<String> voters = state.reachableVoters().stream().map(Voter::node).toList();
+    Answers answers = new Answers(state.holds(), state.digest(), voters, state.fencedNodes());
+    if (answers.holds() && !published.holds()) {
+      LOG.info("host {} has quorum", self.name());
+      scheduler.execute(confirmed::tryComplete);
+    } else if (!answers.holds() && published.holds() && left.isEmpty()) {
+      LOG.warn("host {} has lost quorum: {}", self.name(), reason());
+    }
+    if (!answers.equals(published)) {
+      published = answers;
+      listeners.forEach(scheduler::execute);
+    }
+    left.filter(any -> isStored() && state.hasLeft())
+        .ifPresent(removed -> scheduler.execute(removed::tryComplete));
+  }
+
+  // The disk
+
+  private boolean isStored() {
+    return storedDigest.equals(state.digest());
+  }
+
+  private <T> Future<T> whenStored(Supplier<T> result) {
+    if (isStored()) {
+      return Future.succeededFuture(result.get());
+    }
+    Promise<T> promise = Promise.promise();
+    awaitingDisk.add(() -> whenStored(result).onComplete(promise));
+    return promise.future();
+  }
+
+  private void save() {
+    Roster roster = state.roster().orElseThrow();
+    saving = true;
+    scheduler
+        .within(patience, "the write", store.save(new Stored(self, roster)))
+        .onComplete(saved -> onSaved(roster, Optional.ofNullable(saved.cause())));
+  }
+
+  /** A host whose disk fails keeps voting, so that its meshes continue; each tick tries again. */
+  private synchronized void onSaved(Roster roster, Optional<Throwable> failure) {
+    if (failure.isPresent() && !diskFailed) {
+      LOG.error(
+          "host {} cannot store the voter list; repair its disk before it restarts: {}",
+          self.name(),
+          failure.get().getMessage());
+    }
+    diskFailed = failure.isPresent();
+    saving = false;
+    boolean isNew = !storedDigest.equals(roster.digest());
+    storedDigest = roster.digest();
+    roster.listed().forEach(voter -> lastNodes.put(voter.name(), voter.node()));
+    List<String> others = state().otherMembers();
+    if (isNew && isStored()) {
+      log(roster);
+      List<Runnable> waiting = List.copyOf(awaitingDisk);
+      awaitingDisk.clear();
+      waiting.forEach(Runnable::run);
+      others.stream().filter(any -> ticks.isRunning() && isStored()).forEach(this::ask);
+    }
+    advance();
+  }
+
+  private void log(Roster roster) {
+    if (roster.lists().size() == 1) {
+      LOG.info(
+          "host {} has version {} of the voter list: {}",
+          self.name(),
+          roster.settled().version(),
+          String.join(", ", names(roster.listed())));
+    }
+  }
+
+  // Queries
+
+  /**
+   * What this host can grant its procs now.
+   *
+   * @param meshes the registry as far as it is known; only read while a host is missing heartbeats
+   */
+  public synchronized QuorumLease lease(Supplier<List<MeshRecord>> meshes) {
+    List<String> suspects = state().suspects();
+    List<MeshRecord> known = suspects.isEmpty() || !state.holds() ? List.of() : meshes.get();
+    return new QuorumLease(
+        state.deadline(),
+        known.stream()
+            .filter(mesh -> mesh.takeovers().isPresent() && mesh.status().equals("running"))
+            .filter(mesh -> suspects.contains(mesh.node()))
+            .map(MeshRecord::name)
+            .toList());
+  }
+
+  synchronized List<Voter> unreachable() {
+    return state().unreachableVoters();
+  }
+
+  @Override
+  public synchronized boolean holds() {
+    return state().holds();
+  }
+
+  @Override
+  public synchronized String reason() {
+    List<String> missing = names(unreachable());
+    if (state.roster().isEmpty()) {
+      return "this host has no voter list, and waits for other hosts (%s)"
+          .formatted(
+              store.isDamaged()
+                  ? VoterFile.NAME + " is damaged"
+                  : MeshSettings.QUORUM_INITIAL_HOSTS);
+    }
+    if (missing.isEmpty()) {
+      return state.holds() ? "" : "the other hosts have not confirmed this one yet";
+    }
+    int listed = names(state.roster().get().listed()).size();
+    return "%s of %s hosts are unreachable (%s)"
+        .formatted(missing.size(), listed, String.join(", ", missing));
+  }
+
+  static List<String> names(List<Voter> voters) {
+    return voters.stream().map(Voter::name).distinct().toList();
+  }
+
+  @Override
+  public synchronized List<String> voters() {
+    return state().reachableVoters().stream().map(Voter::node).toList();
+  }
+
+  @Override
+  public synchronized boolean isDead(String node) {
+    return state().isDead(AttachMessages.memberOf(node));
+  }
+
+  @Override
+  public synchronized Optional<Duration> fencedFor(String node) {
+    return state().fencedFor(AttachMessages.memberOf(node));
+  }
+
+  @Override
+  public synchronized boolean fencesItself(String node) {
+    return state.wasListed(AttachMessages.memberOf(node));
+  }
+
+  @Override
+  public synchronized boolean mayStillControl(String node) {
+    return state().hasExited(node) ? state.isMember(node) : state.fencedFor(node).isEmpty();
+  }
+
+  /** Every query reads the current membership. */
+  @Override
+  public Future<?> review() {
+    return Future.succeededFuture();
+  }
+
+  @Override
+  public synchronized Registration watch(Runnable listener) {
+    listeners.add(listener);
+    return () -> unwatch(listener);
+  }
+
+  private synchronized void unwatch(Runnable listener) {
+    listeners.remove(listener);
+  }
+}

@@ -1,0 +1,104 @@
+package dev.vertxmesh.quorum;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import dev.vertxmesh.quorum.VoterStore.Stored;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@DisplayName("the voter file and the lock of a host")
+class VoterFileTest {
+
+  private static final Path GOLDEN = Path.of("src/test/resources/golden/voters-1.json");
+  private static final String MACHINE = "192.0.2.1";
+
+  private final Vertx vertx = Vertx.vertx();
+  private final List<VoterFile> opened = new ArrayList<>();
+  @TempDir private Path directory;
+
+  @AfterEach
+  void close() {
+    opened.forEach(file -> file.close().await());
+    vertx.close().await();
+  }
+
+  private VoterFile open(String host, String machine) {
+    String node = "run-" + opened.size();
+    VoterFile file =
+        new VoterFile(vertx, directory.resolve(host), host, node, machine, Duration.ofSeconds(15));
+    opened.add(file);
+    return file;
+  }
+
+  private Path write(String host, String content) throws IOException {
+    return Files.writeString(
+        Files.createDirectories(directory.resolve(host)).resolve(VoterFile.NAME), content);
+  }
+
+  @Test
+  @DisplayName("format 1 is read and written unchanged, and the host keeps its seat")
+  void formatOne() throws IOException {
+    Path path = write("alpha", Files.readString(GOLDEN));
+    VoterFile file = open("alpha", MACHINE);
+    Stored stored = file.restored().orElseThrow();
+    assertThat(file.host().seat()).isEqualTo("seat-1");
+    assertThat(stored.roster().isExcused("node-2")).isTrue();
+    Files.delete(path);
+    file.save(stored).await();
+    assertThat(new JsonObject(Files.readString(path)))
+        .isEqualTo(new JsonObject(Files.readString(GOLDEN)));
+  }
+
+  @Test
+  @DisplayName("a copy of another host's file gives no second vote")
+  void copied() throws IOException {
+    write("beta", Files.readString(GOLDEN));
+    assertThat(open("beta", MACHINE).host().seat()).isNotEqualTo("seat-1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "null", "[]", "{\"format\": 1, \"ho", "{\"format\": 1}", "\0\0\0\0"})
+  @DisplayName("a damaged file is kept, and blocks no cluster on loopback")
+  void damaged(String content) throws IOException {
+    Path path = write("alpha", content);
+    assertThat(open("alpha", MACHINE).isDamaged()).isTrue();
+    assertThat(path.resolveSibling("voters.json.damaged")).hasContent(content);
+    assertThat(open("alpha", "127.0.0.1").isDamaged()).isFalse();
+  }
+
+  @Test
+  @DisplayName("a file of a newer format is named, and left alone")
+  void newer() throws IOException {
+    Path path = write("alpha", "{\"format\": 2}");
+    assertThatIllegalStateException()
+        .isThrownBy(() -> open("alpha", MACHINE))
+        .withMessageContaining(path + " has format 2");
+    assertThat(path).hasContent("{\"format\": 2}");
+  }
+
+  @Test
+  @DisplayName("a released lock proves death on the same machine only")
+  void lock() {
+    VoterFile first = open("alpha", MACHINE);
+    VoterFile neighbour = open("beta", MACHINE);
+    assertThat(neighbour.hasReleasedLock(first.host()).await()).isFalse();
+    first.close().await();
+    VoterFile second = open("alpha", MACHINE);
+    assertThat(neighbour.hasReleasedLock(first.host()).await()).isTrue();
+    assertThat(neighbour.hasReleasedLock(second.host()).await()).isFalse();
+    assertThat(open("gamma", "192.0.2.2").hasReleasedLock(first.host()).await()).isFalse();
+  }
+}
