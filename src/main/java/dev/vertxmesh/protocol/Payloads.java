@@ -114,13 +114,13 @@ public final class Payloads {
         : new Payload(id, "", bytes, Optional.empty());
   }
 
-  /** The two most common bodies bypass their codecs, which would only add a length and a copy. */
+  /** The two most common bodies have cheaper forms than their codecs give them. */
   private static Buffer bytesOf(MessageCodec<?, ?> codec, Object body) {
     if (codec.systemCodecID() == BUFFER) {
       return (Buffer) body;
     }
     if (codec.systemCodecID() == JSON_OBJECT) {
-      return ((JsonObject) body).toBuffer();
+      return PackedJson.pack((JsonObject) body);
     }
     try {
       Buffer bytes = Buffer.buffer();
@@ -148,7 +148,7 @@ public final class Payloads {
         return TRANSFORM.invoke(codec, payload.original().get());
       }
       return id == JSON_OBJECT
-          ? new JsonObject(payload.bytes())
+          ? PackedJson.unpack(payload.bytes())
           : codec.decodeFromWire(0, payload.bytes());
     } catch (Throwable failure) {
       throw codecFailed(codec, failure);
