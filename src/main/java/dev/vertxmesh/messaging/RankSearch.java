@@ -5,6 +5,7 @@ import dev.vertxmesh.model.MeshEvent.Next;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
+import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.Outcome;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -140,11 +141,19 @@ final class RankSearch {
               }
             },
             failure -> {
-              // A slow failure is a lost question or a failover; a prompt one means no controller.
-              if (System.nanoTime() - now < TIMEOUT.toNanos() / 2) {
+              if (isFinal(failure, System.nanoTime() - now)) {
                 abandon(reason.at(ranks));
               }
             });
+  }
+
+  /**
+   * A slow failure is a lost question or a failover; a prompt one means that no controller is left.
+   */
+  private static boolean isFinal(Throwable failure, long afterNanos) {
+    boolean busy =
+        ErrorCode.of(failure.getCause()).filter(ErrorCode.UNAVAILABLE::equals).isPresent();
+    return !busy && afterNanos < TIMEOUT.toNanos() / 2;
   }
 
   /** Applies an answer, which can only fail calls that were made before the question. */
