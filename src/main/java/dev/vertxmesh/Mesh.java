@@ -11,6 +11,7 @@ import dev.vertxmesh.protocol.AgentMessages.ThreadDump;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.Drill;
 import dev.vertxmesh.protocol.HostMessages.HostStopped;
+import dev.vertxmesh.protocol.ServiceMessages.Deployed;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
@@ -215,6 +216,48 @@ public final class Mesh implements Shareable {
                 new StopAll(reason, deadline),
                 HostStopped.class,
                 deadline.plus(terminate).plus(DRAIN_GRACE)));
+  }
+
+  /**
+   * Deploys an unmodified verticle as a persistent service, or updates it without downtime.
+   * Deploying the same specification again changes nothing.
+   *
+   * <pre>{@code
+   * mesh.deploy(ServiceSpec.of(Path.of("target/shop-fat.jar")).replicas(3));
+   * }</pre>
+   *
+   * @return completed once all replicas run this version; failed with the cause if it was refused
+   *     or rolled back
+   */
+  public Future<Deployed> deploy(ServiceSpec spec) {
+    return client.call(() -> new ServiceClient(client).deploy(spec));
+  }
+
+  /** Stops a service gracefully, and removes it from the cluster. */
+  public Future<Void> undeploy(String service, String reason) {
+    return client
+        .call(() -> record(service))
+        .compose(
+            actors -> {
+              if (!actors.isService()) {
+                throw new MeshException(
+                    "mesh '" + service + "' is not a service: stop it through its handle");
+              }
+              return handle(actors)
+                  .stop(reason)
+                  .compose(stopped -> findProcs(actors.on()))
+                  .compose(procs -> procs.stop(reason));
+            })
+        .compose(
+            procs ->
+                procs.left().isEmpty()
+                    ? Future.succeededFuture()
+                    : Future.failedFuture(
+                        new MeshException(
+                            procs.left().named()
+                                + " of "
+                                + procs.mesh()
+                                + " did not stop in time")));
   }
 
   /** The mesh of that name, whatever its kind and its owner. */

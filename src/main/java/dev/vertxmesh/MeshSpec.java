@@ -5,6 +5,7 @@ import dev.vertxmesh.model.KeyMapping;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Restart;
+import dev.vertxmesh.model.UpdateOrder;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors.Threading;
@@ -25,11 +26,14 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
   private Optional<Duration> lease = Optional.empty();
   private Optional<Duration> poll = Optional.empty();
   private Optional<Handler<MeshEvent>> onFailure = Optional.empty();
+  private Optional<UpdateOrder> updateOrder = Optional.empty();
+  private Optional<Duration> minHealthy = Optional.empty();
   private boolean resident;
 
   String name;
   List<String> members = List.of();
   int hosts;
+  Optional<Integer> replicas = Optional.empty();
   Extent extent = Extent.unity();
   String type = "";
   JsonObject config = new JsonObject();
@@ -57,6 +61,18 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
    */
   public S lease(Duration duration) {
     lease = Optional.of(duration);
+    return self();
+  }
+
+  /** Sets whether a new instance starts before the old one stops; stop-first by default. */
+  public S updateOrder(UpdateOrder order) {
+    updateOrder = Optional.of(order);
+    return self();
+  }
+
+  /** Sets how long an updated rank must stay healthy before a rolling update continues. */
+  public S minHealthy(Duration time) {
+    minHealthy = Optional.of(time);
     return self();
   }
 
@@ -131,9 +147,9 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
         restart,
         onEscape,
         inbox,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
+        updateOrder,
+        minHealthy,
+        replicas,
         Optional.empty(),
         Optional.empty(),
         fastFailover,

@@ -27,6 +27,12 @@ public final class ProcSpec extends MeshSpec<ProcSpec> {
     return this;
   }
 
+  /** Spreads this number of procs over the hosts, instead of {@link #perHost}. */
+  public ProcSpec replicas(int count) {
+    replicas = Optional.of(count);
+    return this;
+  }
+
   /** Names of class-path entries in the hosts' configuration, added to the hosts' class path. */
   public ProcSpec classPath(String... entries) {
     classPath = List.of(entries);

@@ -25,7 +25,7 @@ final class DescribeCommand extends ClientCommand {
   @Parameters(
       paramLabel = "<mesh>",
       completionCandidates = MeshNames.class,
-      description = "The name of the mesh.")
+      description = "The name of a mesh or a service.")
   private String name;
 
   @Override
@@ -52,6 +52,12 @@ final class DescribeCommand extends ClientCommand {
                 + LogText.escape(value));
       }
     }
+    printService(mesh.getJsonObject("service", new JsonObject()));
+    section(
+        "Traffic",
+        TopCommand.traffic(mesh).stream().toList(),
+        "ports requests/s errors/s addresses");
+    printDesired(mesh);
     section("Ranks", Json.rows(mesh, "ranks"), "ranks count status");
     section("Where they are", places, "agent ranks host pid lease-left version");
     List<JsonObject> waiting = Json.rows(mesh, "waiting");
@@ -61,6 +67,29 @@ final class DescribeCommand extends ClientCommand {
     events.forEach(this::printEvidence);
     section("Settings of the host, but for defaults", settings, "name value source");
     return ExitCode.OK;
+  }
+
+  private void printService(JsonObject service) {
+    for (Map.Entry<String, Object> property : service) {
+      String value =
+          property.getValue() instanceof JsonArray list
+              ? Json.joined(list)
+              : property.getValue().toString();
+      console.line(
+          console.paint(Colour.BOLD, "%-14s".formatted(property.getKey())) + LogText.escape(value));
+    }
+  }
+
+  private void printDesired(JsonObject mesh) {
+    JsonObject desired = mesh.getJsonObject("desired");
+    if (desired != null) {
+      section("Desired state", List.of(desired), "version ranks ready updated");
+      section("Waiting", Json.rows(desired, "waiting"), "ranks reason");
+      List<JsonObject> versions = Json.rows(desired, "versions");
+      versions.forEach(
+          row -> row.put("created", row.getString("created-at").replaceFirst("\\.\\d+", "")));
+      section("Versions", versions, "number created outcome ranks description cause");
+    }
   }
 
   private static void locate(JsonObject place, List<JsonObject> procs, JsonObject lease) {

@@ -225,8 +225,9 @@ final class EndCommands {
   @Command(
       name = "drain",
       description = {
-        "Ends all procs of hosts, whoever started them; actors first answer what they were asked.",
-        "The hosts stay, and take procs again."
+        "Empties hosts: procs with a restart policy migrate, and the others shut down gracefully.",
+        "If a proc cannot migrate, the command fails with the reason. The hosts keep running;",
+        "`mesh rebalance` lets ranks migrate back."
       },
       footer = {"  ${COMMAND-FULL-NAME} alpha --deadline 30s", "  ${COMMAND-FULL-NAME} --all"})
   static final class DrainCommand extends EndCommand {
@@ -256,7 +257,7 @@ final class EndCommands {
       JsonArray drained = new JsonArray();
       int left = 0;
       for (CompletableFuture<JsonObject> request : requests) {
-        JsonObject host = await.get("draining", deadline.plusMinutes(1), request);
+        JsonObject host = awaitDrain(request);
         drained.add(host);
         left += host.getInteger("left");
         if (!json) {
@@ -273,6 +274,16 @@ final class EndCommands {
             ExitCode.FAILED, left + " procs are left although they were killed.");
       }
       return ExitCode.OK;
+    }
+
+    private JsonObject awaitDrain(CompletableFuture<JsonObject> request) {
+      try {
+        return await.get("draining", deadline.plusMinutes(1), request);
+      } catch (CliException failure) {
+        throw failure.exitCode() == ExitCode.CONFLICT
+            ? new CliException(ExitCode.FAILED, failure.getMessage(), failure)
+            : failure;
+      }
     }
   }
 }

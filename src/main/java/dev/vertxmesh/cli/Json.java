@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** JSON without Jackson's databind, which {@link io.vertx.core.json.Json} takes long to load. */
 final class Json {
@@ -35,6 +36,13 @@ final class Json {
 
   static String encode(Object value, boolean pretty) {
     return CODEC.toString(value, pretty);
+  }
+
+  /** The values of an array for a table: separated by commas, or a dash for none. */
+  static String joined(JsonArray values) {
+    return values.isEmpty()
+        ? "-"
+        : values.stream().map(String::valueOf).collect(Collectors.joining(","));
   }
 
   /** The objects of an array; none if there is no such array. */

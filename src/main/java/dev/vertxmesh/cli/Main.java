@@ -33,8 +33,8 @@ public final class Main {
 
   static final List<String> COMMANDS =
       List.of(
-          ("demo up run keys hosts procs meshes top describe events logs spawn ask cast stop kill restart roll scale"
-                  + " drain drill config explain doctor completion version")
+          ("demo up run deploy keys hosts procs meshes top describe events logs spawn ask cast stop kill restart roll scale"
+                  + " drain rebalance drill config explain doctor completion version")
               .split(" "));
 
   @Option(names = "--debug", scope = INHERIT, description = "Shows the stack of an error.")
@@ -47,6 +47,8 @@ public final class Main {
       case "demo" -> DemoCommand.class;
       case "up" -> UpCommand.class;
       case "run" -> RunCommand.class;
+      case "deploy" -> DeployCommand.class;
+      case "rebalance" -> RebalanceCommand.class;
       case "keys" -> KeysCommand.class;
       case "hosts" -> ListCommands.HostsCommand.class;
       case "procs" -> ListCommands.ProcsCommand.class;

@@ -82,7 +82,7 @@ final class OwnHost implements AutoCloseable {
         .formatted(command.console.program(), cluster(), node.memberAddress());
   }
 
-  private String cluster() {
+  String cluster() {
     return ClusteredVertx.clusterName(node.vertx());
   }
 

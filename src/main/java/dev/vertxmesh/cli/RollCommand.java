@@ -1,14 +1,15 @@
 package dev.vertxmesh.cli;
 
-import dev.vertxmesh.model.LogText;
+import dev.vertxmesh.process.ApplicationJar;
+import dev.vertxmesh.process.UserDirectory;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -30,12 +31,11 @@ import picocli.CommandLine.Parameters;
 final class RollCommand extends ClientCommand {
 
   private static final Duration LONGEST = Duration.ofDays(1);
-  private static final Duration UPLOAD_LIMIT = Duration.ofMinutes(10);
 
   @Parameters(
       paramLabel = "<mesh>",
       completionCandidates = MeshNames.class,
-      description = "A mesh of procs or actors.")
+      description = "A service, or a mesh of procs or actors.")
   private String name;
 
   @Option(
@@ -47,7 +47,7 @@ final class RollCommand extends ClientCommand {
   @Option(
       names = "--jar",
       description =
-          "For procs: a jar of yours, which its hosts get. Its classes come before all others.")
+          "For procs: a jar of yours, which its hosts get. Its classes override those of class paths.")
   private Path jar;
 
   @Option(names = "--jvm-options", description = "For procs: the name of JVM options.")
@@ -62,8 +62,21 @@ final class RollCommand extends ClientCommand {
   @Option(names = "--at-most", defaultValue = "1", description = "How many go at a time.")
   private int atMost;
 
-  @Option(names = "--back", description = "Returns to what all ranks had before the last roll.")
+  @Option(
+      names = "--back",
+      description = "Rolls back to the last good version, also during a roll.")
   private boolean back;
+
+  @Option(
+      names = "--deadline",
+      description = "How long each old instance may take to finish its requests.")
+  private Duration deadline;
+
+  @Option(
+      names = "--min-healthy",
+      paramLabel = "<duration>",
+      description = "How long each updated rank must stay healthy.")
+  private Duration minHealthy;
 
   @Option(names = "--reason", defaultValue = "by the mesh command", description = "Why.")
   private String reason;
@@ -85,6 +98,12 @@ final class RollCommand extends ClientCommand {
     if (conf != null) {
       order.put("config", Json.configuration(conf));
     }
+    if (deadline != null) {
+      order.put("stop-deadline-ms", deadline.toMillis());
+    }
+    if (minHealthy != null) {
+      order.put("min-healthy-ms", minHealthy.toMillis());
+    }
     if (back) {
       order.put("back", true);
     }
@@ -92,25 +111,19 @@ final class RollCommand extends ClientCommand {
       requireJar();
     }
     ClusterSession session = session();
+    Rollout rollout = new Rollout(console, await, session);
     String mesh = ClusterSession.path("meshes", name);
     if (jar != null) {
-      order.put("jar", upload(session, session.get("asking mesh " + name, mesh)));
+      requireProcs(session.get("asking mesh " + name, mesh));
+      order.put("jar", rollout.upload(jar));
+      warnOfMissingVerticles(session);
     }
-    CompletableFuture<JsonObject> rolled = session.post(mesh + "/roll", order);
-    String last = "";
-    while (!await.pause(rolled)) {
-      JsonObject roll =
-          session.get("asking mesh " + name, mesh).getJsonObject("roll", new JsonObject());
-      String message = roll.getString("message", last);
-      if (!message.equals(last)) {
-        console.remark(LogText.escape(message));
-        last = message;
-      }
+    JsonObject result = rollout.follow(name, session.post(mesh + "/roll", order));
+    if (result.getBoolean("under-way", false) || !result.getString("left", "").isEmpty()) {
+      throw new CliException(
+          ExitCode.FAILED,
+          "the update of " + name + " has not completed: " + result.getString("message") + ".");
     }
-    if (!rolled.isDone()) {
-      throw new CliException(ExitCode.INTERRUPTED, "interrupted. The mesh goes on with it.");
-    }
-    JsonObject result = await.get("rolling " + name, LONGEST, rolled);
     if (json) {
       console.json(new JsonObject().put("mesh", name).mergeIn(result));
     } else {
@@ -128,9 +141,8 @@ final class RollCommand extends ClientCommand {
     }
   }
 
-  /** Sends the jar, unless the roll would be refused. */
-  private String upload(ClusterSession session, JsonObject mesh) {
-    if (!mesh.getString("kind").equals("procs")) {
+  private void requireProcs(JsonObject mesh) {
+    if (!mesh.containsKey("service") && !mesh.getString("kind").equals("procs")) {
       String on = mesh.getString("on", "");
       throw CliException.usage(
           "%s consists of %s, and a jar is for procs%s."
@@ -139,10 +151,32 @@ final class RollCommand extends ClientCommand {
                   mesh.getString("kind"),
                   on.isEmpty() ? "" : ": roll " + on + ", and they move along"));
     }
-    String path = ClusterSession.path("jars", jar.getFileName().toString());
-    String modified = Instant.ofEpochMilli(jar.toFile().lastModified()).toString();
-    return await
-        .get("sending " + jar, UPLOAD_LIMIT, session.upload(path + "?modified=" + modified, jar))
-        .getString("jar");
+  }
+
+  /** Such a jar may still replace other classes, so this is not an error. */
+  private void warnOfMissingVerticles(ClusterSession session) {
+    List<JsonObject> actors = Json.rows(session.get("listing meshes", "meshes"), "meshes");
+    actors.removeIf(
+        mesh -> !name.equals(mesh.getString("on")) || mesh.getString("status").equals("ended"));
+    if (actors.isEmpty()) {
+      return;
+    }
+    try {
+      Path unpacked = Files.createTempDirectory("mesh-jar-");
+      try {
+        ApplicationJar contents = ApplicationJar.open(jar, unpacked);
+        actors.removeIf(mesh -> !contents.lacks(mesh.getString("actor")));
+      } finally {
+        UserDirectory.delete(unpacked);
+      }
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(
+          "cannot inspect " + jar + ": " + unreadable.getMessage(), unreadable);
+    }
+    for (JsonObject mesh : actors) {
+      console.remark(
+          "Warning: %s does not contain %s, so it does not update the verticle of mesh %s."
+              .formatted(jar, mesh.getString("actor"), mesh.getString("mesh")));
+    }
   }
 }

@@ -10,6 +10,8 @@ import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Kind;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.ServiceMessages;
+import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.SettingsLayer;
@@ -22,29 +24,41 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code mesh run}. */
 @Command(
     name = "run",
     description = {
       "Runs verticles of yours, supervised, on this machine.",
-      "Until Ctrl-C, or until all of them have ended; the exit code then says whether any failed."
+      "Until Ctrl-C, or until all of them have ended; the exit code then says whether any failed.",
+      "Given a jar, it starts a host, deploys the jar as `mesh deploy` does, and prints its log."
     },
-    footer = "  ${COMMAND-FULL-NAME} -cp scores.jar com.acme.ScoreVerticle --procs 2 --actors 4")
+    footer = {
+      "  ${COMMAND-FULL-NAME} target/shop-fat.jar --replicas 2",
+      "  ${COMMAND-FULL-NAME} -cp scores.jar com.acme.ScoreVerticle --procs 2 --actors 4"
+    })
 final class RunCommand extends MeshCommand.NodeCommand {
   private static final String CLASS_PATH = "run";
+  private static final Duration STOP_LIMIT = Duration.ofMinutes(1);
 
-  @Parameters(paramLabel = "<class>", description = "The class of the verticle.")
+  @Parameters(
+      paramLabel = "<jar>|<class>",
+      description = "An application's jar, or the class of a verticle.")
   private String type;
 
   @Option(
@@ -53,7 +67,10 @@ final class RunCommand extends MeshCommand.NodeCommand {
       description = "Jars and directories with the class and what it needs, as java takes them.")
   private String classPath;
 
-  @Option(names = "--name", defaultValue = "run", description = "The name of the mesh.")
+  @Option(
+      names = "--name",
+      defaultValue = "run",
+      description = "The name of the mesh; a service is named after its jar.")
   private String name;
 
   @Option(names = "--procs", defaultValue = "1", description = "How many procs.")
@@ -67,6 +84,11 @@ final class RunCommand extends MeshCommand.NodeCommand {
 
   @Mixin private SpawnCommand.RestartOptions restart;
 
+  @Mixin(name = "service")
+  private ServiceOptions service;
+
+  @Spec private CommandSpec command;
+
   private final AtomicReference<Ranks> failed = new AtomicReference<>(Ranks.none());
   private volatile boolean lost;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -78,6 +100,63 @@ final class RunCommand extends MeshCommand.NodeCommand {
 
   @Override
   ExitCode run() {
+    if (type.endsWith(".jar")) {
+      refuse(
+          Stream.of("--classpath", "--procs", "--actors", "--restart", "--restarts"),
+          "a class; a jar takes the options of `mesh deploy`");
+      return runService(DeployCommand.requireFile(Path.of(UserText.path(type))));
+    }
+    refuse(
+        command.mixins().get("service").options().stream().map(OptionSpec::longestName), "a jar");
+    return runClass();
+  }
+
+  private boolean isGiven(String option) {
+    return command.commandLine().getParseResult().hasMatchedOption(option);
+  }
+
+  private void refuse(Stream<String> options, String use) {
+    options
+        .filter(this::isGiven)
+        .findFirst()
+        .ifPresent(
+            option -> {
+              throw CliException.usage(option + " is only for " + use + ".");
+            });
+  }
+
+  private ExitCode runService(Path jar) {
+    String serviceName = isGiven("--name") ? name : ServiceMessages.defaultName(jar);
+    DeployService request =
+        service.request(serviceName, Optional.of(Json.configuration(conf)), List.of());
+    try (OwnHost host = OwnHost.start(this, settings())) {
+      if (await.get("listing meshes", host.mesh().list()).stream()
+          .anyMatch(mesh -> mesh.name().equals(serviceName) && !mesh.status().equals("ended"))) {
+        throw new CliException(
+            ExitCode.CONFLICT,
+            serviceName
+                + " already runs in this cluster: update it with `mesh deploy`, or pass another --name.");
+      }
+      Rollout rollout =
+          new Rollout(console, await, ClusterSession.local(await, Optional.of(host.cluster())));
+      rollout.announce(rollout.deploy(request, Optional.of(jar)));
+      console.line("Details:  " + host.describe(serviceName));
+      await.get(
+          "subscribing",
+          host.mesh()
+              .findActors(serviceName)
+              .compose(actors -> actors.subscribe(event -> onEvent(host, event))));
+      Main.run(console, await, "logs", serviceName, "--follow", "--cluster", host.cluster());
+      await.untilEnd(ended);
+      await.finish(
+          "stopping " + serviceName,
+          STOP_LIMIT,
+          host.mesh().undeploy(serviceName, "mesh run was stopped"));
+    }
+    return ExitCode.OK;
+  }
+
+  private ExitCode runClass() {
     NameRules.require("--name", name);
     requirePositive("--procs", procs);
     requirePositive("--actors", actors);

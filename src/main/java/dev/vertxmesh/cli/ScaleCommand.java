@@ -22,7 +22,7 @@ final class ScaleCommand extends ClientCommand {
       index = "0",
       paramLabel = "<mesh>",
       completionCandidates = MeshNames.class,
-      description = "A mesh of procs or actors.")
+      description = "A service, or a mesh of procs or actors.")
   private String name;
 
   @Parameters(
@@ -38,7 +38,7 @@ final class ScaleCommand extends ClientCommand {
   ExitCode run() {
     String[] parts = size.split("=", -1);
     String number = parts[parts.length - 1];
-    if (parts.length > 2 || !number.matches("[1-9][0-9]{0,8}")) {
+    if (parts.length > 2 || !number.matches("0|[1-9][0-9]{0,8}")) {
       throw CliException.usage("'" + size + "' is no size: write it as 12, or as procs=12.");
     }
     JsonObject order = new JsonObject().put("reason", reason).put("size", Integer.parseInt(number));

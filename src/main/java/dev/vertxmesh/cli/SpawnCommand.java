@@ -64,12 +64,34 @@ final class SpawnCommand {
     @Option(names = "--lease", description = "How long they run without their controller.")
     private Duration lease;
 
+    @Option(
+        names = "--update-order",
+        paramLabel = "<order>",
+        description =
+            "stop-first, the default, or start-first: a new instance starts before the old one stops.")
+    private String updateOrder;
+
+    @Option(
+        names = "--min-healthy",
+        paramLabel = "<duration>",
+        description = "How long each updated rank must stay healthy in a rolling update.")
+    private Duration minHealthy;
+
     @Mixin private RestartOptions restart;
 
     ExitCode spawn(String kind, int count, JsonObject body) {
       NameRules.require("the name of a mesh", name);
       requirePositive("--" + kind, count);
-      body.put("mesh", name).put("kind", kind).put("extent", kind + "=" + count);
+      body.put("mesh", name).put("kind", kind);
+      if (count != 1 || !body.containsKey("replicas")) {
+        body.put("extent", kind + "=" + count);
+      }
+      if (updateOrder != null) {
+        body.put("update-order", updateOrder);
+      }
+      if (minHealthy != null) {
+        body.put("min-healthy-ms", minHealthy.toMillis());
+      }
       body.put("restart", restart.policy().toString());
       if (lease != null) {
         body.put("lease-ms", lease.toMillis());
@@ -166,6 +188,11 @@ final class SpawnCommand {
     private int procs;
 
     @Option(
+        names = "--replicas",
+        description = "How many in total, spread over the hosts; instead of --procs.")
+    private Integer replicas;
+
+    @Option(
         names = {"-cp", "--classpath"},
         split = ",",
         description = "Names of class paths, added to that of the host.")
@@ -188,6 +215,9 @@ final class SpawnCommand {
       body.put("class-path", new JsonArray(classPath)).put("jvm-options", jvmOptions);
       if (fastFailover) {
         body.put("fast-failover", true);
+      }
+      if (replicas != null) {
+        body.put("replicas", replicas);
       }
       return spawn("procs", procs, body);
     }

@@ -108,6 +108,22 @@ final class TopCommand extends ClientCommand {
     }
   }
 
+  /** The traffic of a mesh as a row of a table; empty if it has no port and no address. */
+  static Optional<JsonObject> traffic(JsonObject mesh) {
+    return Optional.ofNullable(mesh.getJsonObject("traffic"))
+        .map(
+            traffic ->
+                new JsonObject()
+                    .put("service", mesh.getString("mesh"))
+                    .put(
+                        "version",
+                        mesh.getJsonObject("service", new JsonObject()).getString("jar", "-"))
+                    .put("ports", Json.joined(traffic.getJsonArray("ports")))
+                    .put("addresses", Json.joined(traffic.getJsonArray("addresses")))
+                    .put("requests/s", traffic.getValue("request-rate"))
+                    .put("errors/s", traffic.getValue("error-rate")));
+  }
+
   private List<String> lines(JsonObject picture, Size size) {
     List<JsonObject> meshes = Json.rows(picture, "meshes");
     meshes.forEach(mesh -> mesh.put("condition", mesh.getString("sentence", "no answer")));
@@ -115,21 +131,29 @@ final class TopCommand extends ClientCommand {
     List<JsonObject> procs = Json.rows(picture, "procs");
     procs.forEach(ListCommands::showUsage);
     List<List<String>> sections =
-        List.of(
-            Console.align(hosts, "host", "machine", "pid", "procs", "max-procs"),
-            Console.align(
-                procs,
-                "proc",
-                "mesh",
-                "rank",
-                "host",
-                "pid",
-                "cpu",
-                "memory",
-                "threads",
-                "cpu of 3 min"),
-            Console.align(meshes, "mesh", "kind", "on", "condition"),
-            Console.align(Json.rows(picture, "events"), "time", "sentence"));
+        new ArrayList<>(
+            List.of(
+                Console.align(hosts, "host", "machine", "pid", "procs", "max-procs"),
+                Console.align(
+                    procs,
+                    "proc",
+                    "mesh",
+                    "rank",
+                    "host",
+                    "pid",
+                    "cpu",
+                    "memory",
+                    "threads",
+                    "cpu of 3 min"),
+                Console.align(meshes, "mesh", "kind", "on", "condition"),
+                Console.align(Json.rows(picture, "events"), "time", "sentence")));
+    List<JsonObject> traffic = meshes.stream().flatMap(mesh -> traffic(mesh).stream()).toList();
+    if (!traffic.isEmpty()) {
+      sections.add(
+          0,
+          Console.align(
+              traffic, "service", "ports", "requests/s", "errors/s", "version", "addresses"));
+    }
     List<String> lines = new ArrayList<>();
     lines.add("cluster " + picture.getString("cluster") + "  " + picture.getString("time"));
     int rows = (size.rows() - 2) / sections.size() - 1;

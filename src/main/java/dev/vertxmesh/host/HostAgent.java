@@ -26,6 +26,8 @@ import dev.vertxmesh.protocol.HostMessages.HostStopped;
 import dev.vertxmesh.protocol.HostMessages.ReadJar;
 import dev.vertxmesh.protocol.HostMessages.ReadLog;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
+import dev.vertxmesh.protocol.ServiceMessages.DeployService;
+import dev.vertxmesh.protocol.ServiceMessages.UploadJar;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.settings.MeshSettings;
@@ -288,6 +290,11 @@ public final class HostAgent extends AgentVerticle {
           .on(Action.WAIT_STATUS, WaitStatus.class, question -> procs.waiters().await(question))
           .on(Action.READ_LOG, ReadLog.class, logs::onReadLog)
           .on(Action.READ_JAR, ReadJar.class, jars::onReadJar)
+          .on(Action.UPLOAD_JAR, UploadJar.class, jars::onUpload)
+          .on(
+              Action.DEPLOY,
+              DeployService.class,
+              new ServiceDeployer(vertx, options, jars)::onDeploy)
           .on(Action.DUMP_THREADS, DumpThreads.class, diagnostics::onDumpThreads)
           .on(Action.DRILL, Drill.class, diagnostics::onDrill);
     }
@@ -345,6 +352,7 @@ public final class HostAgent extends AgentVerticle {
 
     private Future<List<ProcPlan>> plan(SpawnProcs request) {
       runner.fencer().requireQuorum(request);
+      request.service().ifPresent(service -> jars.requirePermission());
       return obstacle()
           .compose(
               obstacle ->

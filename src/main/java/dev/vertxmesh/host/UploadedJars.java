@@ -7,6 +7,9 @@ import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.JarPart;
 import dev.vertxmesh.protocol.HostMessages.ReadJar;
 import dev.vertxmesh.protocol.InternalNames;
+import dev.vertxmesh.protocol.ServiceMessages.JarOffset;
+import dev.vertxmesh.protocol.ServiceMessages.UploadJar;
+import dev.vertxmesh.protocol.ServiceMessages.Uploaded;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Context;
@@ -100,16 +103,6 @@ final class UploadedJars {
         && InternalNames.isUploadedJar(String.valueOf(jar.getParent().getFileName()));
   }
 
-  /** Whether none of its files is in that class path already, so that its place there is free. */
-  static boolean isNew(Path jar, List<String> classPath) throws IOException {
-    try (ZipFile zip = new ZipFile(jar.toFile());
-        URLClassLoader present = loader(classPath)) {
-      return zip.stream()
-          .filter(file -> !file.isDirectory() && !file.getName().startsWith("META-INF/"))
-          .allMatch(file -> present.findResource(file.getName()) == null);
-    }
-  }
-
   /** Finds what is in a class path without wildcards, and nothing else. */
   static URLClassLoader loader(List<String> classPath) throws IOException {
     List<URL> places = new ArrayList<>();
@@ -145,6 +138,35 @@ final class UploadedJars {
                 .compose(out -> content.get().pipeTo(out)));
   }
 
+  /** Fetches a jar from a node of the cluster. */
+  Future<Uploaded> onUpload(UploadJar request) {
+    requirePermission();
+    LongFunction<Future<JarPart>> parts =
+        from ->
+            client
+                .ask(
+                    request.source(),
+                    Action.READ_JAR,
+                    new JarOffset(from),
+                    JarPart.class,
+                    PART_TIMEOUT)
+                .map(
+                    part -> {
+                      int length = part.bytes().map(bytes -> bytes.length).orElse(0);
+                      if (length == 0) {
+                        throw ErrorCode.BAD_REQUEST.because(
+                            request.file() + " is empty or truncated: build it again");
+                      }
+                      requireRoom(request.file(), Math.max(part.size(), from + length));
+                      return part;
+                    });
+    return parts
+        .apply(0)
+        .compose(
+            first -> take(request.file(), first.modified(), jar -> write(jar, 0, first, parts)))
+        .map(Uploaded::new);
+  }
+
   /** Keeps what {@code fill} writes to a new file. */
   private Future<String> take(String file, Instant modified, Function<Path, Future<Void>> fill) {
     return vertx
@@ -157,12 +179,17 @@ final class UploadedJars {
         .onSuccess(name -> context.runOnContext(turn -> tidy()));
   }
 
-  private void requireRoom(String file, long size) {
+  /** Refuses unless this host accepts code from users: a jar, or a JVM's environment. */
+  void requirePermission() {
     if (limit == 0) {
       throw ErrorCode.FORBIDDEN.because(
           "host %s takes no jars: set %s = 100MB there to allow it"
               .formatted(options.name(), MeshSettings.HOST_JAR_LIMIT));
     }
+  }
+
+  private void requireRoom(String file, long size) {
+    requirePermission();
     if (size > limit) {
       throw ErrorCode.BAD_REQUEST.because(
           "%s has %s bytes, and host %s takes at most %s (%s)"

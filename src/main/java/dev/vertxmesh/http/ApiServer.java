@@ -221,7 +221,9 @@ public class ApiServer extends VerticleBase {
         new JsonResponses(
             new JsonResponses.Limit(MAX_CHANGES, "changes"),
             Parameters.MAX_DURATION.plusMinutes(1));
-    reads = new ReadRoutes(cluster, host, settings, responses, streams);
+    reads =
+        new ReadRoutes(
+            cluster, new MeshDetails(vertx, cluster), host, settings, responses, streams);
     access = new AccessCheck(settings);
     writes = new WriteRoutes(cluster, access, changes, jars);
     events = new EventStream(vertx, cluster, host, streams);

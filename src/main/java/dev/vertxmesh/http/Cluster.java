@@ -14,6 +14,7 @@ import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.EventPage;
 import dev.vertxmesh.protocol.ControllerMessages.EventsQuery;
+import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.EventBusClient;
@@ -25,7 +26,10 @@ import dev.vertxmesh.protocol.HostMessages.HostStopped;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
-import dev.vertxmesh.protocol.ProcMessages.ProcState.Backlog;
+import dev.vertxmesh.protocol.ServiceMessages.DeployService;
+import dev.vertxmesh.protocol.ServiceMessages.Deployed;
+import dev.vertxmesh.registry.ControllerClient;
+import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
@@ -53,6 +57,7 @@ class Cluster {
   static final int MAX_EVENTS = 1000;
 
   private static final Duration EVENTS_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration PROC_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration SOON = Duration.ofMillis(500);
 
   private final Vertx vertx;
@@ -133,12 +138,12 @@ class Cluster {
     return mesh.find(name).compose(MeshHandle::state);
   }
 
-  /** The actors of a mesh that are behind, as far as their procs tell it soon. */
-  Future<List<Backlog>> backlogs(MeshRecord of, MeshState state) {
+  /** The reports of those procs of an actor mesh that answer promptly. */
+  Future<List<ProcState>> procStates(MeshRecord of, MeshState state) {
     if (of.kind() != MeshKind.ACTORS) {
       return Future.succeededFuture(List.of());
     }
-    List<Future<List<Backlog>>> asked =
+    List<Future<List<ProcState>>> asked =
         state.agents().stream()
             .map(
                 place ->
@@ -148,17 +153,12 @@ class Cluster {
                             Action.DESCRIBE_PROC,
                             new DescribeProc(false),
                             ProcState.class,
-                            SOON)
-                        .map(ProcState::backlogs)
+                            PROC_TIMEOUT)
+                        .map(List::of)
                         .otherwise(List.of()))
             .toList();
     return Future.join(asked)
-        .map(
-            all ->
-                asked.stream()
-                    .flatMap(one -> one.result().stream())
-                    .filter(one -> one.mesh().equals(of.name()))
-                    .toList());
+        .map(all -> asked.stream().flatMap(one -> one.result().stream()).toList());
   }
 
   /**
@@ -287,8 +287,38 @@ class Cluster {
   }
 
   Future<MeshState> roll(RollMesh order) {
-    Duration timeout = order.deadline().plus(EVENTS_TIMEOUT);
-    return askController(order.mesh(), Action.ROLL, order, MeshState.class, timeout);
+    return new ControllerClient(vertx).roll(order);
+  }
+
+  Future<Deployed> deploy(DeployService request) {
+    return anyHost()
+        .compose(
+            host ->
+                client.ask(
+                    Addresses.host(host.name()),
+                    Action.DEPLOY,
+                    request,
+                    Deployed.class,
+                    DeployService.TIMEOUT));
+  }
+
+  /** The specification of a service's procs; empty once it has stopped. */
+  Future<Optional<SpawnMesh>> service(MeshRecord actors) {
+    return Registry.of(vertx)
+        .controllers()
+        .get(actors.on())
+        .map(found -> found.map(ControllerRecord::order));
+  }
+
+  /** The IP address of a proc's machine. */
+  Optional<String> address(ProcRecord proc) {
+    return Registry.of(vertx).membership().hostOf(proc.node());
+  }
+
+  /** Makes a host eligible for ranks again. */
+  Future<Void> rebalance(HostRecord host) {
+    return client.tell(
+        host.address(), Action.REBALANCE, new MeshQuery(host.name()), EVENTS_TIMEOUT);
   }
 
   /** Gives a listed mesh more or fewer ranks. */

@@ -98,9 +98,7 @@ final class ClusterJson {
         .put("started", seconds(mesh.startedAt()));
   }
 
-  /** With its leases, and without its events. */
-  static JsonObject mesh(MeshRecord mesh, MeshState state, List<Backlog> behind) {
-    JsonObject json = meshWithoutEvents(mesh, state, behind);
+  static JsonObject withLease(JsonObject json, MeshState state) {
     state.lease().ifPresent(lease -> json.put("lease", lease(state.epoch(), lease)));
     return json;
   }
@@ -117,6 +115,7 @@ final class ClusterJson {
                     .put("restarts", restarts.recent())
                     .put("restarting", restarts.pending().toString()));
     state.roll().ifPresent(roll -> json.put("roll", roll(roll)));
+    state.desired().ifPresent(desired -> json.put("desired", Json.toJson(desired)));
     if (!behind.isEmpty()) {
       json.put("waiting", list(behind, one -> waiting(one)));
     }

@@ -4,7 +4,6 @@ import dev.vertxmesh.http.Cluster.Followed;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.protocol.HostMessages.HostState.Proc.Usage;
 import dev.vertxmesh.protocol.MeshState;
-import dev.vertxmesh.protocol.ProcMessages.ProcState.Backlog;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
@@ -36,6 +35,7 @@ final class ClusterPoller {
 
   private final Vertx vertx;
   private final Cluster cluster;
+  private final MeshDetails details;
   private final Changes changes;
   private final Map<String, WatchedMesh> watched = new HashMap<>();
   private Map<String, JsonObject> hosts = Map.of();
@@ -58,6 +58,7 @@ final class ClusterPoller {
   ClusterPoller(Vertx vertx, Cluster cluster, Changes changes) {
     this.vertx = vertx;
     this.cluster = cluster;
+    this.details = new MeshDetails(vertx, cluster);
     this.changes = changes;
   }
 
@@ -212,7 +213,7 @@ final class ClusterPoller {
       asking = true;
       cluster
           .state(mesh.name())
-          .compose(state -> cluster.backlogs(mesh, state).onSuccess(behind -> take(state, behind)))
+          .compose(state -> details.describe(mesh, state).onSuccess(json -> take(state, json)))
           .onFailure(
               failure -> LOG.debug("the state of mesh {} cannot be read", mesh.name(), failure))
           .onComplete(
@@ -225,8 +226,7 @@ final class ClusterPoller {
               });
     }
 
-    private void take(MeshState state, List<Backlog> behind) {
-      JsonObject now = ClusterJson.meshWithoutEvents(mesh, state, behind);
+    private void take(MeshState state, JsonObject now) {
       if (pastIsKnown && last.isEmpty()) {
         state.failures().forEach(event -> told.add(key(event)));
       } else if (!over && !last.equals(Optional.of(now))) {

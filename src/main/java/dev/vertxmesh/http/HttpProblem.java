@@ -65,7 +65,8 @@ final class HttpProblem extends RuntimeException {
     Kind kind = Kind.INTERNAL_ERROR;
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       Kind found = cause instanceof HttpProblem known ? known.kind : kind(cause);
-      kind = found == Kind.INTERNAL_ERROR ? kind : found;
+      boolean isKnown = found != Kind.INTERNAL_ERROR || ErrorCode.of(cause).isPresent();
+      kind = isKnown ? found : kind;
     }
     String message = failure.getMessage();
     return kind.because(

@@ -75,6 +75,9 @@ record MeshSummary(String state, String sentence) {
   }
 
   private static String sentence(Map<Condition, Integer> counts, int all, String members) {
+    if (counts.isEmpty()) {
+      return "scaled to 0 " + members;
+    }
     if (counts.size() == 1) {
       String what = all == 1 ? members.substring(0, members.length() - 1) : members;
       return number(all) + " " + what + " " + counts.keySet().iterator().next().text();

@@ -32,6 +32,7 @@ final class ReadRoutes {
   private static final int EVENTS = 100;
 
   private final Cluster cluster;
+  private final MeshDetails details;
   private final String host;
   private final Settings settings;
   private final JsonResponses responses;
@@ -44,11 +45,13 @@ final class ReadRoutes {
    */
   ReadRoutes(
       Cluster cluster,
+      MeshDetails details,
       String host,
       Settings settings,
       JsonResponses responses,
       SseResponse.Streams streams) {
     this.cluster = cluster;
+    this.details = details;
     this.host = host;
     this.settings = settings;
     this.responses = responses;
@@ -64,6 +67,10 @@ final class ReadRoutes {
     row(router, "proc", this::procs);
     get(router, "/procs/:proc/threads", this::threads);
     get(router, "/meshes/:mesh", this::mesh);
+    get(
+        router,
+        "/meshes/:mesh/endpoints",
+        request -> cluster.mesh(request.pathParam("mesh")).compose(details::endpoints));
     get(router, "/meshes/:mesh/ranks/:rank", this::rank);
     JsonArray shown = ClusterJson.list(settings.shown(), ClusterJson::setting);
     JsonObject config = new JsonObject().put("settings", shown);
@@ -174,9 +181,9 @@ final class ReadRoutes {
                             .state(mesh.name())
                             .compose(
                                 state ->
-                                    cluster
-                                        .backlogs(mesh, state)
-                                        .map(behind -> ClusterJson.mesh(mesh, state, behind))),
+                                    details
+                                        .describe(mesh, state)
+                                        .map(json -> ClusterJson.withLease(json, state))),
                         cluster.events(mesh.name(), Optional.empty(), EVENTS))
                     .map(
                         found ->

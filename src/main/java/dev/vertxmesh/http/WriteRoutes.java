@@ -3,7 +3,6 @@ package dev.vertxmesh.http;
 import dev.vertxmesh.http.HttpProblem.Kind;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;
-import dev.vertxmesh.model.Status;
 import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.protocol.Audit;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
@@ -11,6 +10,7 @@ import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.HostMessages.Drill;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
@@ -77,6 +77,8 @@ final class WriteRoutes {
     post(router, trusted, "/meshes/:mesh/drill", OK, this::drill);
     post(router, trusted, "/hosts/:host/drain", OK, this::drain);
     post(router, trusted, "/hosts/:host/forget", OK, this::forget);
+    post(router, trusted, "/services", OK, this::deploy);
+    post(router, trusted, "/rebalance", OK, this::rebalance);
     String jar = ApiServer.BASE + "/jars/:file";
     if (!trusted) {
       router.post(jar).handler(access::requireWriter);
@@ -160,6 +162,28 @@ final class WriteRoutes {
     return cluster.spawn(order, SPAWN_TIMEOUT).map(WriteRoutes::shape);
   }
 
+  private Future<JsonObject> deploy(RoutingContext request) {
+    DeployService deployment = Json.read(DeployService.class, Parameters.body(request));
+    request.put(ORDER, deployment.toString());
+    return cluster.deploy(deployment).map(Json::toJson);
+  }
+
+  /** Hosts of released versions are always eligible, and do not know the request. */
+  private Future<JsonObject> rebalance(RoutingContext request) {
+    Parameters.ofBody(request);
+    request.put(ORDER, "rebalancing");
+    return cluster
+        .hosts()
+        .compose(
+            hosts ->
+                Future.join(
+                        hosts.stream()
+                            .filter(host -> !host.version().isEmpty())
+                            .map(cluster::rebalance)
+                            .toList())
+                    .map(new JsonObject().put("hosts", ClusterJson.list(hosts, HostRecord::name))));
+  }
+
   private static JsonObject shape(MeshState state) {
     return new JsonObject()
         .put("mesh", state.mesh())
@@ -173,18 +197,46 @@ final class WriteRoutes {
     Parameters body = Parameters.ofBody(request, "dimension", "size", "reason");
     String mesh = request.pathParam("mesh");
     int size =
-        body.number("size", 1, ReadRoutes.MAX_RANK).orElseThrow(() -> Parameters.missing("size"));
+        body.number("size", 0, ReadRoutes.MAX_RANK).orElseThrow(() -> Parameters.missing("size"));
     request.put(ORDER, "scale of mesh %s to %s".formatted(mesh, size));
     return cluster
         .mesh(mesh)
         .compose(
             known ->
-                cluster.resize(
-                    mesh,
-                    body.text("dimension"),
-                    size,
-                    body.text("reason").orElse("scaled over HTTP")))
+                known.isService()
+                    ? scaleService(mesh, body.text("dimension").orElse("replicas"), size)
+                    : cluster
+                        .resize(
+                            mesh,
+                            body.text("dimension"),
+                            size,
+                            body.text("reason").orElse("scaled over HTTP"))
+                        .map(state -> requireStarted(known, state)))
         .map(WriteRoutes::shape);
+  }
+
+  private Future<MeshState> scaleService(String service, String dimension, int size) {
+    if (!dimension.equals("replicas")) {
+      throw Kind.BAD_REQUEST.because("a service scales by replicas, not by " + dimension);
+    }
+    return cluster
+        .deploy(Json.read(DeployService.class, JsonObject.of("service", service, "replicas", size)))
+        .compose(scaled -> cluster.state(service));
+  }
+
+  /** A controller answers at the deadline, even if the added ranks do not run yet. */
+  private static MeshState requireStarted(MeshRecord before, MeshState after) {
+    Ranks late =
+        Ranks.range(0, after.extent().ranks())
+            .minus(Ranks.range(0, before.extent().ranks()))
+            .minus(after.running());
+    if (!late.isEmpty()
+        && after.desired().filter(desired -> desired.ready() < desired.ranks()).isPresent()) {
+      throw Kind.INTERNAL_ERROR.because(
+          "%s of mesh %s did not start in time: `mesh describe %2$s` shows why"
+              .formatted(late.named(), after.mesh()));
+    }
+    return after;
   }
 
   /** What a request to stop, to kill or to restart ranks says. */
@@ -223,6 +275,17 @@ final class WriteRoutes {
   private Future<JsonObject> stop(End order, Ranks ranks) {
     return cluster
         .stop(order.mesh(), order.ranks(), order.reason(), order.deadline())
+        .compose(
+            state ->
+                onProcsOfService(
+                        order,
+                        procs ->
+                            cluster.stop(procs, order.ranks(), order.reason(), order.deadline()))
+                    .map(
+                        procs ->
+                            procs
+                                .filter(late -> !late.left().intersect(ranks).isEmpty())
+                                .orElse(state)))
         .map(
             state ->
                 new JsonObject()
@@ -231,9 +294,53 @@ final class WriteRoutes {
   }
 
   private Future<JsonObject> restart(End order, Ranks ranks) {
+    return onProcsOfService(
+            order, procs -> cluster.restart(procs, order.ranks(), order.reason(), order.deadline()))
+        .compose(
+            procs ->
+                procs.isPresent()
+                    ? startMissing(order, ranks)
+                    : cluster.restart(
+                        order.mesh(), order.ranks(), order.reason(), order.deadline()))
+        .map(state -> new JsonObject().put("away", ranks.minus(state.running()).toString()));
+  }
+
+  /** Running actors follow their restarted procs; stopped ones need a request of their own. */
+  private Future<MeshState> startMissing(End order, Ranks ranks) {
     return cluster
-        .restart(order.mesh(), order.ranks(), order.reason(), order.deadline())
-        .map(state -> new JsonObject().put("away", ranks.minus(running(state)).toString()));
+        .state(order.mesh())
+        .compose(
+            state ->
+                state.running().containsAll(ranks)
+                    ? Future.succeededFuture(state)
+                    : cluster.restart(
+                        order.mesh(),
+                        ranks.minus(state.running()),
+                        order.reason(),
+                        order.deadline()));
+  }
+
+  /** Applies {@code change} to the proc mesh if the request names a service; empty otherwise. */
+  private Future<Optional<MeshState>> onProcsOfService(
+      End order, Function<String, Future<MeshState>> change) {
+    return cluster
+        .meshes()
+        .compose(
+            meshes ->
+                meshes.stream()
+                    .filter(mesh -> mesh.name().equals(order.mesh()) && mesh.isService())
+                    .findFirst()
+                    .map(service -> change.apply(service.on()).map(Optional::of))
+                    .orElseGet(() -> Future.succeededFuture(Optional.empty())));
+  }
+
+  private static RollMesh rollOfService(MeshRecord service, RollMesh roll) {
+    if (roll.type().isPresent() || roll.config().isPresent()) {
+      throw Kind.BAD_REQUEST.because(
+          "%s is a service: change its verticle or configuration with `mesh deploy --name %1$s`"
+              .formatted(service.name()));
+    }
+    return Json.read(RollMesh.class, Json.toJson(roll).put("mesh", service.on()));
   }
 
   /** Answered once all ranks have the new version, or after the deadline. */
@@ -243,7 +350,7 @@ final class WriteRoutes {
     request.put(ORDER, "roll of mesh %s (%s)".formatted(mesh, order.reason()));
     return cluster
         .mesh(mesh)
-        .compose(known -> cluster.roll(order))
+        .compose(known -> cluster.roll(known.isService() ? rollOfService(known, order) : order))
         .map(
             state ->
                 state
@@ -257,13 +364,6 @@ final class WriteRoutes {
                                     Ranks.none(),
                                     false,
                                     "all ranks have the new version"))));
-  }
-
-  private static Ranks running(MeshState state) {
-    return state.statuses().stream()
-        .filter(run -> run.status() == Status.RUNNING)
-        .map(MeshState.StatusRun::ranks)
-        .reduce(Ranks.none(), Ranks::union);
   }
 
   /** The ranks meant: all of the mesh if none are given. */

@@ -21,6 +21,8 @@ public enum Action {
   DRILL,
   READ_LOG,
   READ_JAR,
+  UPLOAD_JAR,
+  DEPLOY,
   // to proc agents
   SPAWN_ACTORS,
   REPLACE_ACTORS,

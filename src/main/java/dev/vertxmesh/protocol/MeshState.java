@@ -262,6 +262,14 @@ public record MeshState(
             .toList());
   }
 
+  /** The ranks that are running. */
+  public Ranks running() {
+    return statuses.stream()
+        .filter(run -> run.status() == Status.RUNNING)
+        .map(StatusRun::ranks)
+        .reduce(Ranks.none(), Ranks::union);
+  }
+
   public Ranks left() {
     Ranks.Builder left = Ranks.builder();
     statuses.stream()

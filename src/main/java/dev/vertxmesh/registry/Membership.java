@@ -20,6 +20,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -102,6 +103,14 @@ public final class Membership implements Members {
   /** Where this node, or the member that it is attached to, listens for other members. */
   public String localAddress() {
     return source.view().address();
+  }
+
+  /** The IP address of a node, or of the member that it is attached to; IPv6 in brackets. */
+  public Optional<String> hostOf(String node) {
+    return source.view().members().stream()
+        .filter(member -> member.node().equals(AttachMessages.memberOf(node)))
+        .map(member -> member.address().substring(0, member.address().lastIndexOf(':')))
+        .findFirst();
   }
 
   /** The address on which this node listens, without the port. */

@@ -4,6 +4,7 @@ import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.KeyMapping;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.NameRules;
+import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.protocol.Term;
 import java.time.Instant;
 import java.util.List;
@@ -123,6 +124,11 @@ public record MeshRecord(
   /** The rank of {@code key} in a view of {@code ranks} ranks of this mesh. */
   public int rankOf(String key, int ranks) {
     return keyMapping.orElse(KeyMapping.MODULO).rankOf(key, ranks);
+  }
+
+  /** Whether this is the actor mesh of a deployed service. */
+  public boolean isService() {
+    return type.equals(ServiceDefinition.ACTOR_TYPE);
   }
 
   public Term term() {

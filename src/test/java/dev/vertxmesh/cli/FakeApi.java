@@ -69,7 +69,7 @@ final class FakeApi implements AutoCloseable {
     answer("logs/workers.1.1", golden("log"));
   }
 
-  private static String golden(String name) throws IOException {
+  static String golden(String name) throws IOException {
     return Files.readString(GOLDEN.resolve(name + ".json"));
   }
 

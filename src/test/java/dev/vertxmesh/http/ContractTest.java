@@ -109,6 +109,46 @@ final class ContractTest {
     assertFits(answer, schema);
   }
 
+  @Test
+  @DisplayName("a service shows its version, traffic and ready endpoints, but no secret")
+  void service() throws IOException {
+    api.cluster.meshes = List.of(FakeCluster.SHOP);
+    JsonObject shop = api.get("/api/v1/meshes/shop").json();
+    assertGolden("service", shop);
+    assertFits(shop, "MeshDetail");
+    assertThat(shop.encode()).contains("PASSWORD", "orders").doesNotContain("hunter2");
+    JsonObject endpoints = api.get("/api/v1/meshes/shop/endpoints").json();
+    assertFits(endpoints, "Endpoints");
+    assertThat(endpoints.getJsonArray("endpoints"))
+        .containsExactly(JsonObject.of("host", "alpha", "address", "127.0.0.1", "port", 8080));
+
+    api.cluster.unhealthy = Optional.of("/health answers 503");
+    assertThat(api.get("/api/v1/meshes/shop").json().getString("sentence"))
+        .endsWith("; /health answers 503");
+    assertThat(api.get("/api/v1/meshes/shop/endpoints").json().getJsonArray("endpoints")).isEmpty();
+  }
+
+  @Test
+  @DisplayName("a service's name stands for both of its meshes; rebalancing reaches the hosts")
+  void serviceName() {
+    api.cluster.meshes = List.of(FakeCluster.SHOP);
+    assertThat(api.post("services", "", "{\"service\": \"shop\"}").status()).isEqualTo(401);
+    api.post("meshes/shop/scale", "{\"size\": 0}");
+    api.post("meshes/shop/roll", "{\"back\": true}");
+    api.post("meshes/shop/restart", "{\"ranks\": \"0\"}");
+    api.post("meshes/shop/stop", "{}");
+    assertFits(api.post("rebalance", "").json(), "Rebalanced");
+    assertThat(api.cluster.orders)
+        .map(order -> order.replaceFirst(",.*", ""))
+        .containsExactly(
+            "deploy shop",
+            "roll shop-procs",
+            "restart shop-procs/0",
+            "stop shop/",
+            "stop shop-procs/",
+            "rebalance alpha");
+  }
+
   private static void assertGolden(String name, JsonObject answer) throws IOException {
     Path golden = Path.of("src/test/resources/golden/http", name + ".json");
     if (Boolean.getBoolean("golden.update")) {
@@ -131,6 +171,7 @@ final class ContractTest {
           answers   | meshes/scores/ask   | Ask   | Answers      | {"body": {"question": 1}}
           delivered | meshes/scores/cast  | Cast  | Delivered    | {"body": null}
           drill     | meshes/scores/drill | Drill | DrillStarted | {"fault": "kill", "rank": 0}
+          deployed  | services            | Deploy | Deployed    | {"service": "shop", "replicas": 2}
           drained   | hosts/alpha/drain   | Drain | Drained      | {"reason": "new kernel"}
           """)
   @DisplayName("a change and its answer are as their schemas, the answer as its golden file")

@@ -3,6 +3,7 @@ package dev.vertxmesh.http;
 import dev.vertxmesh.Answer;
 import dev.vertxmesh.CastResult;
 import dev.vertxmesh.LogStream;
+import dev.vertxmesh.http.Cluster.Followed;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Exit;
 import dev.vertxmesh.model.Exit.ExitEvidence;
@@ -20,9 +21,14 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.Drill;
 import dev.vertxmesh.protocol.HostMessages.HostState.Proc.Usage;
 import dev.vertxmesh.protocol.HostMessages.HostStopped;
+import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.MeshState.LeaseStatus;
+import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Backlog;
+import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.protocol.ServiceMessages.DeployService;
+import dev.vertxmesh.protocol.ServiceMessages.Deployed;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
@@ -49,6 +55,9 @@ final class FakeCluster extends Cluster {
   static final int MAX_JAR = 20_000_000;
   static final Instant NOON = Instant.parse("2026-01-02T12:00:00Z");
   static final MeshRecord SCORES = mesh("scores", MeshKind.ACTORS, "workers", "com.acme.S");
+  static final MeshRecord SHOP =
+      mesh("shop", MeshKind.ACTORS, "shop-procs", ServiceDefinition.ACTOR_TYPE);
+  static final String JAR = "shop.jar@0123456789abcdef";
   static final MeshRecord WORKERS = mesh("workers", MeshKind.PROCS, "", "");
 
   final String name;
@@ -57,6 +66,7 @@ final class FakeCluster extends Cluster {
   final List<String> orders = new CopyOnWriteArrayList<>();
   volatile List<HostRecord> hosts = List.of(host("alpha", 17));
   volatile List<MeshRecord> meshes = List.of(SCORES);
+  volatile Optional<String> unhealthy = Optional.empty();
   volatile List<MeshEvent> past = List.of(killed(1));
 
   /** What hosts are answered with, when that is not at once. */
@@ -154,8 +164,54 @@ final class FakeCluster extends Cluster {
   }
 
   @Override
-  Future<List<Backlog>> backlogs(MeshRecord of, MeshState state) {
-    return Future.succeededFuture(List.of(new Backlog(of.name(), 1, 70, Duration.ofSeconds(12))));
+  Future<List<ProcState>> procStates(MeshRecord of, MeshState state) {
+    List<Backlog> backlogs = List.of(new Backlog(of.name(), 1, 70, Duration.ofSeconds(12)));
+    return Future.succeededFuture(
+        List.of(
+            new ProcState("workers.0.1", List.of(), Optional.empty(), traffic(8080)),
+            new ProcState("workers.1.1", backlogs, Optional.empty(), traffic(8081))));
+  }
+
+  private List<ProcState.Traffic> traffic(int port) {
+    return List.of(
+        new ProcState.Traffic("shop", List.of(port), List.of("orders"), 9, 0, unhealthy));
+  }
+
+  @Override
+  Optional<String> address(ProcRecord proc) {
+    return Optional.of("127.0.0.1");
+  }
+
+  @Override
+  Future<Optional<SpawnMesh>> service(MeshRecord actors) {
+    JsonObject secret = JsonObject.of("PASSWORD", "hunter2");
+    JsonObject service =
+        JsonObject.of("verticle", "com.acme.Shop", "env", secret, "config", secret);
+    return Future.succeededFuture(
+        Optional.of(
+            Json.read(
+                SpawnMesh.class,
+                JsonObject.of(
+                    "mesh",
+                    actors.on(),
+                    "kind",
+                    "procs",
+                    "class-path",
+                    List.of(JAR),
+                    "service",
+                    service))));
+  }
+
+  @Override
+  Future<Deployed> deploy(DeployService request) {
+    orders.add("deploy " + request.service() + ", replicas " + request.replicas().orElse(1));
+    return Future.succeededFuture(new Deployed(request.service(), "created", JAR, 2, List.of()));
+  }
+
+  @Override
+  Future<Void> rebalance(HostRecord host) {
+    orders.add("rebalance " + host.name());
+    return Future.succeededFuture();
   }
 
   @Override

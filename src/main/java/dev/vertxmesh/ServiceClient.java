@@ -1,0 +1,108 @@
+package dev.vertxmesh;
+
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ActionConsumer;
+import dev.vertxmesh.protocol.HostMessages.JarPart;
+import dev.vertxmesh.protocol.ServiceMessages.DeployService;
+import dev.vertxmesh.protocol.ServiceMessages.Deployed;
+import dev.vertxmesh.protocol.ServiceMessages.JarOffset;
+import dev.vertxmesh.protocol.ServiceMessages.UploadJar;
+import dev.vertxmesh.protocol.ServiceMessages.Uploaded;
+import dev.vertxmesh.registry.HostRecord;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** Sends a service's jar and specification to a host. */
+final class ServiceClient {
+
+  private static final int PART_BYTES = 1 << 20;
+  private static final Duration UPLOAD_TIMEOUT = Duration.ofMinutes(10);
+
+  private final MeshClient client;
+
+  ServiceClient(MeshClient client) {
+    this.client = client;
+  }
+
+  Future<Deployed> deploy(ServiceSpec spec) {
+    String what = "service '" + spec.request(Optional.empty()).service() + "' was not deployed";
+    return host(what)
+        .compose(
+            host ->
+                spec.jar
+                    .map(jar -> upload(what, host, jar))
+                    .orElseGet(() -> Future.succeededFuture(Optional.empty()))
+                    .compose(
+                        jar ->
+                            client.askHost(
+                                what,
+                                host,
+                                Action.DEPLOY,
+                                spec.request(jar),
+                                Deployed.class,
+                                DeployService.TIMEOUT)));
+  }
+
+  /** All callers choose the same host, which runs their deployments one after the other. */
+  private Future<String> host(String what) {
+    return client
+        .registry()
+        .hosts()
+        .list()
+        .map(
+            hosts ->
+                hosts.stream()
+                    .filter(host -> !host.version().isEmpty())
+                    .map(HostRecord::name)
+                    .min(Comparator.naturalOrder())
+                    .orElseThrow(
+                        () ->
+                            new MeshException(
+                                what + ": no host supports services; start or upgrade one")));
+  }
+
+  private Future<Optional<String>> upload(String what, String host, Path jar) {
+    Vertx vertx = client.vertx();
+    ActionConsumer source =
+        ActionConsumer.at(
+                vertx,
+                "mesh.upload."
+                    + client.registry().membership().localNode()
+                    + "."
+                    + ThreadLocalRandom.current().nextLong(Long.MAX_VALUE))
+            .on(
+                Action.READ_JAR,
+                JarOffset.class,
+                offset -> vertx.executeBlocking(() -> read(jar, offset.from()), false));
+    UploadJar request = new UploadJar(String.valueOf(jar.getFileName()), source.address());
+    return source
+        .open()
+        .compose(
+            open ->
+                client.askHost(
+                    what, host, Action.UPLOAD_JAR, request, Uploaded.class, UPLOAD_TIMEOUT))
+        .map(uploaded -> Optional.of(uploaded.jar()))
+        .eventually(source::close);
+  }
+
+  private static JarPart read(Path jar, long from) throws IOException {
+    if (!Files.isRegularFile(jar)) {
+      throw new IllegalArgumentException(jar + " is not a file: build the jar first");
+    }
+    try (InputStream in = Files.newInputStream(jar)) {
+      in.skipNBytes(from);
+      return new JarPart(
+          Optional.of(in.readNBytes(PART_BYTES)),
+          Files.size(jar),
+          Files.getLastModifiedTime(jar).toInstant());
+    }
+  }
+}

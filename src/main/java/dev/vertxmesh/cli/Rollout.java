@@ -1,0 +1,117 @@
+package dev.vertxmesh.cli;
+
+import static dev.vertxmesh.protocol.Json.toJson;
+
+import dev.vertxmesh.model.LogText;
+import dev.vertxmesh.protocol.ServiceMessages.DeployService;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Sends a new version to a host, prints its progress, and on failure the last log lines. */
+record Rollout(Console console, Await await, ClusterSession session) {
+
+  private static final Duration UPLOAD_LIMIT = Duration.ofMinutes(10);
+  private static final int LOG_LINES = 15;
+
+  /** Uploads a jar, and returns the name that the host gave it. */
+  String upload(Path jar) {
+    String path = ClusterSession.path("jars", jar.getFileName().toString());
+    String modified = Instant.ofEpochMilli(jar.toFile().lastModified()).toString();
+    return await
+        .get("sending " + jar, UPLOAD_LIMIT, session.upload(path + "?modified=" + modified, jar))
+        .getString("jar");
+  }
+
+  /** Deploys a service, and returns the host's answer. */
+  JsonObject deploy(DeployService request, Optional<Path> jar) {
+    JsonObject body = toJson(request);
+    jar.ifPresent(file -> body.put("jar", upload(file)));
+    console.remark("Deploying " + request.service() + " …");
+    JsonObject result = follow(request.service(), session.post("services", body));
+    result.getJsonArray("warnings").forEach(warning -> console.remark("Warning: " + warning + "."));
+    return result;
+  }
+
+  /** Prints the result of {@link #deploy}. */
+  void announce(JsonObject result) {
+    int replicas = result.getInteger("replicas");
+    console.line(
+        console.paint(
+            Console.Colour.GREEN,
+            "Service %s %s: %s %s of %s."
+                .formatted(
+                    result.getString("service"),
+                    result.getString("outcome"),
+                    replicas,
+                    replicas == 1 ? "replica" : "replicas",
+                    result.getString("jar"))));
+  }
+
+  /** Waits for the answer to a request that changes {@code mesh}. */
+  JsonObject follow(String mesh, CompletableFuture<JsonObject> answer) {
+    String last = "";
+    while (!await.pause(answer)) {
+      String progress =
+          read(ClusterSession.path("meshes", mesh)).map(Rollout::progress).orElse(last);
+      if (!progress.equals(last) && !progress.isEmpty()) {
+        console.remark(LogText.escape(progress));
+      }
+      last = progress;
+    }
+    if (!answer.isDone()) {
+      throw new CliException(
+          ExitCode.INTERRUPTED, "interrupted. The cluster continues the update.");
+    }
+    try {
+      return answer.join();
+    } catch (CompletionException failure) {
+      CliException explained = CliException.of(failure.getCause());
+      Pattern.compile(Pattern.quote(mesh) + "(-procs)?\\.\\d+\\.e[0-9a-z]+(\\.\\d+)?")
+          .matcher(explained.getMessage())
+          .results()
+          .findFirst()
+          .ifPresent(proc -> printLog(proc.group()));
+      throw explained;
+    }
+  }
+
+  private static String progress(JsonObject mesh) {
+    Stream<String> waiting =
+        Json.rows(mesh.getJsonObject("desired", new JsonObject()), "waiting").stream()
+            .map(ranks -> ranks.getString("reason"));
+    Stream<String> roll =
+        Stream.ofNullable(mesh.getJsonObject("roll")).map(found -> found.getString("message"));
+    return Stream.concat(roll, waiting).collect(Collectors.joining("; "));
+  }
+
+  private void printLog(String proc) {
+    for (String stream : List.of("out", "err")) {
+      read(ClusterSession.path("logs", proc) + "?stream=" + stream + "&lines=" + LOG_LINES)
+          .map(log -> log.getJsonArray("lines"))
+          .filter(lines -> !lines.isEmpty())
+          .ifPresent(
+              lines -> {
+                console.remark("Last lines of " + proc + " (std" + stream + "):");
+                lines.forEach(line -> console.remark("  " + line));
+              });
+    }
+  }
+
+  /** Progress and logs are optional: only the answer to the request decides the outcome. */
+  private Optional<JsonObject> read(String path) {
+    try {
+      return Optional.of(session.get("waiting for the host", path));
+    } catch (CliException unavailable) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,219 @@
+package dev.vertxmesh.http;
+
+import dev.vertxmesh.agent.PeriodicTask.Ticker;
+import dev.vertxmesh.http.TrafficMeter.Rates;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.MeshState.DesiredState;
+import dev.vertxmesh.protocol.ProcMessages.ProcState;
+import dev.vertxmesh.protocol.ProcMessages.ProcState.Backlog;
+import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
+import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.ProcRecord;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Combines a mesh's state with what its procs report: backlogs, traffic and endpoints. */
+final class MeshDetails {
+
+  private static final int MAX_LISTED = 50;
+
+  private final Vertx vertx;
+  private final Cluster cluster;
+  private final TrafficMeter meter = new TrafficMeter();
+
+  MeshDetails(Vertx vertx, Cluster cluster) {
+    this.vertx = vertx;
+    this.cluster = cluster;
+  }
+
+  /** Describes a mesh, without its events and leases. */
+  Future<JsonObject> describe(MeshRecord mesh, MeshState state) {
+    return cluster
+        .procStates(mesh, state)
+        .compose(
+            procs -> {
+              List<Backlog> backlogs =
+                  procs.stream()
+                      .flatMap(proc -> proc.backlogs().stream())
+                      .filter(backlog -> backlog.mesh().equals(mesh.name()))
+                      .toList();
+              JsonObject json = ClusterJson.meshWithoutEvents(mesh, state, backlogs);
+              return addService(json, mesh, state)
+                  .transform(optional -> addTraffic(json, mesh, state, traffic(mesh, procs)))
+                  .map(json);
+            });
+  }
+
+  /** A service's versions and rolling updates are those of its proc mesh. */
+  private Future<?> addService(JsonObject json, MeshRecord mesh, MeshState actors) {
+    if (!mesh.isService()) {
+      return Future.succeededFuture();
+    }
+    return cluster
+        .service(mesh)
+        .map(spec -> spec.map(found -> json.put("service", service(found))))
+        .compose(added -> cluster.state(mesh.on()))
+        .map(
+            procs -> {
+              procs.desired().ifPresent(desired -> json.put("desired", desired(desired, actors)));
+              procs
+                  .roll()
+                  .ifPresent(
+                      roll -> append(json.put("roll", ClusterJson.roll(roll)), roll.message()));
+              return json;
+            });
+  }
+
+  private static JsonObject desired(DesiredState procs, MeshState actors) {
+    JsonObject json = Json.toJson(procs).put("ready", actors.running().size());
+    if (procs.waiting().isEmpty()) {
+      actors
+          .desired()
+          .ifPresent(own -> json.put("waiting", ClusterJson.list(own.waiting(), Json::toJson)));
+    }
+    return json;
+  }
+
+  /** Omits the configuration and the values of the environment, which may hold secrets. */
+  private static JsonObject service(SpawnMesh spec) {
+    ServiceDefinition service = spec.service().orElseThrow();
+    JsonObject json =
+        new JsonObject()
+            .put("jar", String.join(", ", spec.classPath()))
+            .put("verticle", service.verticle())
+            .put("instances", service.instances())
+            .put("env", new JsonArray(service.env().keySet().stream().sorted().toList()));
+    service.memory().ifPresent(size -> json.put("memory", size));
+    service.health().ifPresent(path -> json.put("health", path));
+    return json;
+  }
+
+  private Future<?> addTraffic(
+      JsonObject json, MeshRecord mesh, MeshState state, Map<String, Traffic> byProc) {
+    JsonArray ports = distinct(byProc, Traffic::ports);
+    JsonArray addresses = distinct(byProc, Traffic::addresses);
+    if (ports.isEmpty() && addresses.isEmpty()) {
+      return Future.succeededFuture();
+    }
+    return rates(mesh, state, byProc)
+        .map(
+            rates -> {
+              JsonObject traffic =
+                  new JsonObject()
+                      .put("ports", ports)
+                      .put("addresses", addresses)
+                      .put("request-rate", rates.requests())
+                      .put("error-rate", rates.errors());
+              rates
+                  .problem()
+                  .or(
+                      () ->
+                          byProc.values().stream()
+                              .flatMap(one -> one.unhealthy().stream())
+                              .findFirst())
+                  .ifPresent(
+                      problem -> {
+                        traffic.put("problem", problem);
+                        append(json, problem);
+                      });
+              return json.put("traffic", traffic);
+            });
+  }
+
+  /** Takes a second sample if there is no recent one. */
+  private Future<Rates> rates(MeshRecord mesh, MeshState state, Map<String, Traffic> byProc) {
+    return meter
+        .record(mesh.name(), byProc, Ticker.system().now())
+        .map(Future::succeededFuture)
+        .orElseGet(
+            () ->
+                vertx
+                    .timer(TrafficMeter.MIN_WINDOW.toMillis() + 1)
+                    .compose(due -> cluster.procStates(mesh, state))
+                    .compose(procs -> rates(mesh, state, traffic(mesh, procs))));
+  }
+
+  /** Lists the distinct addresses and ports at which running, healthy ranks listen. */
+  Future<JsonObject> endpoints(MeshRecord mesh) {
+    Future<Map<String, Traffic>> ready =
+        cluster
+            .state(mesh.name())
+            .compose(
+                state ->
+                    cluster
+                        .procStates(mesh, state)
+                        .map(procs -> ready(state, traffic(mesh, procs))));
+    Future<List<ProcRecord>> procs = cluster.procs();
+    return Future.all(ready, procs)
+        .map(
+            found ->
+                procs.result().stream()
+                    .filter(proc -> ready.result().containsKey(proc.id()))
+                    .sorted(Comparator.comparing(ProcRecord::host))
+                    .flatMap(proc -> endpoints(proc, ready.result().get(proc.id())))
+                    .distinct()
+                    .toList())
+        .map(rows -> new JsonObject().put("endpoints", new JsonArray(rows)));
+  }
+
+  private Stream<JsonObject> endpoints(ProcRecord proc, Traffic traffic) {
+    return cluster.address(proc).stream()
+        .flatMap(
+            address ->
+                traffic.ports().stream()
+                    .map(
+                        port ->
+                            JsonObject.of("host", proc.host(), "address", address, "port", port)));
+  }
+
+  private static Map<String, Traffic> ready(MeshState state, Map<String, Traffic> byProc) {
+    Ranks running = state.running().minus(state.outOfReach()).minus(state.stalled());
+    byProc
+        .keySet()
+        .retainAll(
+            state.agents().stream()
+                .filter(place -> !place.ranks().intersect(running).isEmpty())
+                .map(MeshState.Place::agent)
+                .toList());
+    byProc.values().removeIf(traffic -> traffic.unhealthy().isPresent());
+    return byProc;
+  }
+
+  private static Map<String, Traffic> traffic(MeshRecord mesh, List<ProcState> procs) {
+    Map<String, Traffic> byProc = new TreeMap<>();
+    for (ProcState proc : procs) {
+      proc.traffic().stream()
+          .filter(traffic -> traffic.mesh().equals(mesh.name()))
+          .forEach(traffic -> byProc.put(proc.proc(), traffic));
+    }
+    return byProc;
+  }
+
+  private static <T extends Comparable<T>> JsonArray distinct(
+      Map<String, Traffic> byProc, Function<Traffic, List<T>> values) {
+    return new JsonArray(
+        byProc.values().stream()
+            .map(values)
+            .flatMap(List::stream)
+            .distinct()
+            .sorted()
+            .limit(MAX_LISTED)
+            .toList());
+  }
+
+  private static void append(JsonObject mesh, String clause) {
+    mesh.put("sentence", mesh.getString("sentence") + "; " + clause);
+  }
+}

@@ -1,0 +1,146 @@
+package dev.vertxmesh.protocol;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.vertxmesh.model.NameRules;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * The messages that deploy services. A service NAME is the actor mesh NAME on the proc mesh
+ * NAME-procs.
+ */
+public final class ServiceMessages {
+
+  /** The value of {@code health} or {@code memory} that removes the option. */
+  public static final String NONE = "none";
+
+  private static final Pattern JAR_SUFFIX =
+      Pattern.compile(
+          "(?i)(-(fat|all|shaded|jar-with-dependencies))?([-_]v?\\d+([-._+].*)?)?(\\.jar)?$");
+
+  private ServiceMessages() {}
+
+  /** Returns the name of a service's proc mesh. */
+  public static String procMesh(String service) {
+    return service + "-procs";
+  }
+
+  /** Returns a jar's name without version and classifier: "shop" for shop-1.0-fat.jar. */
+  public static String defaultName(Path jar) {
+    return JAR_SUFFIX
+        .matcher(String.valueOf(jar.getFileName()))
+        .replaceFirst("")
+        .replaceAll("[^A-Za-z0-9._-]+", "-");
+  }
+
+  /**
+   * Anyone → host agent: create or update a service. Absent fields keep their values.
+   *
+   * @param jar an {@linkplain InternalNames#uploadedJar uploaded} jar; required the first time
+   * @param verticle the jar's {@code Main-Verticle} by default
+   * @param config replaces the whole configuration
+   * @param env variables to add or change
+   * @param unsetEnv variables to remove
+   */
+  public record DeployService(
+      String service,
+      Optional<String> jar,
+      Optional<String> verticle,
+      Optional<Integer> replicas,
+      Optional<Integer> instances,
+      Optional<JsonObject> config,
+      Map<String, String> env,
+      List<String> unsetEnv,
+      Optional<String> memory,
+      Optional<String> health,
+      @JsonProperty("min-healthy-ms") Optional<Duration> minHealthy)
+      implements Audit.Order {
+
+    /** How long a sender should wait for the answer. */
+    public static final Duration TIMEOUT = Duration.ofHours(1);
+
+    public DeployService {
+      InternalNames.requireMesh(procMesh(NameRules.require("service name", service)));
+      if (jar.isPresent() && !InternalNames.isUploadedJar(Checks.line("jar", jar.get()))) {
+        throw new IllegalArgumentException(
+            "field 'jar' is '"
+                + jar.get()
+                + "': upload the jar, and give the name that the host returns");
+      }
+      replicas.ifPresent(count -> Checks.atLeast(0, "replicas", count));
+      instances.ifPresent(ServiceDefinition::checkInstances);
+      env = ServiceDefinition.checkEnv(Checks.orElse(env, Map.of()));
+      unsetEnv = List.copyOf(Checks.orElse(unsetEnv, List.of()));
+      unlessNone(memory).ifPresent(ServiceDefinition::checkMemory);
+      unlessNone(health).ifPresent(ServiceDefinition::checkHealth);
+    }
+
+    /** Returns the definition that results from this request, with the verticle {@code type}. */
+    public ServiceDefinition applyTo(Optional<ServiceDefinition> current, String type) {
+      Map<String, String> variables =
+          new HashMap<>(current.map(ServiceDefinition::env).orElse(Map.of()));
+      variables.putAll(env);
+      unsetEnv.forEach(variables::remove);
+      return new ServiceDefinition(
+          type,
+          config.or(() -> current.map(ServiceDefinition::config)).orElseGet(JsonObject::new),
+          instances.or(() -> current.map(ServiceDefinition::instances)).orElse(1),
+          unlessNone(health.or(() -> current.flatMap(ServiceDefinition::health))),
+          variables,
+          unlessNone(memory.or(() -> current.flatMap(ServiceDefinition::memory))));
+    }
+
+    private static Optional<String> unlessNone(Optional<String> option) {
+      return option.filter(value -> !value.equals(NONE));
+    }
+
+    @Override
+    public String mesh() {
+      return service;
+    }
+
+    /** Omits the configuration and the environment, which may hold secrets. */
+    @Override
+    public String toString() {
+      return "deployment of " + service;
+    }
+  }
+
+  /**
+   * Host agent → sender of {@link DeployService}: all replicas run the requested version.
+   *
+   * @param outcome "created", "updated", "scaled" or "unchanged"
+   */
+  public record Deployed(
+      String service, String outcome, String jar, int replicas, List<String> warnings) {
+
+    public Deployed {
+      warnings = List.copyOf(Checks.orElse(warnings, List.of()));
+    }
+  }
+
+  /**
+   * Anyone → host agent: fetch a jar from the sender. Answered with {@link Uploaded}.
+   *
+   * @param source an address that answers {@code read-jar} with a {@link JarOffset} by a jar part
+   */
+  public record UploadJar(String file, String source) implements Audit.Order {
+
+    public UploadJar {
+      file = Checks.line("file", file);
+      source = Checks.line("source", source);
+    }
+  }
+
+  /** Host agent → source of an upload: send the part that begins at this byte. */
+  public record JarOffset(long from) {}
+
+  /** Host agent → sender of {@link UploadJar}: the name by which requests refer to the jar. */
+  public record Uploaded(String jar) {}
+}

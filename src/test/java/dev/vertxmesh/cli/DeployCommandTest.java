@@ -1,0 +1,180 @@
+package dev.vertxmesh.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.vertxmesh.protocol.ServiceMessages;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class DeployCommandTest {
+
+  @TempDir private Path folder;
+  private FakeApi api;
+  private String jar;
+
+  @BeforeEach
+  void start() throws IOException {
+    jar = Files.writeString(folder.resolve("shop-1.0-fat.jar"), "PK").toString();
+    api =
+        new FakeApi()
+            .answer("jars/shop-1.0-fat.jar", "{\"jar\": \"shop.jar@0123456789abcdef\"}")
+            .answer("services", FakeApi.golden("deployed"));
+  }
+
+  @AfterEach
+  void stop() {
+    api.close();
+  }
+
+  private static String problem(String code, String message) {
+    return JsonObject.of("error", JsonObject.of("code", code, "message", message)).encode();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "starter-1.0.0-SNAPSHOT-fat.jar, starter",
+    "shop-fat.jar, shop",
+    "shop-2fa-v3.jar, shop-2fa",
+    "s3-proxy-all-1.2.jar, s3-proxy",
+    "my app.JAR, my-app"
+  })
+  void defaultName(String file, String name) {
+    assertThat(ServiceMessages.defaultName(Path.of(file))).isEqualTo(name);
+  }
+
+  @Test
+  void sendsOnlyTheGivenOptions() throws IOException {
+    Path env = Files.writeString(folder.resolve(".env"), "\ufeffA=file\r\n");
+    assertThat(api.run("deploy", jar, "--env=A=hunter2=", "--env-file=" + env)).isZero();
+    assertThat(api.requests)
+        .last()
+        .isEqualTo(
+            "services {\"service\":\"shop\",\"env\":{\"A\":\"hunter2=\"},\"unset-env\":[],\"jar\":\"shop.jar@0123456789abcdef\"}");
+    assertThat(api.stdout() + api.stderr())
+        .contains("Service shop created: 2 replicas")
+        .doesNotContain("hunter2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--memory=512, --memory is '512'",
+    "--health=ready, give an HTTP path",
+    "--replicas=-1, --replicas is -1",
+    "--instances=0, --instances is 0",
+    "--env=MESH_SPAWN_ALLOW=x, settings of the host",
+    "--env=1=x, invalid name",
+    "--env-file=missing.env, no such file",
+    "--name=a/b, not allowed"
+  })
+  void badOptionSendsNothing(String option, String message) {
+    assertThat(api.run("deploy", jar, option)).isEqualTo(2);
+    assertThat(api.stderr()).contains(message);
+    assertThat(api.requests).isEmpty();
+  }
+
+  @Test
+  void withoutAHostItSaysHowToStartOne() {
+    assertThat(api.runAlone("deploy", jar, "--cluster=none-" + UUID.randomUUID())).isEqualTo(3);
+    assertThat(api.stderr()).contains("mesh up`", "mesh run " + jar);
+  }
+
+  @Test
+  void failureShowsTheCauseAndTheLog() throws IOException {
+    api.answer("services", problem("internal_error", "shop-procs.0.e1x.2: no database"))
+        .answer("logs/shop-procs.0.e1x.2", FakeApi.golden("log"));
+    assertThat(api.run("deploy", jar)).isEqualTo(1);
+    assertThat(api.stderr()).contains("no database", "loading model");
+  }
+
+  @Test
+  void rollReportsAJarWithoutTheVerticleAndAnUnfinishedUpdate() throws IOException {
+    api.answer("meshes/workers", "{\"kind\": \"procs\"}")
+        .answer("jars/score.jar", "{\"jar\": \"score.jar@0123456789abcdef\"}")
+        .answer("meshes/workers/roll", "{\"under-way\": true, \"message\": \"1 of 2\"}");
+    assertThat(api.run("roll", "workers", "--jar=" + UserJar.in(folder), "--deadline=2m"))
+        .isEqualTo(1);
+    assertThat(api.stderr()).contains("does not contain com.acme.S,", "has not completed: 1 of 2");
+    assertThat(api.requests.get(1)).contains("\"stop-deadline-ms\":120000");
+  }
+
+  @Test
+  void refusedDrainFailsWithTheReason() {
+    api.answer("hosts/alpha/drain", problem("conflict", "no host has class path entry shop"));
+    assertThat(api.run("drain", "alpha")).isEqualTo(1);
+    assertThat(api.stderr()).contains("no host has class path entry shop");
+  }
+
+  @Test
+  void describeAndTopShowTrafficAndDesiredState() throws IOException {
+    JsonObject desired =
+        new JsonObject(
+            """
+        {"version": 1, "ranks": 3, "ready": 2, "updated": 2,
+         "waiting": [{"ranks": "2", "reason": "no host has room"}],
+         "versions": [{"number": 2, "created-at": "2026-01-02T12:00:00.5Z", "ranks": "",
+           "outcome": "rolled back", "description": "bad.jar", "cause": "it answers 500"}]}
+        """);
+    api.answer(
+        "meshes/scores",
+        new JsonObject(FakeApi.golden("service")).put("desired", desired).encode());
+    assertThat(api.run("describe", "scores")).isZero();
+    assertThat(api.run("top")).isZero();
+    assertThat(api.stdout().replaceAll(" +", " "))
+        .contains(
+            "8080,8081 0.0 0.0 orders",
+            "1 3 2 2",
+            "2 no host has room",
+            "00Z rolled back bad.jar it answers 500",
+            "shop 8080,8081 0.0 0.0 shop.jar@");
+  }
+
+  @Test
+  void envFilesAreReadAsPeopleWriteThem() {
+    String text =
+        """
+        # database
+        export URL = jdbc:pg://db/shop?a=b#c   # a comment
+
+        EMPTY= # nothing
+        COLOUR=#fff
+        RAW='$HOME \\n # kept'
+        KEY="one
+        two\\n\\"three\\"" # a comment
+          WORDS: it's two words""";
+    assertThat(EnvFile.parse(text.replace("\n", "\r\n")))
+        .isEqualTo(
+            Map.of(
+                "URL",
+                "jdbc:pg://db/shop?a=b#c",
+                "EMPTY",
+                "",
+                "COLOUR",
+                "#fff",
+                "RAW",
+                "$HOME \\n # kept",
+                "KEY",
+                "one\ntwo\n\"three\"",
+                "WORDS",
+                "it's two words"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"hunter2", "B=\"hunter2", "B='a'hunter2", "B=“hunter2”"})
+  void envFileErrorsNameTheLineButNotItsText(String line) {
+    assertThatThrownBy(() -> EnvFile.parse("A=1\n" + line))
+        .hasMessageStartingWith("line 2: ")
+        .hasMessageNotContaining("hunter2");
+  }
+}

@@ -1,0 +1,42 @@
+package dev.vertxmesh.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.http.TrafficMeter.Rates;
+import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class TrafficMeterTest {
+
+  private final TrafficMeter meter = new TrafficMeter();
+
+  private Optional<Rates> at(long millis, String proc, long requests, long failures) {
+    return meter.record(
+        "shop",
+        Map.of(
+            proc,
+            new Traffic("shop", List.of(80), List.of(), requests, failures, Optional.empty())),
+        Duration.ofMillis(millis));
+  }
+
+  @Test
+  void ratesComeFromTwoRecentSamples() {
+    assertThat(at(0, "a", 1000, 500)).isEmpty();
+    assertThat(at(2000, "a", 1200, 501)).contains(new Rates(100, 0.5));
+    assertThat(at(2001, "a", 1201, 501)).as("too soon").contains(new Rates(100, 0.5));
+    assertThat(at(3000, "a", 7, 0)).as("restarted").contains(new Rates(7, 0));
+    assertThat(at(4000, "b", 9000, 0)).as("unknown before").contains(new Rates(0, 0));
+    assertThat(at(60_000, "b", 9001, 0)).as("stale").isEmpty();
+  }
+
+  @Test
+  void onlyManyFailuresAreAProblem() {
+    assertThat(new Rates(0, 0).problem()).isEmpty();
+    assertThat(new Rates(100, 1).problem()).isEmpty();
+    assertThat(new Rates(40, 40).problem()).contains("100% of requests fail");
+  }
+}
