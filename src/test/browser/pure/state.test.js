@@ -25,6 +25,11 @@ test("a failure changes its ranks at once, and is told once", () => {
   assert.deepEqual(headline(confirmed), { level: "failure", text: "pi: 6 of 8 actors running, 2 failed" });
 });
 
+test("running ranks whose requests fail are a failure", () => {
+  const state = reduce(EMPTY, loaded([pi({ traffic: { problem: "100% of requests fail" } })]));
+  assert.deepEqual(headline(state), { level: "failure", text: "pi: 100% of requests fail" });
+});
+
 test("out of reach and stalled are marks on ranks that live, and go away", () => {
   const steps = [["0-1", "out-of-reach"], ["4-5", "stalled"], ["0", "back-in-reach"], ["4", "answers-again"]];
   const events = steps.map(([ranks, kind], index) => told(event(at(9 - index), "pi", ranks, kind, "proc", "…")));

@@ -40,6 +40,10 @@ export function headline(state) {
   if (!meshes.length) {
     return { level: "nothing", text: "No mesh yet" };
   }
+  const failing = meshes.find(({ traffic }) => traffic?.problem);
+  if (failing) {
+    return { level: "failure", text: `${failing.name}: ${failing.traffic.problem}` };
+  }
   const weight = (mesh) => counts(mesh.looks)[0].weight;
   const [worst, ...others] = meshes.filter(({ troubled }) => troubled.length).sort((left, right) => weight(right) - weight(left));
   if (worst) {

@@ -9,6 +9,7 @@ import { status } from "../model/statuses.js";
 import { evidence } from "./evidence.js";
 import { html, nothing } from "./lit.js";
 import { log, threads } from "./log.js";
+import { history, traffic } from "./service.js";
 
 const VIEWS = { rank: rankView, proc: procView, host: hostView, mesh: meshView };
 const MOST_EVENTS = 50;
@@ -83,6 +84,7 @@ function hostView({ state, route, now }) {
     <p class="badge"><span class="kind">host</span>${host ? nothing : html`<b>not in the cluster (any more)</b>`}</p>
     ${facts([
       ["machine", host?.machine],
+      ["version", host?.version],
       ["pid", host && String(host.pid)],
       ["up", host && `${duration(now - Date.parse(host.started))}, since ${clock(host.started, now)}`],
       ["procs", host && `${procs.length} of ${host["max-procs"]}`],
@@ -108,7 +110,9 @@ function meshView({ state, route, theme, now }) {
     ${mesh ? facts([
       ["ranks", counts(mesh.looks).map(({ name, label }) => html`<span class="ranks"><status-swatch status=${name} theme=${theme}></status-swatch> ${label} <span class="runs">${formatRanks(mesh.looks.get(name))}</span></span>`)],
       ["shape", mesh.extent],
-      ["actor", mesh.actor],
+      ["desired", mesh.desired && `${plural(mesh.desired.ranks, "rank")} of version ${mesh.desired.version}: ${mesh.desired.ready} ready, ${mesh.desired.updated} updated`],
+      ["blocked", mesh.desired?.waiting.map(({ ranks, reason }) => `${ranks}: ${reason}`).join("; ")],
+      ["actor", mesh.service?.verticle ?? mesh.actor],
       ["on", mesh.on && link("mesh", mesh.on)],
       ["owner", mesh.owner || "nobody: it stays until it is stopped"],
       ["up", `${duration(now - Date.parse(mesh.started))}, since ${clock(mesh.started, now)}`],
@@ -118,6 +122,7 @@ function meshView({ state, route, theme, now }) {
       ["waiting", mesh.waiting && mesh.waiting.map(({ rank, messages, "idle-ms": idle }) => html`${rankLink(mesh.name, rank)}: ${plural(messages, "message")}, none begun for ${duration(idle)} `)],
       ["heard by", plural(mesh.subscribers ?? 0, "subscriber")],
     ]) : nothing}
+    ${mesh ? html`${traffic(mesh)}${history(mesh, now)}` : nothing}
     ${mesh?.places.length ? html`<details><summary>${plural(mesh.places.length, "place")}</summary><table><tbody>
       ${mesh.places.map(({ agent, ranks }) => html`<tr><td>${link(mesh.kind === "hosts" ? "host" : "proc", agent)}<td>${formatRanks(ranks)}</tr>`)}
     </tbody></table></details>` : nothing}

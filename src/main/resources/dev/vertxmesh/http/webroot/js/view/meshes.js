@@ -6,6 +6,7 @@ import { hasRank } from "../model/ranks.js";
 import { formatRoute } from "../model/route.js";
 import { WIDE_FROM } from "../model/state.js";
 import { html, nothing, repeat } from "./lit.js";
+import { rollout, traffic } from "./service.js";
 
 export function meshes({ state, route, theme, filter, actions, now }) {
   const all = [...state.meshes.values()];
@@ -21,7 +22,7 @@ export function meshes({ state, route, theme, filter, actions, now }) {
         ${repeat(shown, (mesh) => mesh.name, (mesh) => card(mesh, { state, route, theme, now, actions }))}
       </div>
       ${state.loaded && !all.length
-        ? html`<p class="empty">No mesh yet. Spawn one: <code>mesh run CLASS</code>, or see one at work: <code>mesh demo</code></p>`
+        ? html`<p class="empty">No mesh yet. Deploy a jar: <code>mesh deploy app.jar</code>, or see one at work: <code>mesh demo</code></p>`
         : nothing}
       ${all.length && !shown.length ? html`<p class="empty">No mesh matches “${filter}”. Esc clears the filter.</p>` : nothing}
     </section>
@@ -39,7 +40,7 @@ function card(mesh, { state, route, theme, now, actions }) {
   const classes = [
     "card",
     mesh.size >= WIDE_FROM ? "wide" : "",
-    mesh.looks.has("failed") || mesh.looks.has("timeout") ? "failure" : mesh.troubled.length ? "trouble" : "",
+    mesh.looks.has("failed") || mesh.looks.has("timeout") || mesh.traffic?.problem ? "failure" : mesh.troubled.length || mesh.desired?.waiting.length ? "trouble" : "",
     mesh.status === "ended" ? "ended" : "",
     route.mesh === mesh.name ? "selected" : "",
   ];
@@ -47,13 +48,13 @@ function card(mesh, { state, route, theme, now, actions }) {
     <article class=${classes.join(" ")} data-mesh=${mesh.name} aria-label=${`mesh ${mesh.name}`}>
       <header>
         <h3><a href=${formatRoute({ kind: "mesh", mesh: mesh.name })}>${mesh.name}</a></h3>
-        <span class="kind">${mesh.kind}</span>
+        <span class="kind">${mesh.service ? "service" : mesh.kind}</span>
         ${mesh.status === "running" ? nothing : html`<span class="state">${mesh.status}</span>`}
         <span class="extent">${number(mesh.size)}<small>${mesh.extent || "1 rank"}</small></span>
       </header>
       <p class="about">${about(mesh, now)}</p>
       ${mesh.message && mesh.health !== "running" ? html`<p class="message">${mesh.message}</p>` : nothing}
-      ${mesh.roll ? html`<p class="message">${mesh.roll.message}</p>` : nothing}
+      ${traffic(mesh)}${rollout(mesh)}
       <rank-grid .mesh=${mesh} .theme=${theme} .open=${open} .describe=${(rank) => describe(state, mesh.name, rank)}
         aria-label=${label(mesh)} data-mesh=${mesh.name}></rank-grid>
       ${legend(mesh, theme, actions)}
@@ -62,8 +63,9 @@ function card(mesh, { state, route, theme, now, actions }) {
 }
 
 function about(mesh, now) {
+  const verticle = mesh.service?.verticle ?? mesh.actor;
   const parts = [
-    mesh.actor ? html`<code title=${mesh.actor}>${simpleName(mesh.actor)}</code>` : nothing,
+    verticle ? html`<code title=${verticle}>${simpleName(verticle)}</code>` : nothing,
     mesh.on ? html`on <a href=${formatRoute({ kind: "mesh", mesh: mesh.on })}>${mesh.on}</a>` : nothing,
     html`up ${duration(now - Date.parse(mesh.started))}`,
   ].filter((part) => part !== nothing);
