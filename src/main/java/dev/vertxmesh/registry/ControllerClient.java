@@ -66,15 +66,17 @@ public final class ControllerClient {
    */
   public Future<MeshState> roll(RollMesh roll) {
     return state(roll.mesh())
+        .map(MeshState::desired)
+        .otherwise(Optional.empty())
         .compose(
             before ->
                 ask(roll.mesh(), Action.ROLL, roll, roll.deadline())
                     .recover(
                         failure ->
-                            before.desired().isPresent()
+                            before.isPresent()
                                     && ErrorCode.of(failure)
                                         .equals(Optional.of(ErrorCode.UNAVAILABLE))
-                                ? follow(roll, before.desired().get(), failure)
+                                ? follow(roll, before.get(), failure)
                                 : Future.failedFuture(failure)));
   }
 

@@ -186,7 +186,7 @@ final class LocalCommandsTest {
   void version() {
     assertThat(mesh.runAlone("version", "--json")).isZero();
     assertThat(new JsonObject(mesh.stdout()).fieldNames())
-        .containsExactly("vertx-mesh", "vertx", "hazelcast", "java");
+        .containsExactly("vertx-mesh", "vertx", "hazelcast", "java", "build");
   }
 
   @Test
