@@ -173,9 +173,18 @@ public final class Mesh implements Shareable {
 
   /** As {@link #singleton(String, Class)}, with a configuration, for example. */
   public Future<ActorMesh> singleton(ActorSpec spec) {
-    ProcSpec proc = ProcSpec.named(spec.name + "-proc").restart(Restart.always().forever());
-    return spawnOrFind(1, proc)
-        .compose(procs -> procs.spawnOrFind(spec.restart(Restart.always().forever())));
+    return singleton(spec, ProcSpec.named(spec.name + "-proc"));
+  }
+
+  /**
+   * As {@link #singleton(ActorSpec)}, on a proc with a class path or JVM options of its own. Both
+   * restart always. If the actor does not start, a proc that this call started is stopped again.
+   */
+  public Future<ActorMesh> singleton(ActorSpec actor, ProcSpec proc) {
+    return client.call(() -> {
+          Singleton singleton = new Singleton(client, actor, proc);
+          return singleton.spawnOrFind().compose(mesh -> SingletonKeeper.keep(singleton, mesh).map(new ActorMesh(mesh, mesh.whole(), false)));
+        });
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.controller.MeshSpawnService;
 import dev.vertxmesh.controller.MeshSpawnService.SpawnedMesh;
@@ -70,6 +71,8 @@ final class MeshClient {
   /** The meshes with handles: handles of one mesh share one subscription. */
   private final Map<String, WeakReference<MeshClientState>> meshes = new ConcurrentHashMap<>();
 
+  private final Map<String, SingletonKeeper> singletons = new ConcurrentHashMap<>();
+
   /** Spawns a mesh with a controller in this JVM; {@code owner} gets its failures. */
   interface Spawner {
     Future<MeshRecord> spawn(SpawnMesh request, Handler<MeshEvent> owner);
@@ -122,6 +125,11 @@ final class MeshClient {
                     open != null && (open.name().equals(mesh) || open.record().on().equals(mesh)))
             .map(MeshClientState::flushed)
             .toList());
+  }
+
+  /** The singletons that this node creates again after a restart of all hosts, by name. */
+  Map<String, SingletonKeeper> singletons() {
+    return singletons;
   }
 
   SubscriptionHub hub() {
@@ -279,12 +287,10 @@ final class MeshClient {
             found -> {
               Optional<MeshRecord> mesh = found.resultAt(0);
               Optional<ControllerRecord> running = found.resultAt(1);
-              if (mesh.isPresent() && running.isPresent()) {
-                requireSame(request, running.get().order());
-                return Future.succeededFuture(open(mesh.get()));
-              }
+              Future<MeshClientState> attempt = mesh.filter(MeshRecord::isRunning).isPresent() && running.isPresent()
+                ? adopt(spec, mesh.get(), new SpecDifference(request, running.get().order())) : spawn(spec, base);
               // Another application may be spawning it just now.
-              return spawn(spec, base)
+              return attempt
                   .recover(
                       failure ->
                           isTaken(failure) && System.nanoTime() - deadline < 0
@@ -300,24 +306,25 @@ final class MeshClient {
         && refused.refusal() == ErrorCode.CONFLICT;
   }
 
-  private static void requireSame(SpawnMesh wanted, SpawnMesh running) {
-    JsonObject ours = Json.toJson(wanted);
-    JsonObject theirs = Json.toJson(running);
-    Set<String> fields = new TreeSet<>(ours.fieldNames());
-    fields.addAll(theirs.fieldNames());
-    fields.removeIf(field -> Objects.equals(ours.getValue(field), theirs.getValue(field)));
-    if (!fields.isEmpty()) {
-      throw new MeshException(
-          "mesh '%s' runs already, by another order: %s"
-              .formatted(
-                  wanted.mesh(),
-                  fields.stream()
-                      .map(
-                          field ->
-                              "%s is %s there, and %s here"
-                                  .formatted(field, theirs.getValue(field), ours.getValue(field)))
-                      .collect(Collectors.joining("; "))));
+  private Future<MeshClientState> adopt(MeshSpec<?> spec, MeshRecord mesh, SpecDifference difference) {
+    if (difference.keys().isEmpty()) {
+      return Future.succeededFuture(open(mesh));
     }
+    if (!spec.updatesExisting() || !difference.isRollable()) {
+      throw difference.conflict();
+    }
+    MeshClientState state = open(mesh);
+    MeshHandle<?> handle = mesh.kind() == MeshKind.ACTORS ? new ActorMesh(state, state.whole(), false) : new ProcMesh(state, state.whole(), false);
+    return handle.roll(difference.roll()).recover(MeshClient::yieldToOtherUpdate).map(state);
+  }
+
+  /** Instances that start together must not supersede each other's updates again and again. */
+  private static Future<MeshState> yieldToOtherUpdate(Throwable failure) {
+    if (!isTaken(failure)) {
+      return Future.failedFuture(failure);
+    }
+    LOG.warn("another update takes precedence: {}", failure.getMessage());
+    return Future.succeededFuture();
   }
 
   private Future<MeshRecord> spawnResident(SpawnMesh request) {

@@ -29,6 +29,8 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
   private Optional<UpdateOrder> updateOrder = Optional.empty();
   private Optional<Duration> minHealthy = Optional.empty();
   private boolean resident;
+  private boolean persistent;
+  private boolean updateExisting;
 
   String name;
   List<String> members = List.of();
@@ -108,6 +110,34 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
     return self();
   }
 
+  /**
+   * Makes the mesh {@linkplain #resident resident}, and stores it on the hosts' disks. After a
+   * restart of all hosts it comes back with its latest version and size, unless it was stopped. The
+   * mesh below must be persistent as well.
+   */
+  public S persistent() {
+    persistent = true;
+    return resident();
+  }
+
+  /**
+   * Lets {@code spawnOrFind} and {@link Mesh#singleton} roll an existing mesh to this class,
+   * configuration, class path and JVM options, instead of failing. The latest caller wins, even if
+   * it is an older version of the application.
+   */
+  public S updateExisting() {
+    updateExisting = true;
+    return self();
+  }
+
+  boolean isPersistent() {
+    return persistent;
+  }
+
+  boolean updatesExisting() {
+    return updateExisting;
+  }
+
   boolean isResident() {
     return resident;
   }
@@ -151,7 +181,7 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
         minHealthy,
         replicas,
         Optional.empty(),
-        Optional.empty(),
+        persistent ? Optional.of(true) : Optional.empty(),
         fastFailover,
         keyMapping);
   }

@@ -77,6 +77,9 @@ final class SpawnCommand {
         description = "How long each updated rank must stay healthy in a rolling update.")
     private Duration minHealthy;
 
+    @Option(names = "--persistent", description = "Restores it after a restart of all hosts.")
+    private boolean persistent;
+
     @Mixin private RestartOptions restart;
 
     ExitCode spawn(String kind, int count, JsonObject body) {
@@ -93,6 +96,9 @@ final class SpawnCommand {
         body.put("min-healthy-ms", minHealthy.toMillis());
       }
       body.put("restart", restart.policy().toString());
+      if (persistent) {
+        body.put("persistent", true);
+      }
       if (lease != null) {
         body.put("lease-ms", lease.toMillis());
       }

@@ -1,5 +1,7 @@
 package dev.vertxmesh.controller;
 
+import dev.vertxmesh.registry.ControllerRecord;
+import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer;
@@ -39,6 +41,8 @@ public final class MeshSpawnService extends VerticleBase {
   private Optional<Failover> failover = Optional.empty();
 
   private Optional<Registration> membership = Optional.empty();
+
+  private Optional<Registration> restores = Optional.empty();
 
   public record SpawnedMesh(MeshState state, MeshRecord record) {}
 
@@ -93,13 +97,23 @@ public final class MeshSpawnService extends VerticleBase {
   }
 
   private Future<MeshState> spawn(SpawnMesh spec, Settings settings) {
-    return spawn(vertx, spec, settings, Optional.empty()).map(SpawnedMesh::state);
+    return requirePersistentBase(spec).compose(checked -> spawn(vertx, spec, settings, Optional.empty())).map(SpawnedMesh::state);
+  }
+
+  private Future<?> requirePersistentBase(SpawnMesh spec) {
+    if (!spec.persistent().orElse(false) || spec.on().isEmpty()) {
+      return Future.succeededFuture();
+    }
+    String problem = "persistent mesh '%s' needs a persistent mesh to run on: spawn '%s' as persistent first".formatted(spec.mesh(), spec.on().get());
+    return Registry.of(vertx).controllers().get(spec.on().get())
+        .map(base -> base.filter(ControllerRecord::isPersistent).orElseThrow(() -> ErrorCode.BAD_REQUEST.because(problem)));
   }
 
   /** From now on this host takes over controllers. */
   private Future<?> startFailover(Registry registry, Settings settings) {
     Membership cluster = registry.membership();
     Failover controllers = new Failover(new VertxNode(vertx), settings);
+    restores = Optional.of(registry.meshes().watch(this::onListed, removed -> {}));
     failover = Optional.of(controllers);
 
     ActionConsumer orders =
@@ -118,6 +132,13 @@ public final class MeshSpawnService extends VerticleBase {
     }
   }
 
+  /** A mesh that is restored to the registry names a node that no longer exists. */
+  private void onListed(MeshRecord mesh) {
+    if (!Registry.of(vertx).membership().isPresent(mesh.node())) {
+      failover.ifPresent(Failover::sweep);
+    }
+  }
+
   private void reopen(ActionConsumer orders) {
     orders
         .reopen()
@@ -126,6 +147,7 @@ public final class MeshSpawnService extends VerticleBase {
 
   @Override
   public Future<?> stop() {
+    restores.ifPresent(Registration::close);
     membership.ifPresent(Registration::close);
     failover.ifPresent(Failover::stop);
     return Future.join(consumers.stream().map(ActionConsumer::close).toList());

@@ -1,5 +1,6 @@
 package dev.vertxmesh.host;
 
+import dev.vertxmesh.storage.JarCache;
 import dev.vertxmesh.agent.AgentMetrics;
 import dev.vertxmesh.agent.AgentVerticle;
 import dev.vertxmesh.agent.Contexts;
@@ -158,6 +159,11 @@ public final class HostAgent extends AgentVerticle {
         .orElseGet(() -> Future.failedFuture(NOT_DEPLOYED));
   }
 
+  /** The uploaded jars of this host; available once the agent is deployed. */
+  public JarCache jars() {
+    return host.orElseThrow(() -> new IllegalStateException(NOT_DEPLOYED)).jars;
+  }
+
   private Future<Optional<String>> ask(Function<Host, Future<Optional<String>>> question) {
     Future<Optional<String>> notDeployed = Future.succeededFuture(Optional.of(NOT_DEPLOYED));
     return context == null
@@ -295,6 +301,7 @@ public final class HostAgent extends AgentVerticle {
               Action.DEPLOY,
               DeployService.class,
               new ServiceDeployer(vertx, options, jars)::onDeploy)
+          .on(Action.FETCH_JAR, ReadJar.class, jars::onFetchJar)
           .on(Action.DUMP_THREADS, DumpThreads.class, diagnostics::onDumpThreads)
           .on(Action.DRILL, Drill.class, diagnostics::onDrill);
     }

@@ -190,7 +190,7 @@ final class HostRegistration {
     }
 
     List<String> unreachableHosts() {
-      return NodeQuorum.of(vertx).unreachable();
+      return NodeQuorum.of(vertx).unreachableHosts();
     }
 
     /** That host is dead for good; false if it is not silent. */

@@ -1,5 +1,11 @@
 package dev.vertxmesh.host;
 
+import dev.vertxmesh.protocol.ActionConsumer.Ack;
+import dev.vertxmesh.storage.AtomicFiles;
+import dev.vertxmesh.agent.Contexts;
+import java.nio.channels.FileChannel;
+import dev.vertxmesh.storage.JarCache;
+import java.util.Set;
 import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ErrorCode;
@@ -56,7 +62,7 @@ import org.slf4j.LoggerFactory;
  * hash of its content. A host copies from another one what its procs need. It keeps those that they
  * have, and some that they had last, for a restart or the way back.
  */
-final class UploadedJars {
+final class UploadedJars implements JarCache {
 
   private static final Logger LOG = LoggerFactory.getLogger(UploadedJars.class);
   private static final long DEFAULT_LIMIT = 100L << 20;
@@ -65,6 +71,7 @@ final class UploadedJars {
   private static final int HASH_DIGITS = 16;
   private static final int LONGEST_NAME = 100;
   private static final Duration PART_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration REPLICATION_TIMEOUT = Duration.ofSeconds(30);
 
   private final Vertx vertx;
   private final EventBusClient client;
@@ -74,6 +81,7 @@ final class UploadedJars {
   private final Procs procs;
   private final Context context;
   private final Map<String, Future<Void>> copies = new HashMap<>();
+  private volatile Set<String> retained = Set.of();
 
   /** Takes jars by default if {@code isLoopback}: then no other machine can send one. */
   UploadedJars(
@@ -135,7 +143,59 @@ final class UploadedJars {
             vertx
                 .fileSystem()
                 .open(jar.toString(), new OpenOptions())
-                .compose(out -> content.get().pipeTo(out)));
+                .compose(out -> content.get().pipeTo(out)))
+        .compose(name -> replicate(name).map(name));
+  }
+
+  /** Has all other hosts copy a jar. One that cannot do so now tries again when it needs it. */
+  private Future<?> replicate(String name) {
+    return hosts.get()
+        .compose(all -> Future.join(all.stream().filter(host -> !host.name().equals(options.name())).map(host -> replicate(name, host)).toList()))
+        .otherwiseEmpty();
+  }
+
+  private Future<Void> replicate(String name, HostRecord host) {
+    return client.tell(host.address(), Action.FETCH_JAR, new ReadJar(name, 0), REPLICATION_TIMEOUT)
+        .onFailure(failure -> LOG.warn("host {} has no copy of {}: {}", host.name(), name, EventBusClient.describe(failure)));
+  }
+
+  Future<Ack> onFetchJar(ReadJar request) {
+    return provide(request.jar()).map(Ack.YES);
+  }
+
+  @Override
+  public void retain(Set<String> jars) {
+    retained = Set.copyOf(jars);
+  }
+
+  @Override
+  public Future<Path> obtain(String jar, Path backup) {
+    return Contexts.on(context, () ->
+            vertx.executeBlocking(() -> restore(jar, backup))
+                .compose(present -> present ? Future.succeededFuture() : fetch(jar))
+                .map(find(options, jar)));
+  }
+
+  private Future<Void> fetch(String jar) {
+    requireRoom(jar, 0);
+    return provide(jar);
+  }
+
+  /** Copies a missing jar from an intact backup, and returns whether the jar is present. */
+  private boolean restore(String name, Path backup) throws IOException {
+    Path jar = find(options, name);
+    if (Files.exists(jar) || !Files.exists(backup)) {
+      return Files.exists(jar);
+    }
+    if (!name.endsWith(hash(backup))) {
+      LOG.error("{} is damaged, and is kept as {}. The other hosts restore it; if there are none, upload it again", backup, AtomicFiles.setAside(backup).getFileName());
+      return false;
+    }
+    try (InputStream content = Files.newInputStream(backup)) {
+      AtomicFiles.write(jar, content);
+    }
+    Files.setLastModifiedTime(jar, Files.getLastModifiedTime(backup));
+    return true;
   }
 
   /** Fetches a jar from a node of the cluster. */
@@ -213,6 +273,10 @@ final class UploadedJars {
     }
     String name = InternalNames.uploadedJar(file, hash(jar));
     Path folder = options.jars().resolve(name);
+    // A power loss must not leave a partial jar under its final name.
+    try (FileChannel content = FileChannel.open(jar, StandardOpenOption.WRITE)) {
+      content.force(true);
+    }
     Files.setLastModifiedTime(jar, FileTime.from(modified));
     try {
       Files.move(jar.getParent(), folder);
@@ -355,7 +419,7 @@ final class UploadedJars {
     vertx
         .executeBlocking(
             () -> {
-              tidy(options.jars(), folder -> commands.contains(folder + File.separator));
+              tidy(options.jars(), folder -> commands.contains(folder + File.separator) || retained.contains(folder.getFileName().toString()));
               return null;
             },
             false)

@@ -1,5 +1,7 @@
 package dev.vertxmesh.node;
 
+import dev.vertxmesh.quorum.NodeQuorum;
+import dev.vertxmesh.storage.MeshStore;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
@@ -182,7 +184,8 @@ public final class HostNode {
         .compose(
             deployed ->
                 vertx
-                    .deployVerticle(new MeshSpawnService(settings, agent.name()))
+                    .deployVerticle(new MeshStore(vertx, settings, agent.name(), NodeQuorum.of(vertx), agent.jars()))
+.compose(store -> vertx.deployVerticle(new MeshSpawnService(settings, agent.name())))
                     .compose(home -> api.serve(vertx, agent))
                     .map(deployed));
   }

@@ -1,5 +1,8 @@
 package dev.vertxmesh.node;
 
+import java.time.Duration;
+import dev.vertxmesh.settings.MeshSettings;
+import java.util.Optional;
 import dev.vertxmesh.host.HostAgent;
 import dev.vertxmesh.logging.LogSetup;
 import dev.vertxmesh.logging.StderrLogging;
@@ -12,7 +15,7 @@ import org.slf4j.Logger;
 /**
  * All that a host runs, as one verticle, for a Vertx that is clustered already: that of an
  * application, or of a launcher of Vert.x. Its configuration has settings, flat or nested.
- * Undeploying it ends the procs; so does closing its Vertx.
+ * Undeploying it ends the procs; so does closing its Vertx, or terminating its JVM.
  *
  * <p>The start fails, and leaves nothing, for a setting that is unknown or bad, for timings that
  * contradict each other, for writes over HTTP without a token, if the host's name is taken, or if
@@ -21,6 +24,9 @@ import org.slf4j.Logger;
 public final class HostVerticle extends VerticleBase {
 
   private static final Logger LOG = StderrLogging.logger(HostVerticle.class);
+  private static final Duration LEAVE_TIME = Duration.ofSeconds(15);
+
+  private Optional<ShutdownHook> hook = Optional.empty();
 
   /** A host whose settings come from the process and from {@code config()}. */
   public HostVerticle() {}
@@ -36,6 +42,19 @@ public final class HostVerticle extends VerticleBase {
     LogSetup.apply(settings);
     HostNode.requireSound(settings);
     HostAgent agent = new HostAgent(ClusteredVertx.withKeys(vertx, settings), 0);
-    return HostNode.deploy(vertx, agent, settings, new NodeApi(settings));
+    Duration limit = settings.get(MeshSettings.CLEANUP_TIMEOUT).plus(LEAVE_TIME);
+    return HostNode.deploy(vertx, agent, settings, new NodeApi(settings))
+        .onSuccess(deployed -> hook = Optional.of(new ShutdownHook(() -> undeploy(deployed), limit)));
+  }
+
+  /** The agent stops first, because moving its ranks needs the rest of the host. */
+  private void undeploy(String agent) {
+    context.runOnContext(turn -> vertx.undeploy(agent).onSuccess(moved -> vertx.undeploy(deploymentID())));
+  }
+
+  @Override
+  public Future<?> stop() {
+    hook.ifPresent(ShutdownHook::close);
+    return Future.succeededFuture();
   }
 }

@@ -23,6 +23,10 @@ public enum Action {
   READ_JAR,
   UPLOAD_JAR,
   DEPLOY,
+  FETCH_JAR,
+  // to the stores of hosts
+  STORE_MESH,
+  SYNC_MESHES,
   // to proc agents
   SPAWN_ACTORS,
   REPLACE_ACTORS,

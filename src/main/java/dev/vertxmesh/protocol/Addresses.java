@@ -57,9 +57,15 @@ public final class Addresses {
     return ROOT + "registry." + node;
   }
 
+  /** Where the host on that node serves its replica of the resident meshes. */
+  public static String store(String node) {
+    return ROOT + "store." + node;
+  }
+
   /** Whether a message there is for a host, or for another proc than the one with that id. */
   public static boolean isForOthers(String proc, String address) {
     return address.startsWith(spawn())
+        || address.startsWith(store(""))
         || address.startsWith(host(""))
         || address.startsWith(registry(""))
         || address.startsWith(quorum(""))

@@ -284,6 +284,9 @@ public final class ControllerMessages {
       Boolean byOwner)
       implements Order {
 
+    /** The reason that a controller gives when it stops its mesh because its node shuts down. */
+    public static final String NODE_SHUTDOWN = "controller cleanup";
+
     public StopMesh {
       NameRules.require("mesh", mesh);
       ranks = Checks.orElse(ranks, Ranks.none());
@@ -451,6 +454,7 @@ public final class ControllerMessages {
           Map.of("extent", !extent.equals(Extent.unity())));
       requireUse(
           on.isPresent(), "a mesh that stands 'on' another", Map.of("slice", slice.isPresent()));
+      requireUse(owner.isEmpty(), "a mesh without an 'owner'", Map.of("persistent", persistent.orElse(false)));
       requireUse(!actors, "hosts and procs", Map.of("members", !members.isEmpty()));
       requireUse(
           on.isEmpty() && members.isEmpty(),

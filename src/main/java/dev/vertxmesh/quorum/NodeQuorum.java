@@ -94,8 +94,8 @@ public final class NodeQuorum implements Quorum, Shareable {
         : majority.forget(host).onComplete(done -> notifyListeners());
   }
 
-  /** The names of the voters that are unreachable. */
-  public List<String> unreachable() {
+  @Override
+  public List<String> unreachableHosts() {
     return voting()
         .map(voting -> VotingQuorum.names(voting.unreachable()))
         .orElseGet(() -> majority.verdict().silent().stream().map(Majority.Voter::name).toList());

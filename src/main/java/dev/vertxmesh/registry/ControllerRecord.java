@@ -28,6 +28,10 @@ public record ControllerRecord(
     this(mesh, epoch, takeovers, order, state, 0);
   }
 
+  public boolean isPersistent() {
+    return order.persistent().orElse(false);
+  }
+
   Term term() {
     return new Term(epoch, takeovers);
   }

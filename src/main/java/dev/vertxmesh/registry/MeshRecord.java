@@ -131,6 +131,11 @@ public record MeshRecord(
     return type.equals(ServiceDefinition.ACTOR_TYPE);
   }
 
+  /** Whether the mesh has started, and is neither stopping nor terminated. */
+  public boolean isRunning() {
+    return status.equals("running");
+  }
+
   public Term term() {
     return new Term(epoch, takeovers.orElse(0L));
   }

@@ -18,6 +18,11 @@ public interface Quorum {
   /** The nodes of the voting hosts that are reachable. */
   List<String> voters();
 
+  /** The names of the voting hosts that are unreachable, as far as this node knows them. */
+  default List<String> unreachableHosts() {
+    return List.of();
+  }
+
   /** Whether there is proof that the host on {@code node} and all its procs have exited. */
   boolean isDead(String node);
 

@@ -1,7 +1,13 @@
 package dev.vertxmesh.registry;
 
+import java.util.function.Consumer;
+import io.vertx.core.Context;
+import java.util.concurrent.CopyOnWriteArrayList;
+import dev.vertxmesh.registry.Membership.Registration;
+import java.util.function.Supplier;
 import com.hazelcast.core.EntryAdapter;
 import com.hazelcast.core.EntryEvent;
+import com.hazelcast.core.EntryEventType;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastJsonValue;
 import com.hazelcast.map.IMap;
@@ -48,6 +54,7 @@ public final class RecordMap<R> implements Records<R> {
   private final Optional<IMap<String, Object>> local;
   private final Registry registry;
   private final KnownRecords<R> known;
+  private final List<Watcher<R>> watchers = new CopyOnWriteArrayList<>();
   private Optional<Future<?>> listening = Optional.empty();
 
   /** Whether changes are heard: what is read from now on is known for good. */
@@ -55,6 +62,8 @@ public final class RecordMap<R> implements Records<R> {
 
   /** The latest read that was late. */
   private volatile Future<?> heldUp = Future.succeededFuture();
+
+  private record Watcher<R>(Context context, Consumer<R> onWritten, Consumer<R> onRemoved) {}
 
   enum Verb {
     CLAIM,
@@ -197,7 +206,7 @@ public final class RecordMap<R> implements Records<R> {
           new EntryAdapter<>() {
             @Override
             public void onEntryEvent(EntryEvent<String, Object> event) {
-              known.changed(event.getKey(), recordIn(event));
+              onChange(event);
             }
           };
       listening =
@@ -210,9 +219,46 @@ public final class RecordMap<R> implements Records<R> {
     return listening.orElseThrow();
   }
 
-  private Optional<R> recordIn(EntryEvent<String, Object> event) {
+  /**
+   * Reports each write and removal by any node, on the caller's context. An entry that is lost with
+   * its members does not count as removed.
+   */
+  public Registration watch(Consumer<R> onWritten, Consumer<R> onRemoved) {
+    Watcher<R> watcher = new Watcher<>(registry.context(), onWritten, onRemoved);
+    watchers.add(watcher);
+    listen();
+    return () -> watchers.remove(watcher);
+  }
+
+  private void onChange(EntryEvent<String, Object> event) {
+    Optional<R> written = recordIn(event::getValue);
+    known.changed(event.getKey(), written);
+    written.ifPresent(record -> report(record, Watcher::onWritten));
+    if (event.getEventType() == EntryEventType.REMOVED) {
+      recordIn(event::getOldValue).ifPresent(record -> report(record, Watcher::onRemoved));
+    }
+  }
+
+  private void report(R record, Function<Watcher<R>, Consumer<R>> handler) {
+    for (Watcher<R> watcher : watchers) {
+      watcher.context().runOnContext(turn -> {
+        if (watchers.contains(watcher)) {
+          handler.apply(watcher).accept(record);
+        }
+      });
+    }
+  }
+
+  /** Writes the record if the stored one is missing or outdated, and returns whether it did. */
+  public Future<Boolean> restore(R record, Predicate<R> isOutdated) {
+    String key = kind.key().apply(record);
+    return registry.blocking("restore " + key + " in " + kind.map(),
+        () -> decoded(valuesOf(List.of(key))).stream().allMatch(isOutdated) && write(record, isOutdated.negate()));
+  }
+
+  private Optional<R> recordIn(Supplier<Object> value) {
     try {
-      return present(event.getValue());
+      return present(value.get());
     } catch (HazelcastSerializationException foreign) {
       return Optional.empty();
     }

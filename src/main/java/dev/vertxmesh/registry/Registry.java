@@ -1,5 +1,6 @@
 package dev.vertxmesh.registry;
 
+import io.vertx.core.Context;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.partition.NoDataMemberInClusterException;
@@ -66,6 +67,7 @@ public final class Registry implements Shareable {
   private final RecordMap<MeshRecord> meshes;
   private final RecordMap<ControllerRecord> controllers;
   private final Membership membership;
+  private volatile ControllerStore controllerStore;
 
   /** A call of the registry failed; the message says which, on what, and why. */
   public static final class RegistryException extends RuntimeException {
@@ -84,6 +86,7 @@ public final class Registry implements Shareable {
     procs = new RecordMap<>(RecordMap.Kind.PROCS, instance, this);
     meshes = new RecordMap<>(RecordMap.Kind.MESHES, instance, this);
     controllers = new RecordMap<>(RecordMap.Kind.CONTROLLERS, instance, this);
+    controllerStore = new ControllerStore.InMemory(controllers);
     membership =
         new Membership(
             vertx,
@@ -154,7 +157,17 @@ public final class Registry implements Shareable {
   }
 
   /** What hosts need to take over controllers, by mesh. A proc cannot read it. */
-  public RecordMap<ControllerRecord> controllers() {
+  public ControllerStore controllers() {
+    return controllerStore;
+  }
+
+  /** Installs the replicated store of a host. */
+  public void useControllerStore(ControllerStore store) {
+    controllerStore = store;
+  }
+
+  /** The map underneath {@link #controllers()}. */
+  public RecordMap<ControllerRecord> controllerMap() {
     return controllers;
   }
 
@@ -276,6 +289,19 @@ public final class Registry implements Shareable {
         ? blocking(what, this::nextEpochNow)
         : askHost(what, new RecordMap.Call(EPOCHS, RecordMap.Verb.CLAIM, List.of(), List.of()))
             .map(answer -> Long.parseLong(answer.get(0)));
+  }
+
+  /** Makes all later epochs exceed a stored one, even if the clock was set back since. */
+  public Future<?> reserveEpoch(long used) {
+    if (used < Instant.now().toEpochMilli()) {
+      return Future.succeededFuture();
+    }
+    return blocking("reserve an epoch", () -> instance.orElseThrow().<String, Object>getMap(EPOCHS)
+                .compute(EPOCH_KEY, (key, last) -> last instanceof Long epoch ? Math.max(used, epoch) : used));
+  }
+
+  Context context() {
+    return vertx.getOrCreateContext();
   }
 
   private long nextEpochNow() {

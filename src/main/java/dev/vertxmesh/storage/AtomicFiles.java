@@ -48,6 +48,12 @@ public final class AtomicFiles {
     sync(directory);
   }
 
+  /** Renames a damaged file, so that it can be inspected after it has been replaced. */
+  public static Path setAside(Path file) throws IOException {
+    String name = file.getFileName() + ".damaged-" + System.currentTimeMillis();
+    return Files.move(file, file.resolveSibling(name));
+  }
+
   private static void createDirectories(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
       createDirectories(directory.getParent());

@@ -1,2 +1,5 @@
-/** The state directory of a host, and writes to it that survive a crash or a power loss. */
+/**
+ * What a host stores. Each host has a replica of every resident mesh, from which it repairs the
+ * registry; persistent meshes are also in its state directory.
+ */
 package dev.vertxmesh.storage;

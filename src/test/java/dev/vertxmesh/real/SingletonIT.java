@@ -1,5 +1,6 @@
 package dev.vertxmesh.real;
 
+import java.util.stream.Stream;
 import static dev.vertxmesh.real.RealCluster.await;
 import static dev.vertxmesh.real.RealCluster.awaitFailure;
 import static dev.vertxmesh.real.SharedCluster.ELSEWHERE;
@@ -31,15 +32,29 @@ class SingletonIT {
     assertThat(pids.get(0)).isEqualTo(pids.get(1));
 
     assertThat(awaitFailure(MESH.singleton(ActorSpec.of("billing", PlainActor.class))))
-        .hasMessageStartingWith("mesh 'billing' runs already, by another order: type is ")
-        .hasMessageContaining(Obedient.class.getName())
-        .hasMessageContaining(PlainActor.class.getName());
+        .hasMessageStartingWith("mesh 'billing' already exists with a different specification (type)");
+
+    JsonObject config = new JsonObject().put("password", "secret");
+    assertThat(awaitFailure(MESH.singleton(ActorSpec.of("billing", Obedient.class).config(config))))
+        .hasMessageContaining("config.password").hasMessageNotContaining("secret");
+    Stream.of(MESH, ELSEWHERE)
+        .map(mesh -> mesh.singleton(ActorSpec.of("billing", Obedient.class).config(config).updateExisting()))
+        .toList()
+        .forEach(RealCluster::await);
+    await(MESH.singleton(ActorSpec.of("billing", Obedient.class).config(config)));
 
     ProcessList.kill(pids.get(0));
     ActorMesh billing = await(instances.get(1));
     RealCluster.eventually(() -> assertThat(pid(billing)).isNotEqualTo(pids.get(0)));
     await(billing.stop("the test is over"));
     await(MESH.findProcs("billing-proc").compose(proc -> proc.stop("the test is over")));
+  }
+
+  @Test
+  @DisplayName("a singleton that does not start leaves no proc behind")
+  void cleansUp() {
+    assertThat(awaitFailure(MESH.singleton(ActorSpec.of("absent", "com.acme.Absent")))).hasMessageContaining("com.acme.Absent");
+    assertThat(await(MESH.list())).noneMatch(mesh -> mesh.name().startsWith("absent") && mesh.isRunning());
   }
 
   private static long pid(ActorMesh billing) {

@@ -1,0 +1,140 @@
+package dev.vertxmesh;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import io.vertx.core.Context;
+import dev.vertxmesh.agent.Contexts;
+import java.time.Duration;
+import io.vertx.core.Future;
+import java.util.List;
+import org.slf4j.Logger;
+import dev.vertxmesh.registry.Membership;
+import dev.vertxmesh.registry.Membership.MembershipChange;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.settings.MeshSettings;
+import java.util.Optional;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.logging.StderrLogging;
+import dev.vertxmesh.subscription.Subscription;
+import dev.vertxmesh.model.MeshEvent.Kind;
+import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
+
+/**
+ * Creates a singleton again after all hosts have restarted under a running application, unless it
+ * was stopped. The application's handle then refers to the new mesh.
+ */
+final class SingletonKeeper {
+
+  private static final Logger LOG = StderrLogging.logger(SingletonKeeper.class);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
+
+  private final Singleton singleton;
+  private final MeshClient client;
+  private final MeshClientState handle;
+  private final Membership membership;
+  private final Context context;
+  private final List<Future<Subscription>> subscriptions = new ArrayList<>();
+  private Optional<Registration> watch = Optional.empty();
+  private Future<?> checking = Future.succeededFuture();
+  private long retryTimer = Scheduler.NO_TIMER;
+
+  /** The hosts that knew the singleton: as long as one of them runs, it cannot be forgotten. */
+  private List<String> witnesses;
+
+  private SingletonKeeper(Singleton singleton, MeshClientState handle) {
+    this.singleton = singleton;
+    this.client = singleton.client();
+    this.handle = handle;
+    this.membership = client.registry().membership();
+    this.context = Contexts.detached(client.vertx());
+    this.witnesses = membership.dataNodes();
+  }
+
+  /** Starts a keeper if one is needed: only a node without data can outlive the registry. */
+  static Future<?> keep(Singleton singleton, MeshClientState handle) {
+    MeshClient client = singleton.client();
+    if (singleton.actor().isPersistent() || !client.registry().membership().isLite()) {
+      return Future.succeededFuture();
+    }
+    SingletonKeeper keeper = new SingletonKeeper(singleton, handle);
+    Future<?> started = Contexts.on(keeper.context, keeper::start);
+    Optional.ofNullable(client.singletons().put(handle.name(), keeper))
+        .ifPresent(earlier -> earlier.context.runOnContext(turn -> earlier.close()));
+    return started.otherwiseEmpty();
+  }
+
+  private Future<?> start() {
+    watch = Optional.of(membership.watch(this::onMembership));
+    return subscribe();
+  }
+
+  private Future<?> subscribe() {
+    unsubscribe();
+    Duration watchdog = client.settings().get(MeshSettings.SUPERVISION_WATCHDOG_TIMEOUT);
+    for (String mesh : List.of(handle.name(), singleton.proc().name)) {
+      subscriptions.add(client.hub().subscribe(mesh, Ranks.none(), watchdog, this::onEvent));
+    }
+    return Future.join(subscriptions);
+  }
+
+  private void onEvent(MeshEvent event) {
+    if (event.kind() == Kind.STOPPED && event.isMeshWide() && !event.cause().message().equals(StopMesh.NODE_SHUTDOWN)) {
+      close();
+    }
+  }
+
+  private void onMembership(MembershipChange change) {
+    if (change.kind() != MembershipChange.Kind.LEFT || change.data()) {
+      check();
+    }
+  }
+
+  private void check() {
+    checking = checking.transform(previous ->
+                watch.isEmpty() || !membership.hasData()
+                    ? Future.succeededFuture()
+                    : client.call(() -> client.registry().meshes().get(handle.name())).compose(this::onListing).onFailure(this::retry));
+  }
+
+  private Future<Void> onListing(Optional<MeshRecord> listing) {
+    if (listing.filter(MeshRecord::isRunning).isPresent()) {
+      return follow(listing.get());
+    }
+    if (!Collections.disjoint(witnesses, membership.dataNodes())) {
+      return Future.succeededFuture();
+    }
+    LOG.warn("singleton {} was lost with all hosts, and is created again", handle.name());
+    return client.call(singleton::spawnOrFind).compose(spawned -> follow(spawned.record()));
+  }
+
+  private Future<Void> follow(MeshRecord running) {
+    witnesses = membership.dataNodes();
+    if (handle.isStill(running)) {
+      return Future.succeededFuture();
+    }
+    handle.replace(running);
+    return watch.isEmpty() ? Future.succeededFuture() : subscribe().mapEmpty();
+  }
+
+  private void retry(Throwable failure) {
+    LOG.warn("singleton {} is not restored yet: {}", handle.name(), failure.getMessage());
+    client.vertx().cancelTimer(retryTimer);
+    retryTimer = client.vertx().setTimer(RETRY_DELAY.toMillis(), fired -> check());
+  }
+
+  private void close() {
+    client.singletons().remove(handle.name(), this);
+    client.vertx().cancelTimer(retryTimer);
+    watch.ifPresent(Registration::close);
+    watch = Optional.empty();
+    unsubscribe();
+  }
+
+  private void unsubscribe() {
+    subscriptions.forEach(subscribed -> subscribed.onSuccess(Subscription::cancel));
+    subscriptions.clear();
+  }
+}

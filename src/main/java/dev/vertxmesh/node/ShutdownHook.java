@@ -1,0 +1,55 @@
+package dev.vertxmesh.node;
+
+import java.time.Duration;
+import org.slf4j.Logger;
+import dev.vertxmesh.logging.StderrLogging;
+import java.util.stream.Stream;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CountDownLatch;
+
+/** Lets the host in an application's JVM hand over its ranks when that JVM is terminated. */
+final class ShutdownHook {
+
+  private static final Logger LOG = StderrLogging.logger(ShutdownHook.class);
+
+  private final CountDownLatch stopped = new CountDownLatch(1);
+  private final Thread thread;
+
+  /** Registers a hook that calls {@code stop}, and waits for {@link #close} until the limit. */
+  ShutdownHook(Runnable stop, Duration limit) {
+    thread = new Thread(() -> run(stop, limit), "mesh-stop");
+    Runtime.getRuntime().addShutdownHook(thread);
+  }
+
+  private void run(Runnable stop, Duration limit) {
+    if (isExitOnEventLoop()) {
+      return;
+    }
+    stop.run();
+    try {
+      if (!stopped.await(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+        LOG.warn("the host has not stopped within {} s; the JVM exits anyway", limit.toSeconds());
+      }
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** {@code System.exit} never returns, so a stop that needs its event loop would only hang. */
+  private static boolean isExitOnEventLoop() {
+    return Thread.getAllStackTraces().entrySet().stream()
+        .filter(stack -> stack.getKey().getName().startsWith("vert.x-eventloop"))
+        .flatMap(stack -> Stream.of(stack.getValue()))
+        .anyMatch(frame -> frame.getClassName().equals(Runtime.class.getName()) && frame.getMethodName().equals("exit"));
+  }
+
+  /** The host has stopped, whoever stopped it. */
+  void close() {
+    stopped.countDown();
+    try {
+      Runtime.getRuntime().removeShutdownHook(thread);
+    } catch (IllegalStateException exiting) {
+      LOG.debug("the host has stopped during the shutdown of its JVM");
+    }
+  }
+}

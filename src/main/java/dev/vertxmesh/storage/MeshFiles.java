@@ -1,0 +1,196 @@
+package dev.vertxmesh.storage;
+
+import java.util.zip.CRC32C;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.DecodeException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.io.IOException;
+import java.io.InputStream;
+import dev.vertxmesh.protocol.InternalNames;
+import dev.vertxmesh.protocol.Json;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
+import java.util.Set;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
+import dev.vertxmesh.storage.StoredMesh.Revision;
+
+/**
+ * The persistent meshes in a state directory: {@code meshes/NAME.json} and {@code jars/JAR}. Reads
+ * and writes block.
+ */
+final class MeshFiles {
+
+  private static final Logger LOG = LoggerFactory.getLogger(MeshFiles.class);
+  private static final int FORMAT = 1;
+  private static final String SUFFIX = ".json";
+
+  /** The checksum covers the bytes of the mesh, so it does not depend on a JSON encoder. */
+  private static final Pattern LAYOUT =
+      Pattern.compile("\\{\"format\":1,\"crc32c\":\"(\\w+)\",\"mesh\":(.*)}\\s*", Pattern.DOTALL);
+
+  private final Path meshes;
+  private final Path jars;
+  private final Map<String, StoredMesh> written = new HashMap<>();
+
+  /** Why files must not be replaced, by mesh name. */
+  private final Map<String, String> protectedFiles = new HashMap<>();
+
+  private boolean foundDamage;
+
+  MeshFiles(Path directory) {
+    this.meshes = directory.resolve("meshes");
+    this.jars = directory.resolve("jars");
+  }
+
+  /** Reads all meshes and tombstones. Files that cannot be used are logged and kept. */
+  synchronized List<StoredMesh> load() throws IOException {
+    for (String file : list(meshes)) {
+      if (file.endsWith(SUFFIX)) {
+        load(file.substring(0, file.length() - SUFFIX.length()));
+      }
+    }
+    return List.copyOf(written.values());
+  }
+
+  private void load(String name) {
+    try {
+      read(name);
+    } catch (IOException unusable) {
+      String problem = "%s cannot be read, and is left unchanged: %s".formatted(file(name), describe(unusable));
+      LOG.error(problem);
+      protectedFiles.put(name, problem);
+    }
+  }
+
+  private void read(String name) throws IOException {
+    try {
+      written.put(name, decode(name, Buffer.buffer(Files.readAllBytes(file(name))).toString()));
+    } catch (DecodeException | RequestRejectedException damage) {
+      // The message of a parser may quote a password.
+      foundDamage = true;
+      LOG.error(
+          "{} is damaged, and is kept as {}. The other hosts restore mesh {}; if there are none, restore the file from a backup",
+          file(name), AtomicFiles.setAside(file(name)).getFileName(), name);
+    }
+  }
+
+  private static StoredMesh decode(String name, String text) throws IOException {
+    if (new JsonObject(text).getValue("format") instanceof Number format && format.longValue() > FORMAT) {
+      throw new IOException("it has format %s, and this version reads format %s; upgrade this host".formatted(format, FORMAT));
+    }
+    Matcher parts = LAYOUT.matcher(text);
+    if (!parts.matches() || !parts.group(1).equals(checksum(parts.group(2)))) {
+      throw new DecodeException("wrong checksum");
+    }
+    StoredMesh mesh = Json.readNews(StoredMesh.class, parts.group(2));
+    if (!mesh.name().equals(name)) {
+      throw new IOException("it belongs to mesh '" + mesh.name() + "'; move it out of the directory");
+    }
+    return mesh;
+  }
+
+  private static byte[] encode(StoredMesh mesh) {
+    String json = Json.toBuffer(mesh).toString();
+    return ("{\"format\":%s,\"crc32c\":\"%s\",\"mesh\":%s}".formatted(FORMAT, checksum(json), json) + "\n").getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static String checksum(String text) {
+    CRC32C crc = new CRC32C();
+    crc.update(text.getBytes(StandardCharsets.UTF_8));
+    return HexFormat.of().toHexDigits((int) crc.getValue());
+  }
+
+  /**
+   * Brings the disk up to date with {@code mesh}. One that is not persistent only deletes an
+   * earlier persistent mesh of its name.
+   *
+   * @param sources the files of its jars, by name
+   */
+  synchronized void save(StoredMesh mesh, Map<String, Path> sources) throws IOException {
+    if (mesh.persistent()) {
+      for (Map.Entry<String, Path> source : sources.entrySet()) {
+        copy(source.getValue(), jar(source.getKey()));
+      }
+      write(mesh);
+    } else if (written.containsKey(mesh.name()) && !written.get(mesh.name()).isTombstone()) {
+      write(StoredMesh.tombstone(mesh.name(), mesh.epoch() - 1, true));
+    }
+  }
+
+  private static void copy(Path source, Path target) throws IOException {
+    if (!Files.exists(target)) {
+      try (InputStream content = Files.newInputStream(source)) {
+        AtomicFiles.write(target, content);
+      }
+      Files.setLastModifiedTime(target, Files.getLastModifiedTime(source));
+    }
+  }
+
+  private void write(StoredMesh mesh) throws IOException {
+    Path file = file(mesh.name());
+    boolean exists = Files.exists(file);
+    if (exists && protectedFiles.containsKey(mesh.name())) {
+      throw new IOException(protectedFiles.get(mesh.name()));
+    }
+    protectedFiles.remove(mesh.name());
+    Revision onDisk = exists && written.containsKey(mesh.name()) ? written.get(mesh.name()).revision() : Revision.NONE;
+    if (mesh.revision().isAfter(onDisk)) {
+      AtomicFiles.write(file, encode(mesh));
+      written.put(mesh.name(), mesh);
+      deleteUnusedJars();
+    }
+  }
+
+  /** Deletes nothing while it is unknown which jars an unreadable file needs. */
+  private void deleteUnusedJars() {
+    if (foundDamage || !protectedFiles.isEmpty()) {
+      return;
+    }
+    try {
+      Set<String> unused = new HashSet<>(list(jars));
+      unused.removeIf(file -> !InternalNames.isUploadedJar(file));
+      written.values().forEach(mesh -> unused.removeAll(mesh.jars()));
+      for (String name : unused) {
+        Files.deleteIfExists(jar(name));
+      }
+    } catch (IOException failure) {
+      LOG.warn("cannot delete unused jars in {}: {}", jars, describe(failure));
+    }
+  }
+
+  Path jar(String name) {
+    return jars.resolve(name);
+  }
+
+  private Path file(String mesh) {
+    return meshes.resolve(mesh + SUFFIX);
+  }
+
+  private static List<String> list(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.map(file -> file.getFileName().toString()).toList();
+    }
+  }
+
+  /** Some exceptions have only a path as their message. */
+  static String describe(IOException failure) {
+    return failure instanceof FileSystemException bare && bare.getReason() == null
+        ? failure.getMessage() + ": " + failure.getClass().getSimpleName()
+        : failure.getMessage();
+  }
+}

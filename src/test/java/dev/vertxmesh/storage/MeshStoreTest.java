@@ -1,0 +1,287 @@
+package dev.vertxmesh.storage;
+
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import java.util.concurrent.ConcurrentHashMap;
+import dev.vertxmesh.registry.ControllerRecord;
+import java.time.Duration;
+import dev.vertxmesh.protocol.EventBusClient;
+import java.nio.file.Files;
+import io.vertx.core.Future;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.nio.file.Path;
+import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.registry.Registry;
+import java.util.Set;
+import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.settings.SettingsLayer;
+import java.util.stream.Stream;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import dev.vertxmesh.node.TestCluster;
+import dev.vertxmesh.protocol.Transport;
+import java.util.UUID;
+import dev.vertxmesh.process.UserDirectory;
+import io.vertx.core.Vertx;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static dev.vertxmesh.node.TestCluster.await;
+import static dev.vertxmesh.storage.Samples.controller;
+import static dev.vertxmesh.storage.Samples.listing;
+
+/** Three stores on a real registry and real files; the test decides which of them are up. */
+class MeshStoreTest {
+
+  private static TestCluster cluster;
+
+  private final Map<Integer, String> deployments = new ConcurrentHashMap<>();
+  private final String name = "mesh-" + UUID.randomUUID();
+
+  @TempDir Path directory;
+
+  @BeforeAll
+  static void startCluster() {
+    cluster = TestCluster.of(3);
+  }
+
+  @AfterAll
+  static void stopCluster() {
+    cluster.close();
+  }
+
+  @BeforeEach
+  void startAll() {
+    start(0, 1, 2);
+    await(registry(0).meshes().put(listing(name)));
+  }
+
+  @AfterEach
+  void stopAll() {
+    List.copyOf(deployments.keySet()).forEach(this::stop);
+    loseRegistry();
+  }
+
+  @Test
+  void majorityRestoresTheHighestGeneration() {
+    put(1);
+    awaitOnDisk(2, 1);
+    stop(2);
+    put(2);
+    stopAll();
+
+    start(2);
+    assertThat(await(registry(2).meshes().get(name))).isEmpty();
+    start(1);
+
+    assertThat(await(registry(2).meshes().get(name))).contains(listing(name));
+    assertThat(await(registry(2).controllers().get(name))).contains(controller(name, true, 2));
+    awaitOnDisk(2, 2);
+  }
+
+  @Test
+  void oldDiskDoesNotReviveStoppedMesh() {
+    put(1);
+    awaitOnDisk(2, 1);
+    stop(2);
+    await(registry(0).controllers().remove(controller(name, true, 1)));
+    stopAll();
+
+    start(1, 2);
+
+    awaitOnDisk(2, Long.MAX_VALUE);
+    assertThat(await(registry(2).meshes().get(name))).isEmpty();
+    assertThat(await(registry(2).controllers().put(controller(name, true, 9)))).isFalse();
+  }
+
+  @Test
+  void writeNeedsTheDisksOfMajority() throws IOException {
+    breakDisk(0);
+    put(1);
+    breakDisk(1);
+
+    assertThatThrownBy(() -> put(2)).hasMessageContainingAll("1 of 2 required hosts", "host-0 cannot write", state(1).toString());
+    put(1);
+
+    Files.delete(state(1));
+    put(3);
+    awaitOnDisk(1, 3);
+  }
+
+  @Test
+  void minorityCannotWrite() {
+    stop(1);
+    stop(2);
+    assertThatThrownBy(() -> put(1)).hasMessageContaining("no quorum");
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void damagedFileIsRestoredFromOtherHosts() throws IOException {
+    put(1);
+    awaitOnDisk(2, 1);
+    stopAll();
+    Path file = Files.writeString(state(2).resolve("meshes/" + name + ".json"), "{");
+
+    start(2, 0, 1);
+
+    awaitOnDisk(2, 1);
+    assertThat(file.getParent()).isDirectoryContaining("glob:**.damaged-*");
+  }
+
+  @Test
+  void lastHostRepairsTheRegistry() {
+    ControllerRecord resident = controller(name, false, 1);
+    await(registry(0).controllers().put(resident));
+    awaitReplica(2, 1);
+    stop(0);
+    stop(1);
+
+    loseRegistry();
+
+    Awaitility.await().until(() -> await(registry(2).meshes().get(name)).isPresent());
+    assertThat(await(registry(2).controllerMap().get(name))).contains(resident);
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void recordsThatMergeBringsBackAreRemoved() {
+    ControllerRecord resident = controller(name, false, 1);
+    await(registry(0).controllers().put(resident));
+    await(registry(0).controllerMap().remove(resident));
+    awaitReplica(1, Long.MAX_VALUE);
+
+    await(registry(2).controllerMap().put(resident));
+    await(registry(2).meshes().put(listing(name)));
+
+    assertThat(await(registry(1).controllers().get(name))).isEmpty();
+    Awaitility.await().until(() -> await(registry(1).meshes().get(name)).isEmpty());
+    Awaitility.await().until(() -> await(registry(1).controllerMap().get(name)).isEmpty());
+  }
+
+  @Test
+  void epochsExceedStoredOnesAfterTheClockWasSetBack() throws IOException {
+    long tomorrow = Instant.now().plus(Duration.ofDays(1)).toEpochMilli();
+    stop(0);
+    new MeshFiles(state(0)).save(StoredMesh.tombstone("early", tomorrow, true), Map.of());
+    start(0);
+    assertThat(await(registry(1).nextEpoch())).isGreaterThan(tomorrow);
+  }
+
+  private void put(long generation) {
+    assertThat(await(registry(0).controllers().put(controller(name, true, generation)))).isTrue();
+  }
+
+  private void awaitOnDisk(int host, long generation) {
+    Awaitility.await().until(() -> has(new MeshFiles(state(host)).load(), generation));
+  }
+
+  private void awaitReplica(int host, long generation) {
+    Transport transport = new EventBusClient(cluster.node(host));
+    Replication.Known nothing = new Replication.Known(Map.of());
+    Supplier<Future<Replication.Newer>> read = () -> transport.ask(Addresses.store(node(host)), Action.SYNC_MESHES, nothing, Replication.Newer.class, Duration.ofMinutes(1));
+    Awaitility.await().until(() -> has(await(read.get()).meshes(), generation));
+  }
+
+  private boolean has(List<StoredMesh> meshes, long generation) {
+    return meshes.stream().anyMatch(mesh -> mesh.name().equals(name) && mesh.revision().generation() == generation);
+  }
+
+  /** Puts a file in place of the directory: permissions would not stop root. */
+  private void breakDisk(int host) {
+    Awaitility.await().ignoreExceptions().until(() -> {
+      UserDirectory.delete(Files.createDirectories(state(host)));
+      return Files.isRegularFile(Files.createFile(state(host)));
+    });
+  }
+
+  /** Like the loss of a partition, an eviction reports no removal. */
+  private void loseRegistry() {
+    Stream.of("mesh.controllers", "mesh.meshes").forEach(map -> Registry.hazelcast(cluster.node(0)).getMap(map).evict(name));
+  }
+
+  private void start(int... hosts) {
+    for (int host : hosts) {
+      Vertx vertx = cluster.node(host);
+      deployments.put(host, "starting");
+      deployments.put(host, await(vertx.deployVerticle(new MeshStore(vertx, settings(), "host-" + host, new TwoOfThree(), new NoJars()))));
+    }
+  }
+
+  private void stop(int host) {
+    await(cluster.node(host).undeploy(deployments.remove(host)));
+  }
+
+  private Settings settings() {
+    return Settings.of(SettingsLayer.commandLine(Map.of("mesh.host.state-directory", directory.toString(), "mesh.registry.reconcile-interval", "500ms")));
+  }
+
+  private Path state(int host) {
+    return StateDirectory.of(settings(), cluster.name(), "host-" + host);
+  }
+
+  private static Registry registry(int host) {
+    return Registry.of(cluster.node(host));
+  }
+
+  private static String node(int host) {
+    return registry(host).membership().localNode();
+  }
+
+  private static final class NoJars implements JarCache {
+    @Override
+    public Future<Path> obtain(String jar, Path backup) {
+      return Future.failedFuture("no host has " + jar);
+    }
+
+    @Override
+    public void retain(Set<String> jars) {}
+  }
+
+  private final class TwoOfThree implements Quorum {
+    @Override
+    public boolean holds() {
+      return deployments.size() >= 2;
+    }
+
+    @Override
+    public String reason() {
+      return "hosts are down";
+    }
+
+    @Override
+    public List<String> voters() {
+      return deployments.keySet().stream().map(MeshStoreTest::node).toList();
+    }
+
+    @Override
+    public boolean isDead(String node) {
+      return false;
+    }
+
+    @Override
+    public Optional<Duration> fencedFor(String node) {
+      return Optional.empty();
+    }
+
+    @Override
+    public Future<?> review() {
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Registration watch(Runnable listener) {
+      return () -> {};
+    }
+  }
+}
