@@ -6,9 +6,10 @@ metadata:
   labels: {app: vertx-mesh}
 spec:
   serviceName: vertx-mesh
-  # Two at least: what one host holds of the registry has its backup on the other. They start one after another, so
-  # that each finds those before it: hosts that start at once are clusters of their own, until DNS names them all.
-  replicas: 2
+  # Three hosts keep their quorum when any one of them is lost.
+  replicas: 3
+  # A host is ready only with quorum, so no pod may wait for another to be ready. Updates still go one pod at a time.
+  podManagementPolicy: Parallel
   selector:
     matchLabels: {app: vertx-mesh}
   template:
@@ -36,6 +37,8 @@ spec:
         runAsNonRoot: true
         runAsUser: 10001
         fsGroup: 10001
+        # Otherwise each mount makes the state files readable by the group.
+        fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: host
@@ -52,6 +55,11 @@ spec:
               value: /etc/vertx-mesh/keys.p12
             - name: MESH_HOST_DIRECTORY
               value: /var/lib/vertx-mesh
+            - name: MESH_HOST_STATE_DIRECTORY
+              value: /var/lib/vertx-mesh-state
+            # A majority of the replicas: a pod with an empty volume forms no cluster of its own.
+            - name: MESH_QUORUM_INITIAL_HOSTS
+              value: "2"
             # Beyond loopback nothing may be spawned unless it is said here.
             - name: MESH_SPAWN_ALLOW
               value: com.acme.
@@ -102,6 +110,7 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: work, mountPath: /var/lib/vertx-mesh}
+            - {name: state, mountPath: /var/lib/vertx-mesh-state}
             - {name: keys, mountPath: /etc/vertx-mesh, readOnly: true}
       volumes:
         - name: work
@@ -110,6 +119,14 @@ spec:
         # kubectl create secret generic vertx-mesh-keys --from-file=keys.p12 --from-literal=token="$(openssl rand -hex 32)"
         - name: keys
           secret: {secretName: vertx-mesh-keys, defaultMode: 0440}
+  # The voter list, persistent meshes, and the jars of up to ten versions of each.
+  volumeClaimTemplates:
+    - metadata:
+        name: state
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 5Gi}
 ---
 # A node is emptied one host at a time.
 apiVersion: policy/v1
@@ -118,5 +135,7 @@ metadata:
   name: vertx-mesh
 spec:
   maxUnavailable: 1
+  # Without quorum no pod is ready, and the budget would block every eviction.
+  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels: {app: vertx-mesh}

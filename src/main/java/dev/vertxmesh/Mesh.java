@@ -2,7 +2,6 @@ package dev.vertxmesh;
 
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.NameRules;
-import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.DumpThreads;
@@ -181,9 +180,15 @@ public final class Mesh implements Shareable {
    * restart always. If the actor does not start, a proc that this call started is stopped again.
    */
   public Future<ActorMesh> singleton(ActorSpec actor, ProcSpec proc) {
-    return client.call(() -> {
+    return client.call(
+        () -> {
           Singleton singleton = new Singleton(client, actor, proc);
-          return singleton.spawnOrFind().compose(mesh -> SingletonKeeper.keep(singleton, mesh).map(new ActorMesh(mesh, mesh.whole(), false)));
+          return singleton
+              .spawnOrFind()
+              .compose(
+                  mesh ->
+                      SingletonKeeper.keep(singleton, mesh)
+                          .map(new ActorMesh(mesh, mesh.whole(), false)));
         });
   }
 

@@ -1,12 +1,12 @@
 package dev.vertxmesh;
 
-import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.controller.MeshSpawnService;
 import dev.vertxmesh.controller.MeshSpawnService.SpawnedMesh;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.messaging.Outbox;
 import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
@@ -14,7 +14,6 @@ import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
 import dev.vertxmesh.protocol.EventBusClient;
-import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.HostRecord;
@@ -29,21 +28,17 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.Shareable;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 
 /**
@@ -287,17 +282,18 @@ final class MeshClient {
             found -> {
               Optional<MeshRecord> mesh = found.resultAt(0);
               Optional<ControllerRecord> running = found.resultAt(1);
-              Future<MeshClientState> attempt = mesh.filter(MeshRecord::isRunning).isPresent() && running.isPresent()
-                ? adopt(spec, mesh.get(), new SpecDifference(request, running.get().order())) : spawn(spec, base);
+              Future<MeshClientState> attempt =
+                  mesh.filter(MeshRecord::isRunning).isPresent() && running.isPresent()
+                      ? adopt(spec, mesh.get(), new SpecDifference(request, running.get().order()))
+                      : spawn(spec, base);
               // Another application may be spawning it just now.
-              return attempt
-                  .recover(
-                      failure ->
-                          isTaken(failure) && System.nanoTime() - deadline < 0
-                              ? vertx
-                                  .timer(SPAWN_LOOK.toMillis(), TimeUnit.MILLISECONDS)
-                                  .compose(later -> spawnOrFind(spec, base, deadline))
-                              : Future.failedFuture(failure));
+              return attempt.recover(
+                  failure ->
+                      isTaken(failure) && System.nanoTime() - deadline < 0
+                          ? vertx
+                              .timer(SPAWN_LOOK.toMillis(), TimeUnit.MILLISECONDS)
+                              .compose(later -> spawnOrFind(spec, base, deadline))
+                          : Future.failedFuture(failure));
             });
   }
 
@@ -306,7 +302,8 @@ final class MeshClient {
         && refused.refusal() == ErrorCode.CONFLICT;
   }
 
-  private Future<MeshClientState> adopt(MeshSpec<?> spec, MeshRecord mesh, SpecDifference difference) {
+  private Future<MeshClientState> adopt(
+      MeshSpec<?> spec, MeshRecord mesh, SpecDifference difference) {
     if (difference.keys().isEmpty()) {
       return Future.succeededFuture(open(mesh));
     }
@@ -314,7 +311,10 @@ final class MeshClient {
       throw difference.conflict();
     }
     MeshClientState state = open(mesh);
-    MeshHandle<?> handle = mesh.kind() == MeshKind.ACTORS ? new ActorMesh(state, state.whole(), false) : new ProcMesh(state, state.whole(), false);
+    MeshHandle<?> handle =
+        mesh.kind() == MeshKind.ACTORS
+            ? new ActorMesh(state, state.whole(), false)
+            : new ProcMesh(state, state.whole(), false);
     return handle.roll(difference.roll()).recover(MeshClient::yieldToOtherUpdate).map(state);
   }
 

@@ -1,8 +1,9 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.model.Restart;
 import io.vertx.core.Future;
 import java.util.Optional;
-import dev.vertxmesh.model.Restart;
+
 /** A cluster singleton: one actor on a proc of its own. */
 record Singleton(MeshClient client, ActorSpec actor, ProcSpec proc) {
 
@@ -10,7 +11,9 @@ record Singleton(MeshClient client, ActorSpec actor, ProcSpec proc) {
 
   Singleton {
     if (proc.extent.ranks() != 1) {
-      throw new IllegalArgumentException("singleton '%s' runs on one proc, but '%s' has the shape %s".formatted(actor.name, proc.name, proc.extent));
+      throw new IllegalArgumentException(
+          "singleton '%s' runs on one proc, but '%s' has the shape %s"
+              .formatted(actor.name, proc.name, proc.extent));
     }
     proc.hosts = 1;
     proc.restart(ALWAYS);
@@ -22,20 +25,39 @@ record Singleton(MeshClient client, ActorSpec actor, ProcSpec proc) {
   }
 
   Future<MeshClientState> spawnOrFind() {
-    return client.registry().meshes().get(proc.name)
-        .compose(before -> client.spawnOrFind(proc, Optional.empty())
-                    .compose(state -> spawnOn(new ProcMesh(state, state.whole(), false), before.filter(state::isStill).isEmpty())));
+    return client
+        .registry()
+        .meshes()
+        .get(proc.name)
+        .compose(
+            before ->
+                client
+                    .spawnOrFind(proc, Optional.empty())
+                    .compose(
+                        state ->
+                            spawnOn(
+                                new ProcMesh(state, state.whole(), false),
+                                before.filter(state::isStill).isEmpty())));
   }
 
   private Future<MeshClientState> spawnOn(ProcMesh procs, boolean isNew) {
-    return client.call(() -> client.spawnOrFind(actor, Optional.of(procs)))
-        .recover(failure -> (isNew ? stopIfUnused(procs) : Future.succeededFuture()).transform(stopped -> Future.failedFuture(failure)));
+    return client
+        .call(() -> client.spawnOrFind(actor, Optional.of(procs)))
+        .recover(
+            failure ->
+                (isNew ? stopIfUnused(procs) : Future.succeededFuture())
+                    .transform(stopped -> Future.failedFuture(failure)));
   }
 
   /** Another instance of the application may have started the actor meanwhile. */
   private Future<?> stopIfUnused(ProcMesh procs) {
-    return client.registry().meshes().list()
-        .compose(all -> all.stream().anyMatch(mesh -> mesh.on().equals(proc.name) && mesh.isRunning())
+    return client
+        .registry()
+        .meshes()
+        .list()
+        .compose(
+            all ->
+                all.stream().anyMatch(mesh -> mesh.on().equals(proc.name) && mesh.isRunning())
                     ? Future.succeededFuture()
                     : procs.stop("its singleton did not start"));
   }

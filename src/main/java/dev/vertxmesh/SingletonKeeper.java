@@ -1,26 +1,26 @@
 package dev.vertxmesh;
 
-import java.util.ArrayList;
-import java.util.Collections;
-import io.vertx.core.Context;
 import dev.vertxmesh.agent.Contexts;
-import java.time.Duration;
-import io.vertx.core.Future;
-import java.util.List;
-import org.slf4j.Logger;
-import dev.vertxmesh.registry.Membership;
-import dev.vertxmesh.registry.Membership.MembershipChange;
-import dev.vertxmesh.model.MeshEvent;
-import dev.vertxmesh.registry.MeshRecord;
-import dev.vertxmesh.settings.MeshSettings;
-import java.util.Optional;
-import dev.vertxmesh.model.Ranks;
-import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.logging.StderrLogging;
-import dev.vertxmesh.subscription.Subscription;
+import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Kind;
+import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
+import dev.vertxmesh.registry.Membership;
+import dev.vertxmesh.registry.Membership.MembershipChange;
+import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.subscription.Subscription;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
 
 /**
  * Creates a singleton again after all hosts have restarted under a running application, unless it
@@ -81,7 +81,9 @@ final class SingletonKeeper {
   }
 
   private void onEvent(MeshEvent event) {
-    if (event.kind() == Kind.STOPPED && event.isMeshWide() && !event.cause().message().equals(StopMesh.NODE_SHUTDOWN)) {
+    if (event.kind() == Kind.STOPPED
+        && event.isMeshWide()
+        && !event.cause().message().equals(StopMesh.NODE_SHUTDOWN)) {
       close();
     }
   }
@@ -93,10 +95,15 @@ final class SingletonKeeper {
   }
 
   private void check() {
-    checking = checking.transform(previous ->
+    checking =
+        checking.transform(
+            previous ->
                 watch.isEmpty() || !membership.hasData()
                     ? Future.succeededFuture()
-                    : client.call(() -> client.registry().meshes().get(handle.name())).compose(this::onListing).onFailure(this::retry));
+                    : client
+                        .call(() -> client.registry().meshes().get(handle.name()))
+                        .compose(this::onListing)
+                        .onFailure(this::retry));
   }
 
   private Future<Void> onListing(Optional<MeshRecord> listing) {

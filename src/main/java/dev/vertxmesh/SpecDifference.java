@@ -1,14 +1,15 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.model.MeshKind;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.Json;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
-import dev.vertxmesh.model.MeshKind;
 import java.util.Objects;
 import java.util.Set;
-import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import java.util.stream.Stream;
+
 /**
  * How a requested specification differs from that of an existing mesh. What operators change while
  * a mesh runs does not count: its size, an uploaded jar, and options that the request leaves out.
@@ -27,8 +28,10 @@ record SpecDifference(SpawnMesh wanted, SpawnMesh existing) {
         .distinct()
         .sorted()
         .filter(key -> !Objects.equals(ours.getValue(key), theirs.getValue(key)))
-        .flatMap(key ->
-                ours.getValue(key) instanceof JsonObject left && theirs.getValue(key) instanceof JsonObject right
+        .flatMap(
+            key ->
+                ours.getValue(key) instanceof JsonObject left
+                        && theirs.getValue(key) instanceof JsonObject right
                     ? keys(left, right).map(inner -> key + "." + inner)
                     : Stream.of(key));
   }
@@ -36,8 +39,10 @@ record SpecDifference(SpawnMesh wanted, SpawnMesh existing) {
   private JsonObject comparable(SpawnMesh spec) {
     JsonObject json = Json.toJson(spec);
     // Singletons of older versions have no fast failover.
-    Stream.of("hosts", "extent", "replicas", "min-healthy-ms", "fast-failover").forEach(json::remove);
-    List<String> entries = spec.classPath().stream().filter(entry -> !InternalNames.isUploadedJar(entry)).toList();
+    Stream.of("hosts", "extent", "replicas", "min-healthy-ms", "fast-failover")
+        .forEach(json::remove);
+    List<String> entries =
+        spec.classPath().stream().filter(entry -> !InternalNames.isUploadedJar(entry)).toList();
     return json.put("class-path", wanted.classPath().isEmpty() ? "" : String.join(",", entries))
         .put("jvm-options", wanted.jvmOptions().isEmpty() ? "" : spec.jvmOptions())
         .put("persistent", wanted.persistent().isPresent() && spec.persistent().orElse(false));
@@ -45,7 +50,9 @@ record SpecDifference(SpawnMesh wanted, SpawnMesh existing) {
 
   /** Whether a rolling update can remove the whole difference. */
   boolean isRollable() {
-    return keys().stream().map(key -> key.replaceFirst("(?s)\\..*", "")).allMatch(ROLLABLE::contains);
+    return keys().stream()
+        .map(key -> key.replaceFirst("(?s)\\..*", ""))
+        .allMatch(ROLLABLE::contains);
   }
 
   RollOptions roll() {
@@ -62,7 +69,11 @@ record SpecDifference(SpawnMesh wanted, SpawnMesh existing) {
   MeshException conflict() {
     return new MeshException(
         "mesh '%s' already exists with a different specification (%s): %s"
-            .formatted(wanted.mesh(), String.join(", ", keys()),
-                isRollable() ? "add updateExisting() to roll it to this one" : "stop it first, or use another name"));
+            .formatted(
+                wanted.mesh(),
+                String.join(", ", keys()),
+                isRollable()
+                    ? "add updateExisting() to roll it to this one"
+                    : "stop it first, or use another name"));
   }
 }

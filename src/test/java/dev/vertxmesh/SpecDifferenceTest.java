@@ -1,11 +1,13 @@
 package dev.vertxmesh;
 
-import dev.vertxmesh.protocol.Json;
-import org.junit.jupiter.params.ParameterizedTest;
-import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.Json;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 class SpecDifferenceTest {
 
   private static final String PROCS = "'kind':'procs'";
@@ -20,7 +22,15 @@ class SpecDifferenceTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"'hosts':3", "'extent':'procs=4'", "'replicas':2", "'class-path':['v2']", "'jvm-options':'big'", "'fast-failover':true"})
+  @ValueSource(
+      strings = {
+        "'hosts':3",
+        "'extent':'procs=4'",
+        "'replicas':2",
+        "'class-path':['v2']",
+        "'jvm-options':'big'",
+        "'fast-failover':true"
+      })
   void operatorChangesDoNotCount(String change) {
     assertThat(between(PROCS, PROCS + "," + change).keys()).isEmpty();
   }
@@ -29,17 +39,24 @@ class SpecDifferenceTest {
   void uploadedJarDoesNotCountButAnotherEntryDoes() {
     String rolled = PROCS + ",'class-path':['app.jar@0123456789abcdef','app']";
     assertThat(between(PROCS + ",'class-path':['app']", rolled).keys()).isEmpty();
-    assertThat(between(PROCS + ",'class-path':['v2']", rolled).keys()).containsExactly("class-path");
+    assertThat(between(PROCS + ",'class-path':['v2']", rolled).keys())
+        .containsExactly("class-path");
   }
 
   @Test
   void conflictNamesKeysAndNoValues() {
-    SpecDifference difference = between(ACTORS + ",'config':{'db':{'user':'u','password':'new'},'token':'t'}", ACTORS + ",'config':{'db':{'user':'u','password':'old'}}");
-    assertThat(difference.conflict()).hasMessage("mesh 'm' already exists with a different specification (config.db.password, config.token): add updateExisting() to roll it to this one");
+    SpecDifference difference =
+        between(
+            ACTORS + ",'config':{'db':{'user':'u','password':'new'},'token':'t'}",
+            ACTORS + ",'config':{'db':{'user':'u','password':'old'}}");
+    assertThat(difference.conflict())
+        .hasMessage(
+            "mesh 'm' already exists with a different specification (config.db.password, config.token): add updateExisting() to roll it to this one");
   }
 
   @Test
   void rollCannotMakeMeshPersistent() {
-    assertThat(between(PROCS + ",'persistent':true", PROCS).conflict()).hasMessageContainingAll("(persistent)", "stop it first");
+    assertThat(between(PROCS + ",'persistent':true", PROCS).conflict())
+        .hasMessageContainingAll("(persistent)", "stop it first");
   }
 }

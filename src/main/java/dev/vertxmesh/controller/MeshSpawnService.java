@@ -1,15 +1,15 @@
 package dev.vertxmesh.controller;
 
-import dev.vertxmesh.registry.ControllerRecord;
-import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
@@ -97,16 +97,25 @@ public final class MeshSpawnService extends VerticleBase {
   }
 
   private Future<MeshState> spawn(SpawnMesh spec, Settings settings) {
-    return requirePersistentBase(spec).compose(checked -> spawn(vertx, spec, settings, Optional.empty())).map(SpawnedMesh::state);
+    return requirePersistentBase(spec)
+        .compose(checked -> spawn(vertx, spec, settings, Optional.empty()))
+        .map(SpawnedMesh::state);
   }
 
   private Future<?> requirePersistentBase(SpawnMesh spec) {
     if (!spec.persistent().orElse(false) || spec.on().isEmpty()) {
       return Future.succeededFuture();
     }
-    String problem = "persistent mesh '%s' needs a persistent mesh to run on: spawn '%s' as persistent first".formatted(spec.mesh(), spec.on().get());
-    return Registry.of(vertx).controllers().get(spec.on().get())
-        .map(base -> base.filter(ControllerRecord::isPersistent).orElseThrow(() -> ErrorCode.BAD_REQUEST.because(problem)));
+    String problem =
+        "persistent mesh '%s' needs a persistent mesh to run on: spawn '%s' as persistent first"
+            .formatted(spec.mesh(), spec.on().get());
+    return Registry.of(vertx)
+        .controllers()
+        .get(spec.on().get())
+        .map(
+            base ->
+                base.filter(ControllerRecord::isPersistent)
+                    .orElseThrow(() -> ErrorCode.BAD_REQUEST.because(problem)));
   }
 
   /** From now on this host takes over controllers. */

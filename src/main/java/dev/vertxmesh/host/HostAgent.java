@@ -1,6 +1,5 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.storage.JarCache;
 import dev.vertxmesh.agent.AgentMetrics;
 import dev.vertxmesh.agent.AgentVerticle;
 import dev.vertxmesh.agent.Contexts;
@@ -33,6 +32,7 @@ import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.storage.JarCache;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

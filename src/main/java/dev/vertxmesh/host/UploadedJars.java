@@ -1,13 +1,9 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.protocol.ActionConsumer.Ack;
-import dev.vertxmesh.storage.AtomicFiles;
 import dev.vertxmesh.agent.Contexts;
-import java.nio.channels.FileChannel;
-import dev.vertxmesh.storage.JarCache;
-import java.util.Set;
 import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.JarPart;
@@ -18,6 +14,8 @@ import dev.vertxmesh.protocol.ServiceMessages.UploadJar;
 import dev.vertxmesh.protocol.ServiceMessages.Uploaded;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.storage.AtomicFiles;
+import dev.vertxmesh.storage.JarCache;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -30,6 +28,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +46,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
@@ -137,26 +137,40 @@ final class UploadedJars implements JarCache {
       String file, long size, Instant modified, Supplier<ReadStream<Buffer>> content) {
     requireRoom(file, size);
     return take(
-        file,
-        modified,
-        jar ->
-            vertx
-                .fileSystem()
-                .open(jar.toString(), new OpenOptions())
-                .compose(out -> content.get().pipeTo(out)))
+            file,
+            modified,
+            jar ->
+                vertx
+                    .fileSystem()
+                    .open(jar.toString(), new OpenOptions())
+                    .compose(out -> content.get().pipeTo(out)))
         .compose(name -> replicate(name).map(name));
   }
 
   /** Has all other hosts copy a jar. One that cannot do so now tries again when it needs it. */
   private Future<?> replicate(String name) {
-    return hosts.get()
-        .compose(all -> Future.join(all.stream().filter(host -> !host.name().equals(options.name())).map(host -> replicate(name, host)).toList()))
+    return hosts
+        .get()
+        .compose(
+            all ->
+                Future.join(
+                    all.stream()
+                        .filter(host -> !host.name().equals(options.name()))
+                        .map(host -> replicate(name, host))
+                        .toList()))
         .otherwiseEmpty();
   }
 
   private Future<Void> replicate(String name, HostRecord host) {
-    return client.tell(host.address(), Action.FETCH_JAR, new ReadJar(name, 0), REPLICATION_TIMEOUT)
-        .onFailure(failure -> LOG.warn("host {} has no copy of {}: {}", host.name(), name, EventBusClient.describe(failure)));
+    return client
+        .tell(host.address(), Action.FETCH_JAR, new ReadJar(name, 0), REPLICATION_TIMEOUT)
+        .onFailure(
+            failure ->
+                LOG.warn(
+                    "host {} has no copy of {}: {}",
+                    host.name(),
+                    name,
+                    EventBusClient.describe(failure)));
   }
 
   Future<Ack> onFetchJar(ReadJar request) {
@@ -170,8 +184,11 @@ final class UploadedJars implements JarCache {
 
   @Override
   public Future<Path> obtain(String jar, Path backup) {
-    return Contexts.on(context, () ->
-            vertx.executeBlocking(() -> restore(jar, backup))
+    return Contexts.on(
+        context,
+        () ->
+            vertx
+                .executeBlocking(() -> restore(jar, backup))
                 .compose(present -> present ? Future.succeededFuture() : fetch(jar))
                 .map(find(options, jar)));
   }
@@ -188,7 +205,10 @@ final class UploadedJars implements JarCache {
       return Files.exists(jar);
     }
     if (!name.endsWith(hash(backup))) {
-      LOG.error("{} is damaged, and is kept as {}. The other hosts restore it; if there are none, upload it again", backup, AtomicFiles.setAside(backup).getFileName());
+      LOG.error(
+          "{} is damaged, and is kept as {}. The other hosts restore it; if there are none, upload it again",
+          backup,
+          AtomicFiles.setAside(backup).getFileName());
       return false;
     }
     try (InputStream content = Files.newInputStream(backup)) {
@@ -419,7 +439,11 @@ final class UploadedJars implements JarCache {
     vertx
         .executeBlocking(
             () -> {
-              tidy(options.jars(), folder -> commands.contains(folder + File.separator) || retained.contains(folder.getFileName().toString()));
+              tidy(
+                  options.jars(),
+                  folder ->
+                      commands.contains(folder + File.separator)
+                          || retained.contains(folder.getFileName().toString()));
               return null;
             },
             false)

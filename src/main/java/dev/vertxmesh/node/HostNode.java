@@ -1,7 +1,5 @@
 package dev.vertxmesh.node;
 
-import dev.vertxmesh.quorum.NodeQuorum;
-import dev.vertxmesh.storage.MeshStore;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
@@ -15,9 +13,11 @@ import dev.vertxmesh.http.ApiServer;
 import dev.vertxmesh.logging.LogSetup;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.process.UserDirectory;
+import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.storage.MeshStore;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -184,8 +184,11 @@ public final class HostNode {
         .compose(
             deployed ->
                 vertx
-                    .deployVerticle(new MeshStore(vertx, settings, agent.name(), NodeQuorum.of(vertx), agent.jars()))
-.compose(store -> vertx.deployVerticle(new MeshSpawnService(settings, agent.name())))
+                    .deployVerticle(
+                        new MeshStore(
+                            vertx, settings, agent.name(), NodeQuorum.of(vertx), agent.jars()))
+                    .compose(
+                        store -> vertx.deployVerticle(new MeshSpawnService(settings, agent.name())))
                     .compose(home -> api.serve(vertx, agent))
                     .map(deployed));
   }

@@ -1,15 +1,15 @@
 package dev.vertxmesh.node;
 
-import java.time.Duration;
-import dev.vertxmesh.settings.MeshSettings;
-import java.util.Optional;
 import dev.vertxmesh.host.HostAgent;
 import dev.vertxmesh.logging.LogSetup;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
+import java.time.Duration;
+import java.util.Optional;
 import org.slf4j.Logger;
 
 /**
@@ -44,12 +44,14 @@ public final class HostVerticle extends VerticleBase {
     HostAgent agent = new HostAgent(ClusteredVertx.withKeys(vertx, settings), 0);
     Duration limit = settings.get(MeshSettings.CLEANUP_TIMEOUT).plus(LEAVE_TIME);
     return HostNode.deploy(vertx, agent, settings, new NodeApi(settings))
-        .onSuccess(deployed -> hook = Optional.of(new ShutdownHook(() -> undeploy(deployed), limit)));
+        .onSuccess(
+            deployed -> hook = Optional.of(new ShutdownHook(() -> undeploy(deployed), limit)));
   }
 
   /** The agent stops first, because moving its ranks needs the rest of the host. */
   private void undeploy(String agent) {
-    context.runOnContext(turn -> vertx.undeploy(agent).onSuccess(moved -> vertx.undeploy(deploymentID())));
+    context.runOnContext(
+        turn -> vertx.undeploy(agent).onSuccess(moved -> vertx.undeploy(deploymentID())));
   }
 
   @Override

@@ -1,11 +1,11 @@
 package dev.vertxmesh.node;
 
-import java.time.Duration;
-import org.slf4j.Logger;
 import dev.vertxmesh.logging.StderrLogging;
-import java.util.stream.Stream;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
 
 /** Lets the host in an application's JVM hand over its ranks when that JVM is terminated. */
 final class ShutdownHook {
@@ -40,7 +40,10 @@ final class ShutdownHook {
     return Thread.getAllStackTraces().entrySet().stream()
         .filter(stack -> stack.getKey().getName().startsWith("vert.x-eventloop"))
         .flatMap(stack -> Stream.of(stack.getValue()))
-        .anyMatch(frame -> frame.getClassName().equals(Runtime.class.getName()) && frame.getMethodName().equals("exit"));
+        .anyMatch(
+            frame ->
+                frame.getClassName().equals(Runtime.class.getName())
+                    && frame.getMethodName().equals("exit"));
   }
 
   /** The host has stopped, whoever stopped it. */

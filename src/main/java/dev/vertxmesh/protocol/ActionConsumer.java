@@ -37,7 +37,8 @@ public final class ActionConsumer implements Endpoint {
   private static final int MOST_LOGGED_CHARACTERS = 1000;
 
   /** Messages without a limit of their size, because it depends on what has happened. */
-  private static final Set<Action> NEWS = EnumSet.of(Action.REPORT, Action.NOTICE, Action.STORE_MESH, Action.SYNC_MESHES);
+  private static final Set<Action> NEWS =
+      EnumSet.of(Action.REPORT, Action.NOTICE, Action.STORE_MESH, Action.SYNC_MESHES);
 
   /** What only controllers demand: they may be newer than this node. */
   private static final Set<Action> ORDERS =

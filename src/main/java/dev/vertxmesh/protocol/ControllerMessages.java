@@ -454,7 +454,10 @@ public final class ControllerMessages {
           Map.of("extent", !extent.equals(Extent.unity())));
       requireUse(
           on.isPresent(), "a mesh that stands 'on' another", Map.of("slice", slice.isPresent()));
-      requireUse(owner.isEmpty(), "a mesh without an 'owner'", Map.of("persistent", persistent.orElse(false)));
+      requireUse(
+          owner.isEmpty(),
+          "a mesh without an 'owner'",
+          Map.of("persistent", persistent.orElse(false)));
       requireUse(!actors, "hosts and procs", Map.of("members", !members.isEmpty()));
       requireUse(
           on.isEmpty() && members.isEmpty(),

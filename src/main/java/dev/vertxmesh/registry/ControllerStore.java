@@ -3,6 +3,7 @@ package dev.vertxmesh.registry;
 import dev.vertxmesh.protocol.ErrorCode;
 import io.vertx.core.Future;
 import java.util.Optional;
+
 /** Holds what a failover needs, by mesh name. */
 public interface ControllerStore {
 
@@ -20,7 +21,9 @@ public interface ControllerStore {
     @Override
     public Future<Boolean> put(ControllerRecord record) {
       return record.isPersistent()
-          ? Future.failedFuture(ErrorCode.BAD_REQUEST.because("mesh '" + record.mesh() + "' is persistent, and must be spawned through a host"))
+          ? Future.failedFuture(
+              ErrorCode.BAD_REQUEST.because(
+                  "mesh '" + record.mesh() + "' is persistent, and must be spawned through a host"))
           : records.put(record);
     }
 

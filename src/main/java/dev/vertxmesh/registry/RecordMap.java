@@ -1,10 +1,5 @@
 package dev.vertxmesh.registry;
 
-import java.util.function.Consumer;
-import io.vertx.core.Context;
-import java.util.concurrent.CopyOnWriteArrayList;
-import dev.vertxmesh.registry.Membership.Registration;
-import java.util.function.Supplier;
 import com.hazelcast.core.EntryAdapter;
 import com.hazelcast.core.EntryEvent;
 import com.hazelcast.core.EntryEventType;
@@ -17,7 +12,9 @@ import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.Term;
+import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.Registry.RegistryException;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
@@ -28,12 +25,15 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -241,19 +241,25 @@ public final class RecordMap<R> implements Records<R> {
 
   private void report(R record, Function<Watcher<R>, Consumer<R>> handler) {
     for (Watcher<R> watcher : watchers) {
-      watcher.context().runOnContext(turn -> {
-        if (watchers.contains(watcher)) {
-          handler.apply(watcher).accept(record);
-        }
-      });
+      watcher
+          .context()
+          .runOnContext(
+              turn -> {
+                if (watchers.contains(watcher)) {
+                  handler.apply(watcher).accept(record);
+                }
+              });
     }
   }
 
   /** Writes the record if the stored one is missing or outdated, and returns whether it did. */
   public Future<Boolean> restore(R record, Predicate<R> isOutdated) {
     String key = kind.key().apply(record);
-    return registry.blocking("restore " + key + " in " + kind.map(),
-        () -> decoded(valuesOf(List.of(key))).stream().allMatch(isOutdated) && write(record, isOutdated.negate()));
+    return registry.blocking(
+        "restore " + key + " in " + kind.map(),
+        () ->
+            decoded(valuesOf(List.of(key))).stream().allMatch(isOutdated)
+                && write(record, isOutdated.negate()));
   }
 
   private Optional<R> recordIn(Supplier<Object> value) {

@@ -1,6 +1,5 @@
 package dev.vertxmesh.registry;
 
-import io.vertx.core.Context;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.partition.NoDataMemberInClusterException;
@@ -9,6 +8,7 @@ import dev.vertxmesh.protocol.AttachMessages;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.Json;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -296,8 +296,15 @@ public final class Registry implements Shareable {
     if (used < Instant.now().toEpochMilli()) {
       return Future.succeededFuture();
     }
-    return blocking("reserve an epoch", () -> instance.orElseThrow().<String, Object>getMap(EPOCHS)
-                .compute(EPOCH_KEY, (key, last) -> last instanceof Long epoch ? Math.max(used, epoch) : used));
+    return blocking(
+        "reserve an epoch",
+        () ->
+            instance
+                .orElseThrow()
+                .<String, Object>getMap(EPOCHS)
+                .compute(
+                    EPOCH_KEY,
+                    (key, last) -> last instanceof Long epoch ? Math.max(used, epoch) : used));
   }
 
   Context context() {

@@ -3,6 +3,7 @@ package dev.vertxmesh.storage;
 import io.vertx.core.Future;
 import java.nio.file.Path;
 import java.util.Set;
+
 /** The uploaded jars from which a host starts procs; a reboot may delete them. Thread-safe. */
 public interface JarCache {
 

@@ -1,30 +1,30 @@
 package dev.vertxmesh.storage;
 
-import java.util.zip.CRC32C;
+import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
+import dev.vertxmesh.protocol.InternalNames;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.storage.StoredMesh.Revision;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
-import java.io.IOException;
-import java.io.InputStream;
-import dev.vertxmesh.protocol.InternalNames;
-import dev.vertxmesh.protocol.Json;
-import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.Map;
-import java.util.regex.Matcher;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
-import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
-import java.util.Set;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
-import dev.vertxmesh.storage.StoredMesh.Revision;
 
 /**
  * The persistent meshes in a state directory: {@code meshes/NAME.json} and {@code jars/JAR}. Reads
@@ -68,7 +68,8 @@ final class MeshFiles {
     try {
       read(name);
     } catch (IOException unusable) {
-      String problem = "%s cannot be read, and is left unchanged: %s".formatted(file(name), describe(unusable));
+      String problem =
+          "%s cannot be read, and is left unchanged: %s".formatted(file(name), describe(unusable));
       LOG.error(problem);
       protectedFiles.put(name, problem);
     }
@@ -82,13 +83,18 @@ final class MeshFiles {
       foundDamage = true;
       LOG.error(
           "{} is damaged, and is kept as {}. The other hosts restore mesh {}; if there are none, restore the file from a backup",
-          file(name), AtomicFiles.setAside(file(name)).getFileName(), name);
+          file(name),
+          AtomicFiles.setAside(file(name)).getFileName(),
+          name);
     }
   }
 
   private static StoredMesh decode(String name, String text) throws IOException {
-    if (new JsonObject(text).getValue("format") instanceof Number format && format.longValue() > FORMAT) {
-      throw new IOException("it has format %s, and this version reads format %s; upgrade this host".formatted(format, FORMAT));
+    if (new JsonObject(text).getValue("format") instanceof Number format
+        && format.longValue() > FORMAT) {
+      throw new IOException(
+          "it has format %s, and this version reads format %s; upgrade this host"
+              .formatted(format, FORMAT));
     }
     Matcher parts = LAYOUT.matcher(text);
     if (!parts.matches() || !parts.group(1).equals(checksum(parts.group(2)))) {
@@ -96,14 +102,17 @@ final class MeshFiles {
     }
     StoredMesh mesh = Json.readNews(StoredMesh.class, parts.group(2));
     if (!mesh.name().equals(name)) {
-      throw new IOException("it belongs to mesh '" + mesh.name() + "'; move it out of the directory");
+      throw new IOException(
+          "it belongs to mesh '" + mesh.name() + "'; move it out of the directory");
     }
     return mesh;
   }
 
   private static byte[] encode(StoredMesh mesh) {
     String json = Json.toBuffer(mesh).toString();
-    return ("{\"format\":%s,\"crc32c\":\"%s\",\"mesh\":%s}".formatted(FORMAT, checksum(json), json) + "\n").getBytes(StandardCharsets.UTF_8);
+    return ("{\"format\":%s,\"crc32c\":\"%s\",\"mesh\":%s}".formatted(FORMAT, checksum(json), json)
+            + "\n")
+        .getBytes(StandardCharsets.UTF_8);
   }
 
   private static String checksum(String text) {
@@ -145,7 +154,10 @@ final class MeshFiles {
       throw new IOException(protectedFiles.get(mesh.name()));
     }
     protectedFiles.remove(mesh.name());
-    Revision onDisk = exists && written.containsKey(mesh.name()) ? written.get(mesh.name()).revision() : Revision.NONE;
+    Revision onDisk =
+        exists && written.containsKey(mesh.name())
+            ? written.get(mesh.name()).revision()
+            : Revision.NONE;
     if (mesh.revision().isAfter(onDisk)) {
       AtomicFiles.write(file, encode(mesh));
       written.put(mesh.name(), mesh);

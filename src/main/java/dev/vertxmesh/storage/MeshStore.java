@@ -1,35 +1,35 @@
 package dev.vertxmesh.storage;
 
-import java.util.ArrayList;
-import java.util.Collections;
-import io.vertx.core.Context;
 import dev.vertxmesh.agent.Contexts;
-import dev.vertxmesh.registry.ControllerRecord;
-import dev.vertxmesh.registry.ControllerStore;
-import java.time.Duration;
+import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
-import io.vertx.core.Future;
-import java.util.HashMap;
-import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import java.util.Map;
-import dev.vertxmesh.registry.Membership.MembershipChange;
-import dev.vertxmesh.settings.MeshSettings;
-import java.util.Optional;
-import java.nio.file.Path;
-import dev.vertxmesh.registry.Quorum;
-import dev.vertxmesh.registry.Membership.Registration;
-import dev.vertxmesh.registry.Registry;
-import dev.vertxmesh.agent.Scheduler;
-import dev.vertxmesh.settings.Settings;
-import java.util.function.Supplier;
 import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.registry.ControllerRecord;
+import dev.vertxmesh.registry.ControllerStore;
+import dev.vertxmesh.registry.Membership.MembershipChange;
+import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.storage.StoredMesh.Revision;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
-import dev.vertxmesh.storage.StoredMesh.Revision;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The controller records as a host reads and writes them. A record survives as long as one host
@@ -73,7 +73,8 @@ public final class MeshStore extends VerticleBase implements ControllerStore {
     Transport transport = new EventBusClient(node);
     Path directory = StateDirectory.of(settings, registry.membership().clusterName(), host);
     this.replica = new Replica(node, host, directory, jars);
-    this.replication = new Replication(replica, transport, quorum, registry.membership().localNode());
+    this.replication =
+        new Replication(replica, transport, quorum, registry.membership().localNode());
     this.mirror = new RegistryMirror(registry, replica, transport, quorum);
     this.endpoint = replication.endpoint();
     this.scheduler = Scheduler.of(node);
@@ -83,7 +84,13 @@ public final class MeshStore extends VerticleBase implements ControllerStore {
 
   @Override
   public Future<?> start() {
-    return onLoop(() -> replica.load().compose(loaded -> replica.saveAll()).compose(saved -> endpoint.open()).compose(open -> follow()));
+    return onLoop(
+        () ->
+            replica
+                .load()
+                .compose(loaded -> replica.saveAll())
+                .compose(saved -> endpoint.open())
+                .compose(open -> follow()));
   }
 
   /** A host with stored meshes restores them before it accepts spawns of the same names. */
@@ -98,12 +105,16 @@ public final class MeshStore extends VerticleBase implements ControllerStore {
 
   @Override
   public Future<?> stop() {
-    return onLoop(() -> {
+    return onLoop(
+        () -> {
           watches.forEach(Registration::close);
           watches.clear();
           scheduler.cancel(timer);
           Future<?> idle = sweeping.transform(done -> replica.idle());
-          return endpoint.close().transform(closed -> scheduler.within(STOP_TIMEOUT, "the last writes", idle)).otherwiseEmpty();
+          return endpoint
+              .close()
+              .transform(closed -> scheduler.within(STOP_TIMEOUT, "the last writes", idle))
+              .otherwiseEmpty();
         });
   }
 
@@ -121,8 +132,16 @@ public final class MeshStore extends VerticleBase implements ControllerStore {
     if (Revision.of(record).equals(committed.get(record.mesh()))) {
       return Future.succeededFuture();
     }
-    return mirror.withListing(record)
-        .map(mesh -> mesh.orElseThrow(() -> ErrorCode.UNAVAILABLE.because("mesh '" + record.mesh() + "' was not stored: the registry does not list it")))
+    return mirror
+        .withListing(record)
+        .map(
+            mesh ->
+                mesh.orElseThrow(
+                    () ->
+                        ErrorCode.UNAVAILABLE.because(
+                            "mesh '"
+                                + record.mesh()
+                                + "' was not stored: the registry does not list it")))
         .compose(replication::write)
         .onSuccess(written -> committed.put(record.mesh(), Revision.of(record)));
   }
@@ -132,7 +151,8 @@ public final class MeshStore extends VerticleBase implements ControllerStore {
     if (!record.isPersistent() || replica.isSuperseded(record)) {
       return registry.controllerMap().remove(record);
     }
-    return onLoop(() -> {
+    return onLoop(
+            () -> {
               committed.remove(record.mesh());
               return replication.write(StoredMesh.tombstone(record));
             })
@@ -142,9 +162,18 @@ public final class MeshStore extends VerticleBase implements ControllerStore {
 
   @Override
   public Future<Optional<ControllerRecord>> get(String mesh) {
-    return latest(mesh).compose(found ->
+    return latest(mesh)
+        .compose(
+            found ->
                 found.filter(this::needsMajority).isPresent()
-                    ? onLoop(() -> replication.catchUp().compose(read -> mirror.restore(stored -> stored.name().equals(mesh)))).compose(restored -> latest(mesh))
+                    ? onLoop(
+                            () ->
+                                replication
+                                    .catchUp()
+                                    .compose(
+                                        read ->
+                                            mirror.restore(stored -> stored.name().equals(mesh))))
+                        .compose(restored -> latest(mesh))
                     : Future.succeededFuture(found));
   }
 
@@ -152,19 +181,29 @@ public final class MeshStore extends VerticleBase implements ControllerStore {
   private boolean needsMajority(ControllerRecord record) {
     return record.isPersistent()
         && quorum.holds()
-        && replica.get(record.mesh()).flatMap(StoredMesh::listing).filter(listing -> registry.membership().isPresent(listing.node())).isEmpty();
+        && replica
+            .get(record.mesh())
+            .flatMap(StoredMesh::listing)
+            .filter(listing -> registry.membership().isPresent(listing.node()))
+            .isEmpty();
   }
 
   private Future<Optional<ControllerRecord>> latest(String mesh) {
-    return registry.controllerMap().get(mesh)
-        .map(stored -> replica.revision(mesh).isAfter(stored.map(Revision::of).orElse(Revision.NONE))
+    return registry
+        .controllerMap()
+        .get(mesh)
+        .map(
+            stored ->
+                replica.revision(mesh).isAfter(stored.map(Revision::of).orElse(Revision.NONE))
                     ? replica.get(mesh).flatMap(StoredMesh::controller)
                     : stored);
   }
 
   private void onMembership(MembershipChange change) {
     if (change.addressesForgotten()) {
-      endpoint.reopen().onFailure(failure -> LOG.warn("cannot register {} again", endpoint.address(), failure));
+      endpoint
+          .reopen()
+          .onFailure(failure -> LOG.warn("cannot register {} again", endpoint.address(), failure));
     }
     if (change.data() || change.entriesForgotten()) {
       onClusterChanged();

@@ -1,24 +1,24 @@
 package dev.vertxmesh.storage;
 
+import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
-import java.util.Comparator;
-import dev.vertxmesh.registry.ControllerRecord;
-import java.time.Duration;
-import io.vertx.core.Future;
-import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import dev.vertxmesh.registry.MeshRecord;
-import java.util.Optional;
-import java.util.function.Predicate;
-import dev.vertxmesh.registry.Quorum;
-import dev.vertxmesh.model.Ranks;
-import dev.vertxmesh.registry.Membership.Registration;
-import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
 import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.registry.ControllerRecord;
+import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.storage.StoredMesh.Revision;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Copies changes of the registry to the replica, and repairs the registry from the replica. */
 final class RegistryMirror {
@@ -47,7 +47,9 @@ final class RegistryMirror {
 
   /** Reads the whole registry, because a merge or an overloaded host may drop events. */
   Future<?> review() {
-    return registry.controllerMap().list()
+    return registry
+        .controllerMap()
+        .list()
         .compose(all -> Future.join(all.stream().map(this::onController).toList()))
         .compose(done -> registry.meshes().list())
         .onSuccess(all -> all.forEach(this::onListing));
@@ -74,16 +76,23 @@ final class RegistryMirror {
   private void onListing(MeshRecord listing) {
     if (isRevived(listing)) {
       // The event may be older than the deletion.
-      registry.meshes().get(listing.name()).onSuccess(now -> now.filter(this::isRevived).ifPresent(this::stopAgain));
+      registry
+          .meshes()
+          .get(listing.name())
+          .onSuccess(now -> now.filter(this::isRevived).ifPresent(this::stopAgain));
       return;
     }
-    replica.get(listing.name()).flatMap(StoredMesh::controller)
+    replica
+        .get(listing.name())
+        .flatMap(StoredMesh::controller)
         .filter(controller -> belongsTo(listing, controller))
         .ifPresent(controller -> replica.learn(StoredMesh.of(listing, controller)));
   }
 
   private boolean isRevived(MeshRecord listing) {
-    return listing.takeovers().isPresent() && listing.isRunning() && replica.isDeleted(listing.name(), listing.epoch());
+    return listing.takeovers().isPresent()
+        && listing.isRunning()
+        && replica.isDeleted(listing.name(), listing.epoch());
   }
 
   private void stopAgain(MeshRecord listing) {
@@ -99,9 +108,19 @@ final class RegistryMirror {
 
   /** Pairs the record with the listing of its mesh; empty if there is none. */
   Future<Optional<StoredMesh>> withListing(ControllerRecord record) {
-    Optional<MeshRecord> known = replica.get(record.mesh()).flatMap(StoredMesh::listing).filter(listing -> belongsTo(listing, record));
-    return (known.isPresent() ? Future.succeededFuture(known) : registry.meshes().get(record.mesh()))
-        .map(found -> found.filter(listing -> belongsTo(listing, record)).map(listing -> StoredMesh.of(listing, record)));
+    Optional<MeshRecord> known =
+        replica
+            .get(record.mesh())
+            .flatMap(StoredMesh::listing)
+            .filter(listing -> belongsTo(listing, record));
+    return (known.isPresent()
+            ? Future.succeededFuture(known)
+            : registry.meshes().get(record.mesh()))
+        .map(
+            found ->
+                found
+                    .filter(listing -> belongsTo(listing, record))
+                    .map(listing -> StoredMesh.of(listing, record)));
   }
 
   private static boolean belongsTo(MeshRecord listing, ControllerRecord record) {
@@ -111,8 +130,13 @@ final class RegistryMirror {
   /** Puts back what the registry lacks: hosts first, then procs, then the actors on them. */
   Future<?> restore(Predicate<StoredMesh> included) {
     List<MeshRecord> listings =
-        replica.all().stream().filter(included).flatMap(mesh -> mesh.listing().stream()).sorted(Comparator.comparing(MeshRecord::kind)).toList();
-    Future<?> done = registry.reserveEpoch(replica.all().stream().mapToLong(StoredMesh::epoch).max().orElse(0));
+        replica.all().stream()
+            .filter(included)
+            .flatMap(mesh -> mesh.listing().stream())
+            .sorted(Comparator.comparing(MeshRecord::kind))
+            .toList();
+    Future<?> done =
+        registry.reserveEpoch(replica.all().stream().mapToLong(StoredMesh::epoch).max().orElse(0));
     for (MeshRecord listing : listings) {
       done = done.compose(previous -> restore(listing.name()));
     }
@@ -125,8 +149,10 @@ final class RegistryMirror {
       return Future.succeededFuture();
     }
     StoredMesh mesh = known.get();
-    return registry.controllerMap()
-        .restore(mesh.controller().orElseThrow(), stored -> mesh.revision().isAfter(Revision.of(stored)))
+    return registry
+        .controllerMap()
+        .restore(
+            mesh.controller().orElseThrow(), stored -> mesh.revision().isAfter(Revision.of(stored)))
         .compose(done -> restore(mesh.listing().orElseThrow()));
   }
 
@@ -135,11 +161,14 @@ final class RegistryMirror {
     if (registry.membership().isPresent(listing.node())) {
       return Future.succeededFuture();
     }
-    return registry.meshes()
+    return registry
+        .meshes()
         .restore(listing, stored -> listing.term().compareTo(stored.term()) > 0)
-        .onSuccess(restored -> {
+        .onSuccess(
+            restored -> {
               if (restored) {
-                LOG.info("restored mesh {} to the registry from this host's replica", listing.name());
+                LOG.info(
+                    "restored mesh {} to the registry from this host's replica", listing.name());
               }
             });
   }

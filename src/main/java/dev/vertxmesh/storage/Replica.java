@@ -1,26 +1,26 @@
 package dev.vertxmesh.storage;
 
-import java.util.ArrayList;
-import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
-import java.util.concurrent.ConcurrentHashMap;
 import dev.vertxmesh.agent.Contexts;
-import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.registry.ControllerRecord;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.storage.StoredMesh.Revision;
 import io.vertx.core.Future;
-import java.util.HashSet;
+import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.Map;
-import dev.vertxmesh.settings.MeshSettings;
-import java.util.Optional;
-import java.nio.file.Path;
-import java.util.Set;
-import io.vertx.core.Vertx;
-import dev.vertxmesh.storage.StoredMesh.Revision;
 
 /**
  * The latest revision of each resident mesh that this host knows, with its jars. Queries are safe
@@ -68,12 +68,15 @@ final class Replica {
 
   /** Whether the mesh of that epoch was deleted, or replaced by another of the same name. */
   boolean isDeleted(String name, long epoch) {
-    return get(name).filter(known -> known.epoch() > epoch || (known.epoch() == epoch && known.isTombstone())).isPresent();
+    return get(name)
+        .filter(known -> known.epoch() > epoch || (known.epoch() == epoch && known.isTombstone()))
+        .isPresent();
   }
 
   /** Whether the mesh was deleted, or has a later controller than the author of the record. */
   boolean isSuperseded(ControllerRecord record) {
-    return revision(record.mesh()).isAfter(new Revision(record.epoch(), record.takeovers(), Long.MAX_VALUE));
+    return revision(record.mesh())
+        .isAfter(new Revision(record.epoch(), record.takeovers(), Long.MAX_VALUE));
   }
 
   /** Stores a proposed revision and the jars that it adds. A failure changes nothing. */
@@ -97,7 +100,11 @@ final class Replica {
 
   /** Repeats failed writes, and fetches missing jars. */
   Future<?> saveAll() {
-    return Future.join(all().stream().filter(mesh -> !mesh.isTombstone() || failing.contains(mesh.name())).map(this::saveOrLog).toList());
+    return Future.join(
+        all().stream()
+            .filter(mesh -> !mesh.isTombstone() || failing.contains(mesh.name()))
+            .map(this::saveOrLog)
+            .toList());
   }
 
   /** Completes after the writes that are queued. */
@@ -135,7 +142,8 @@ final class Replica {
   private Future<Void> saveOrLog(StoredMesh mesh) {
     return save(mesh, Set.of())
         .onSuccess(saved -> failing.remove(mesh.name()))
-        .onFailure(failure -> {
+        .onFailure(
+            failure -> {
               if (failing.add(mesh.name())) {
                 LOG.error("mesh {}: {}", mesh.name(), failure.getMessage());
               }
@@ -152,7 +160,11 @@ final class Replica {
       copies.add(required.contains(jar) ? copy : copy.otherwiseEmpty());
     }
     return Contexts.here(vertx, Future.join(copies))
-        .compose(obtained -> onDisk("write to", () -> {
+        .compose(
+            obtained ->
+                onDisk(
+                    "write to",
+                    () -> {
                       files.save(mesh, sources);
                       return null;
                     }));
@@ -166,7 +178,12 @@ final class Replica {
           } catch (IOException failure) {
             throw ErrorCode.FAILED.because(
                 "host %s cannot %s %s (%s): repair that directory, or set %s"
-                    .formatted(host, verb, directory, MeshFiles.describe(failure), MeshSettings.HOST_STATE_DIRECTORY));
+                    .formatted(
+                        host,
+                        verb,
+                        directory,
+                        MeshFiles.describe(failure),
+                        MeshSettings.HOST_STATE_DIRECTORY));
           }
         });
   }

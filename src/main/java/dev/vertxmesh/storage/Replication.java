@@ -1,21 +1,21 @@
 package dev.vertxmesh.storage;
 
-import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Addresses;
-import java.util.stream.Collectors;
-import java.time.Duration;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.storage.StoredMesh.Revision;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import io.vertx.core.Promise;
-import dev.vertxmesh.registry.Quorum;
 import java.util.concurrent.TimeUnit;
-import dev.vertxmesh.protocol.Transport;
-import dev.vertxmesh.storage.StoredMesh.Revision;
+import java.util.stream.Collectors;
 
 /**
  * Writes to and reads from the replicas of a majority of the hosts. The highest revision wins: each
@@ -52,8 +52,12 @@ final class Replication {
   }
 
   private Newer newerThan(Known known) {
-    return new Newer(replica.all().stream()
-            .filter(mesh -> mesh.revision().isAfter(known.revisions().getOrDefault(mesh.name(), Revision.NONE)))
+    return new Newer(
+        replica.all().stream()
+            .filter(
+                mesh ->
+                    mesh.revision()
+                        .isAfter(known.revisions().getOrDefault(mesh.name(), Revision.NONE)))
             .toList());
   }
 
@@ -78,9 +82,13 @@ final class Replication {
   Future<Void> catchUp() {
     String failure = "the stored meshes were not read";
     boolean hadQuorum = quorum.holds();
-    Known known = new Known(replica.all().stream().collect(Collectors.toMap(StoredMesh::name, StoredMesh::revision)));
+    Known known =
+        new Known(
+            replica.all().stream()
+                .collect(Collectors.toMap(StoredMesh::name, StoredMesh::revision)));
     List<Future<Void>> reads = voters().stream().map(node -> read(known, node)).toList();
-    return Future.join(reads).transform(done -> hadQuorum ? majority(failure, reads) : noQuorum(failure));
+    return Future.join(reads)
+        .transform(done -> hadQuorum ? majority(failure, reads) : noQuorum(failure));
   }
 
   private Future<Void> read(Known known, String node) {
@@ -100,7 +108,8 @@ final class Replication {
 
   /** A quorum can be smaller than a majority, as in a tie; then all of it must succeed. */
   private Future<Void> majority(String failure, List<Future<Void>> requests) {
-    int needed = Math.min(requests.size(), (requests.size() + quorum.unreachableHosts().size()) / 2 + 1);
+    int needed =
+        Math.min(requests.size(), (requests.size() + quorum.unreachableHosts().size()) / 2 + 1);
     Promise<Void> result = Promise.promise();
     Runnable count =
         () -> {
@@ -108,8 +117,10 @@ final class Replication {
           if (succeeded >= needed) {
             result.tryComplete();
           } else if (requests.stream().allMatch(Future::isComplete)) {
-            result.tryFail(ErrorCode.FAILED.because(
-                    "%s: %s of %s required hosts succeeded; %s".formatted(failure, succeeded, needed, causes(requests))));
+            result.tryFail(
+                ErrorCode.FAILED.because(
+                    "%s: %s of %s required hosts succeeded; %s"
+                        .formatted(failure, succeeded, needed, causes(requests))));
           }
         };
     requests.forEach(request -> request.onComplete(done -> count.run()));
@@ -117,8 +128,12 @@ final class Replication {
   }
 
   private static String causes(List<Future<Void>> requests) {
-    return requests.stream().filter(Future::failed).map(Future::cause)
-        .map(cause -> EventBusClient.isNobodyThere(cause)
+    return requests.stream()
+        .filter(Future::failed)
+        .map(Future::cause)
+        .map(
+            cause ->
+                EventBusClient.isNobodyThere(cause)
                     ? "a host is starting, or runs a version without persistence and needs an upgrade"
                     : EventBusClient.describe(cause))
         .distinct()
@@ -126,6 +141,7 @@ final class Replication {
   }
 
   private Future<Void> noQuorum(String failure) {
-    return Future.failedFuture(ErrorCode.UNAVAILABLE.because(failure + ": no quorum, " + quorum.reason()));
+    return Future.failedFuture(
+        ErrorCode.UNAVAILABLE.because(failure + ": no quorum, " + quorum.reason()));
   }
 }

@@ -1,18 +1,18 @@
 package dev.vertxmesh.storage;
 
-import java.util.stream.Collectors;
-import java.util.Comparator;
-import dev.vertxmesh.registry.ControllerRecord;
-import dev.vertxmesh.protocol.InternalNames;
-import java.util.List;
 import dev.vertxmesh.model.MeshKind;
-import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.model.NameRules;
+import dev.vertxmesh.protocol.InternalNames;
+import dev.vertxmesh.registry.ControllerRecord;
+import dev.vertxmesh.registry.MeshRecord;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.Set;
-import java.util.stream.Stream;
 import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The registry records of one resident mesh, or the tombstone of a deleted one.
@@ -21,7 +21,12 @@ import java.util.regex.MatchResult;
  * @param listing absent in a tombstone
  * @param controller absent in a tombstone
  */
-record StoredMesh(String name, long epoch, boolean persistent, Optional<MeshRecord> listing, Optional<ControllerRecord> controller) {
+record StoredMesh(
+    String name,
+    long epoch,
+    boolean persistent,
+    Optional<MeshRecord> listing,
+    Optional<ControllerRecord> controller) {
 
   private static final Pattern WORD = Pattern.compile("[\\w.@-]+");
 
@@ -29,7 +34,9 @@ record StoredMesh(String name, long epoch, boolean persistent, Optional<MeshReco
   record Revision(long epoch, long takeovers, long generation) {
 
     private static final Comparator<Revision> ORDER =
-        Comparator.comparingLong(Revision::epoch).thenComparingLong(Revision::takeovers).thenComparingLong(Revision::generation);
+        Comparator.comparingLong(Revision::epoch)
+            .thenComparingLong(Revision::takeovers)
+            .thenComparingLong(Revision::generation);
 
     static final Revision NONE = new Revision(Long.MIN_VALUE, 0, 0);
 
@@ -50,7 +57,12 @@ record StoredMesh(String name, long epoch, boolean persistent, Optional<MeshReco
   }
 
   static StoredMesh of(MeshRecord listing, ControllerRecord controller) {
-    return new StoredMesh(controller.mesh(), controller.epoch(), controller.isPersistent(), Optional.of(listing), Optional.of(controller));
+    return new StoredMesh(
+        controller.mesh(),
+        controller.epoch(),
+        controller.isPersistent(),
+        Optional.of(listing),
+        Optional.of(controller));
   }
 
   static StoredMesh tombstone(String name, long epoch, boolean persistent) {
@@ -72,7 +84,10 @@ record StoredMesh(String name, long epoch, boolean persistent, Optional<MeshReco
 
   /** The uploaded jars of the target version. */
   List<String> targetJars() {
-    return controller.stream().flatMap(record -> record.order().classPath().stream()).filter(InternalNames::isUploadedJar).toList();
+    return controller.stream()
+        .flatMap(record -> record.order().classPath().stream())
+        .filter(InternalNames::isUploadedJar)
+        .toList();
   }
 
   /** Includes the jars for a rollback, wherever the opaque state of the controller names them. */

@@ -72,11 +72,30 @@ class KubernetesTest {
   }
 
   @Test
-  @DisplayName(
-      "hosts find one another: not all start at once, and no answer of the DNS is kept long")
+  @DisplayName("a lost pod blocks neither the quorum, nor the start or the eviction of others")
+  void recovery() throws IOException {
+    int replicas = set().at("/spec/replicas").asInt();
+    int majority = replicas / 2 + 1;
+    JsonNode budget = document("statefulset.yaml", "PodDisruptionBudget").path("spec");
+    assertThat(budget.path("maxUnavailable").asInt()).isBetween(1, replicas - majority);
+    assertThat(budget.path("unhealthyPodEvictionPolicy").asText()).isEqualTo("AlwaysAllow");
+    assertThat(set().at("/spec/podManagementPolicy").asText()).isEqualTo("Parallel");
+    assertThat(variable("MESH_QUORUM_INITIAL_HOSTS").path("value").asInt()).isEqualTo(majority);
+  }
+
+  @Test
+  @DisplayName("the state directory is on a persistent volume")
+  void state() throws IOException {
+    JsonNode claim = set().at("/spec/volumeClaimTemplates/0/metadata/name");
+    assertThat(host().path("volumeMounts"))
+        .filteredOn(mount -> mount.path("name").equals(claim))
+        .extracting(mount -> mount.path("mountPath"))
+        .containsExactly(variable("MESH_HOST_STATE_DIRECTORY").path("value"));
+  }
+
+  @Test
+  @DisplayName("hosts find one another: no answer of the DNS is kept long")
   void finding() throws IOException {
-    assertThat(set().at("/spec/podManagementPolicy").asText("OrderedReady"))
-        .isEqualTo("OrderedReady");
     assertThat(variable("JAVA_TOOL_OPTIONS").path("value").asText())
         .contains("-Dsun.net.inetaddr.ttl=5");
     String renamed = Files.readString(FOLDER.resolve("Dockerfile"));
@@ -113,7 +132,8 @@ class KubernetesTest {
   }
 
   @Test
-  @DisplayName("a pod has no rights, one place to write to, and no way out but to the mesh and DNS")
+  @DisplayName(
+      "a pod has no rights, two places to write to, and no way out but to the mesh and DNS")
   void rights() throws IOException {
     JsonNode pod = set().at("/spec/template/spec");
     assertThat(pod.path("automountServiceAccountToken").asBoolean(true)).isFalse();
@@ -122,7 +142,7 @@ class KubernetesTest {
     assertThat(host().at("/securityContext/allowPrivilegeEscalation").asBoolean(true)).isFalse();
     assertThat(host().path("volumeMounts"))
         .filteredOn(one -> !one.path("readOnly").asBoolean())
-        .hasSize(1);
+        .hasSize(2);
     assertThat(host().path("env"))
         .filteredOn(one -> one.path("name").asText().equals("MESH_HOST_DIRECTORY"))
         .extracting(one -> one.path("value"))

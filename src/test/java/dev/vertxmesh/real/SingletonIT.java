@@ -1,6 +1,5 @@
 package dev.vertxmesh.real;
 
-import java.util.stream.Stream;
 import static dev.vertxmesh.real.RealCluster.await;
 import static dev.vertxmesh.real.RealCluster.awaitFailure;
 import static dev.vertxmesh.real.SharedCluster.ELSEWHERE;
@@ -15,6 +14,7 @@ import dev.vertxmesh.real.RealActors.Obedient;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -32,13 +32,18 @@ class SingletonIT {
     assertThat(pids.get(0)).isEqualTo(pids.get(1));
 
     assertThat(awaitFailure(MESH.singleton(ActorSpec.of("billing", PlainActor.class))))
-        .hasMessageStartingWith("mesh 'billing' already exists with a different specification (type)");
+        .hasMessageStartingWith(
+            "mesh 'billing' already exists with a different specification (type)");
 
     JsonObject config = new JsonObject().put("password", "secret");
     assertThat(awaitFailure(MESH.singleton(ActorSpec.of("billing", Obedient.class).config(config))))
-        .hasMessageContaining("config.password").hasMessageNotContaining("secret");
+        .hasMessageContaining("config.password")
+        .hasMessageNotContaining("secret");
     Stream.of(MESH, ELSEWHERE)
-        .map(mesh -> mesh.singleton(ActorSpec.of("billing", Obedient.class).config(config).updateExisting()))
+        .map(
+            mesh ->
+                mesh.singleton(
+                    ActorSpec.of("billing", Obedient.class).config(config).updateExisting()))
         .toList()
         .forEach(RealCluster::await);
     await(MESH.singleton(ActorSpec.of("billing", Obedient.class).config(config)));
@@ -53,8 +58,10 @@ class SingletonIT {
   @Test
   @DisplayName("a singleton that does not start leaves no proc behind")
   void cleansUp() {
-    assertThat(awaitFailure(MESH.singleton(ActorSpec.of("absent", "com.acme.Absent")))).hasMessageContaining("com.acme.Absent");
-    assertThat(await(MESH.list())).noneMatch(mesh -> mesh.name().startsWith("absent") && mesh.isRunning());
+    assertThat(awaitFailure(MESH.singleton(ActorSpec.of("absent", "com.acme.Absent"))))
+        .hasMessageContaining("com.acme.Absent");
+    assertThat(await(MESH.list()))
+        .noneMatch(mesh -> mesh.name().startsWith("absent") && mesh.isRunning());
   }
 
   private static long pid(ActorMesh billing) {

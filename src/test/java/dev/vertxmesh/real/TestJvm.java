@@ -53,6 +53,11 @@ final class TestJvm implements AutoCloseable {
     return start(directory, command, Map.of(), json(true, settings));
   }
 
+  /** Starts an application that deploys {@code mesh:host}, as in the README. */
+  static TestJvm embeddedHost(Path directory, Map<String, String> settings) {
+    return start(directory, List.of(), Map.of(), json(true, settings).put("embedded", true));
+  }
+
   private static JsonObject json(boolean host, Map<String, String> settings) {
     return new JsonObject()
         .put("host", host)

@@ -9,11 +9,15 @@ import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.ProcSpec;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.node.ClientNode;
+import dev.vertxmesh.node.ClusterOptions;
+import dev.vertxmesh.node.ClusteredVertx;
 import dev.vertxmesh.node.HostNode;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.SettingsLayer;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.BufferedReader;
@@ -65,7 +69,10 @@ public final class TestMain {
     JsonObject json = given.getJsonObject("settings");
     Map<String, String> settings = new HashMap<>(RealCluster.SLOW_STARTS);
     json.forEach(entry -> settings.put(entry.getKey(), (String) entry.getValue()));
-    if (given.getBoolean("host")) {
+    if (given.getBoolean("embedded", false)) {
+      Vertx vertx = embedHost(settings);
+      new TestMain(Mesh.create(vertx), HostSpec.all()).run("", vertx::close);
+    } else if (given.getBoolean("host")) {
       settings.put("mesh.admin.enabled", "false");
       HostNode node = await(startHost(settings, given.getJsonArray("members")));
       Mesh mesh = Mesh.create(node.vertx());
@@ -76,6 +83,18 @@ public final class TestMain {
       Mesh mesh = Mesh.create(node.vertx(), new MeshOptions(json));
       new TestMain(mesh, HostSpec.all()).run("", node::close);
     }
+  }
+
+  private static Vertx embedHost(Map<String, String> settings) {
+    ClusterOptions options =
+        new ClusterOptions()
+            .clusterName(settings.get("mesh.cluster.name"))
+            .port(Integer.parseInt(settings.get("mesh.cluster.port")))
+            .members(List.of(settings.get("mesh.cluster.members").split(",")));
+    JsonObject config = new JsonObject(new HashMap<>(settings)).put("mesh.admin.enabled", "false");
+    Vertx vertx = await(ClusteredVertx.start(options));
+    await(vertx.deployVerticle("mesh:host", new DeploymentOptions().setConfig(config)));
+    return vertx;
   }
 
   private static Future<HostNode> startHost(Map<String, String> settings, JsonArray members) {

@@ -1,20 +1,21 @@
 package dev.vertxmesh.storage;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.nio.file.StandardCopyOption;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
+import static dev.vertxmesh.storage.Samples.pool;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static dev.vertxmesh.storage.Samples.pool;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MeshFilesTest {
 
@@ -44,7 +45,8 @@ class MeshFilesTest {
       save(mesh);
       Path written = file().resolveSibling(mesh.name() + ".json");
       assertThat(written).hasSameBinaryContentAs(GOLDEN.resolve(written.getFileName()));
-      Files.copy(GOLDEN.resolve(written.getFileName()), written, StandardCopyOption.REPLACE_EXISTING);
+      Files.copy(
+          GOLDEN.resolve(written.getFileName()), written, StandardCopyOption.REPLACE_EXISTING);
     }
     assertThat(load()).containsExactlyInAnyOrderElementsOf(meshes);
   }
@@ -52,8 +54,10 @@ class MeshFilesTest {
   @Test
   void filesArePrivate() throws IOException {
     save(pool(1));
-    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file()))).isEqualTo("rw-------");
-    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file().getParent()))).isEqualTo("rwx------");
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file())))
+        .isEqualTo("rw-------");
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file().getParent())))
+        .isEqualTo("rwx------");
   }
 
   @Test
@@ -89,7 +93,14 @@ class MeshFilesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"(?s).*,''", "(?s).+,null", "(?s).+,[]", "(?s)controller.*,''", "host-1,host-2", "format,formal"})
+  @CsvSource({
+    "(?s).*,''",
+    "(?s).+,null",
+    "(?s).+,[]",
+    "(?s)controller.*,''",
+    "host-1,host-2",
+    "format,formal"
+  })
   void damagedFileIsKeptAndReplaced(String pattern, String replacement) throws IOException {
     save(pool(1));
     Files.writeString(file(), Files.readString(file()).replaceFirst(pattern, replacement));
@@ -103,7 +114,8 @@ class MeshFilesTest {
   void newerFormatIsNamedAndNeverReplaced() throws IOException {
     save(pool(1));
     Files.writeString(file(), "{\"format\":2}");
-    assertThatThrownBy(() -> save(pool(2))).hasMessageContainingAll(file().toString(), "format 2", "upgrade");
+    assertThatThrownBy(() -> save(pool(2)))
+        .hasMessageContainingAll(file().toString(), "format 2", "upgrade");
     assertThat(file()).hasContent("{\"format\":2}");
   }
 

@@ -1,44 +1,45 @@
 package dev.vertxmesh.storage;
 
+import static dev.vertxmesh.node.TestCluster.await;
+import static dev.vertxmesh.storage.Samples.controller;
+import static dev.vertxmesh.storage.Samples.listing;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.vertxmesh.node.TestCluster;
+import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.concurrent.ConcurrentHashMap;
-import dev.vertxmesh.registry.ControllerRecord;
-import java.time.Duration;
 import dev.vertxmesh.protocol.EventBusClient;
-import java.nio.file.Files;
+import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.registry.ControllerRecord;
+import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.settings.SettingsLayer;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.nio.file.Path;
-import dev.vertxmesh.registry.Quorum;
-import dev.vertxmesh.registry.Membership.Registration;
-import dev.vertxmesh.registry.Registry;
 import java.util.Set;
-import dev.vertxmesh.settings.Settings;
-import dev.vertxmesh.settings.SettingsLayer;
-import java.util.stream.Stream;
-import java.util.function.Supplier;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import dev.vertxmesh.node.TestCluster;
-import dev.vertxmesh.protocol.Transport;
 import java.util.UUID;
-import dev.vertxmesh.process.UserDirectory;
-import io.vertx.core.Vertx;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static dev.vertxmesh.node.TestCluster.await;
-import static dev.vertxmesh.storage.Samples.controller;
-import static dev.vertxmesh.storage.Samples.listing;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Three stores on a real registry and real files; the test decides which of them are up. */
 class MeshStoreTest {
@@ -110,7 +111,9 @@ class MeshStoreTest {
     put(1);
     breakDisk(1);
 
-    assertThatThrownBy(() -> put(2)).hasMessageContainingAll("1 of 2 required hosts", "host-0 cannot write", state(1).toString());
+    assertThatThrownBy(() -> put(2))
+        .hasMessageContainingAll(
+            "1 of 2 required hosts", "host-0 cannot write", state(1).toString());
     put(1);
 
     Files.delete(state(1));
@@ -189,32 +192,49 @@ class MeshStoreTest {
   private void awaitReplica(int host, long generation) {
     Transport transport = new EventBusClient(cluster.node(host));
     Replication.Known nothing = new Replication.Known(Map.of());
-    Supplier<Future<Replication.Newer>> read = () -> transport.ask(Addresses.store(node(host)), Action.SYNC_MESHES, nothing, Replication.Newer.class, Duration.ofMinutes(1));
+    Supplier<Future<Replication.Newer>> read =
+        () ->
+            transport.ask(
+                Addresses.store(node(host)),
+                Action.SYNC_MESHES,
+                nothing,
+                Replication.Newer.class,
+                Duration.ofMinutes(1));
     Awaitility.await().until(() -> has(await(read.get()).meshes(), generation));
   }
 
   private boolean has(List<StoredMesh> meshes, long generation) {
-    return meshes.stream().anyMatch(mesh -> mesh.name().equals(name) && mesh.revision().generation() == generation);
+    return meshes.stream()
+        .anyMatch(mesh -> mesh.name().equals(name) && mesh.revision().generation() == generation);
   }
 
   /** Puts a file in place of the directory: permissions would not stop root. */
   private void breakDisk(int host) {
-    Awaitility.await().ignoreExceptions().until(() -> {
-      UserDirectory.delete(Files.createDirectories(state(host)));
-      return Files.isRegularFile(Files.createFile(state(host)));
-    });
+    Awaitility.await()
+        .ignoreExceptions()
+        .until(
+            () -> {
+              UserDirectory.delete(Files.createDirectories(state(host)));
+              return Files.isRegularFile(Files.createFile(state(host)));
+            });
   }
 
   /** Like the loss of a partition, an eviction reports no removal. */
   private void loseRegistry() {
-    Stream.of("mesh.controllers", "mesh.meshes").forEach(map -> Registry.hazelcast(cluster.node(0)).getMap(map).evict(name));
+    Stream.of("mesh.controllers", "mesh.meshes")
+        .forEach(map -> Registry.hazelcast(cluster.node(0)).getMap(map).evict(name));
   }
 
   private void start(int... hosts) {
     for (int host : hosts) {
       Vertx vertx = cluster.node(host);
       deployments.put(host, "starting");
-      deployments.put(host, await(vertx.deployVerticle(new MeshStore(vertx, settings(), "host-" + host, new TwoOfThree(), new NoJars()))));
+      deployments.put(
+          host,
+          await(
+              vertx.deployVerticle(
+                  new MeshStore(
+                      vertx, settings(), "host-" + host, new TwoOfThree(), new NoJars()))));
     }
   }
 
@@ -223,7 +243,13 @@ class MeshStoreTest {
   }
 
   private Settings settings() {
-    return Settings.of(SettingsLayer.commandLine(Map.of("mesh.host.state-directory", directory.toString(), "mesh.registry.reconcile-interval", "500ms")));
+    return Settings.of(
+        SettingsLayer.commandLine(
+            Map.of(
+                "mesh.host.state-directory",
+                directory.toString(),
+                "mesh.registry.reconcile-interval",
+                "500ms")));
   }
 
   private Path state(int host) {

@@ -1,16 +1,17 @@
 package dev.vertxmesh.storage;
 
-import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.model.Extent;
-import java.time.Instant;
+import dev.vertxmesh.model.MeshKind;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.registry.ControllerRecord;
+import dev.vertxmesh.registry.MeshRecord;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.time.Instant;
 import java.util.List;
-import dev.vertxmesh.model.MeshKind;
-import dev.vertxmesh.registry.MeshRecord;
 import java.util.Optional;
-import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+
 /** Records of a proc mesh whose controller ran on a node that no longer exists. */
 final class Samples {
 
@@ -19,13 +20,28 @@ final class Samples {
   private Samples() {}
 
   static MeshRecord listing(String name) {
-    return new MeshRecord(name, MeshKind.PROCS, EPOCH, "lost-node", "", Extent.of("hosts", 1), "", List.of("host-1"), 1, "", "running", Instant.EPOCH, Optional.of(0L));
+    return new MeshRecord(
+        name,
+        MeshKind.PROCS,
+        EPOCH,
+        "lost-node",
+        "",
+        Extent.of("hosts", 1),
+        "",
+        List.of("host-1"),
+        1,
+        "",
+        "running",
+        Instant.EPOCH,
+        Optional.of(0L));
   }
 
-  static ControllerRecord controller(String name, boolean persistent, long generation, String... jars) {
+  static ControllerRecord controller(
+      String name, boolean persistent, long generation, String... jars) {
     JsonObject spec = JsonObject.of("mesh", name, "kind", "procs", "persistent", persistent);
     JsonObject state = JsonObject.of("note", "größer", "history", new JsonArray(List.of(jars)));
-    return new ControllerRecord(name, EPOCH, 0, Json.read(SpawnMesh.class, spec), state, generation);
+    return new ControllerRecord(
+        name, EPOCH, 0, Json.read(SpawnMesh.class, spec), state, generation);
   }
 
   static StoredMesh pool(long generation, String... jars) {
