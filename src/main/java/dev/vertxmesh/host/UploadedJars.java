@@ -244,7 +244,7 @@ final class UploadedJars implements JarCache {
         .apply(0)
         .compose(
             first -> take(request.file(), first.modified(), jar -> write(jar, 0, first, parts)))
-        .map(Uploaded::new);
+        .compose(name -> replicate(name).map(new Uploaded(name)));
   }
 
   /** Keeps what {@code fill} writes to a new file. */
