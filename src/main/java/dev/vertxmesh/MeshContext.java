@@ -43,9 +43,7 @@ public final class MeshContext {
    * @throws IllegalArgumentException if no mesh deployed that verticle
    */
   public static MeshContext of(Context context) {
-    return new MeshContext(
-        context.owner(),
-        context.config() == null ? null : context.config().getString(ActorAddress.CONFIG_KEY));
+    return new MeshContext(context.owner(), ActorAddress.of(context).orElse(null));
   }
 
   /** The mesh that this actor belongs to, to cast to the other ranks or to ask them. */

@@ -7,7 +7,9 @@ public enum Threading {
   /** An event loop, which they must not block. */
   EVENT_LOOP,
   /** Worker threads, one at a time: they may block. */
-  WORKER;
+  WORKER,
+  /** Virtual threads, on which they may await futures. Their procs need Java 21 or later. */
+  VIRTUAL_THREAD;
 
   SpawnActors.Threading inMessages() {
     return SpawnActors.Threading.valueOf(name());

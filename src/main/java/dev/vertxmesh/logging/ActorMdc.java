@@ -7,8 +7,8 @@ import ch.qos.logback.classic.spi.LoggerContextListener;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
 import dev.vertxmesh.protocol.ActorAddress;
-import io.vertx.core.Context;
 import io.vertx.core.Vertx;
+import java.util.Optional;
 import org.slf4j.MDC;
 import org.slf4j.Marker;
 
@@ -31,12 +31,9 @@ final class ActorMdc extends TurboFilter implements LoggerContextListener {
   public FilterReply decide(
       Marker marker, Logger logger, Level level, String format, Object[] values, Throwable thrown) {
     if (level.isGreaterOrEqual(logger.getEffectiveLevel())) {
-      Context context = Vertx.currentContext();
-      if (context != null
-          && context.config() != null
-          && context.config().getValue(ActorAddress.CONFIG_KEY) instanceof String inbox
-          && inbox.startsWith(ActorAddress.PREFIX)) {
-        ActorAddress actor = ActorAddress.parse(inbox);
+      Optional<String> inbox = ActorAddress.of(Vertx.currentContext());
+      if (inbox.isPresent()) {
+        ActorAddress actor = ActorAddress.parse(inbox.get());
         MDC.put(MESH, actor.mesh());
         MDC.put(RANK, Integer.toString(actor.rank()));
       } else {

@@ -261,9 +261,8 @@ public final class ClusteredVertx {
       ClusterManager manager) {
     VertxOptions vertx = vertxOptions(options);
     VertxBuilder builder = Vertx.builder().withClusterManager(manager);
-    keys.ifPresentOrElse(
-        known -> known.secure(vertx.getEventBusOptions()),
-        () -> builder.withTransport(new EventBusTransport()));
+    keys.ifPresent(known -> known.secure(vertx.getEventBusOptions()));
+    builder.withTransport(new EventBusTransport(keys.isEmpty()));
     metrics.apply(vertx).ifPresent(builder::withMetrics);
     if (options.tracing) {
       try {

@@ -1,5 +1,6 @@
 package dev.vertxmesh.node;
 
+import dev.vertxmesh.proc.Listeners;
 import dev.vertxmesh.security.PeerUser;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
@@ -18,12 +19,13 @@ import org.slf4j.LoggerFactory;
 /**
  * The usual transport of Vert.x, whose event bus takes loopback connections from processes of this
  * user alone. The event bus is the first server of a clustered Vertx; its other servers stay open
- * to all.
+ * to all, and those of actors are managed by {@link Listeners}.
  */
 final class EventBusTransport implements Transport {
 
   private static final Logger LOG = LoggerFactory.getLogger(EventBusTransport.class);
 
+  private final boolean ownUserOnly;
   private final AtomicBoolean hasEventBus = new AtomicBoolean();
   private final io.vertx.core.spi.transport.Transport implementation =
       (io.vertx.core.spi.transport.Transport)
@@ -32,12 +34,20 @@ final class EventBusTransport implements Transport {
               new Class<?>[] {io.vertx.core.spi.transport.Transport.class},
               this::call);
 
+  /** {@code ownUserOnly} is false if mutual TLS protects the event bus instead. */
+  EventBusTransport(boolean ownUserOnly) {
+    this.ownUserOnly = ownUserOnly;
+  }
+
   /** As the usual transport; a server is configured before it listens. */
   private Object call(Object proxy, Method method, Object[] arguments) throws Throwable {
     if (method.getName().equals("configure")
-        && arguments[arguments.length - 1] instanceof ServerBootstrap server
-        && !hasEventBus.getAndSet(true)) {
-      server.handler(new OwnUserOnly());
+        && arguments[arguments.length - 1] instanceof ServerBootstrap server) {
+      if (hasEventBus.getAndSet(true)) {
+        Listeners.configure(server);
+      } else if (ownUserOnly) {
+        server.handler(new OwnUserOnly());
+      }
     }
     try {
       return method.invoke(NIO.implementation(), arguments);

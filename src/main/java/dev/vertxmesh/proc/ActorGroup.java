@@ -13,9 +13,11 @@ import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.AgentMessages.StopRanks;
 import dev.vertxmesh.protocol.AgentMessages.WaitStatus;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,12 +34,15 @@ final class ActorGroup {
   private final long epoch;
   private final ActorHost host;
   private final List<SpawnedActors> spawns = new ArrayList<>();
+  private final List<Replacement> replacements = new ArrayList<>();
   private final StateReporter reporter;
   private final StatusWaiters waiters;
   private Optional<Ranks.Builder> changes = Optional.empty();
   private int inbox = SpawnActors.LARGEST_INBOX;
   private boolean settled;
   private boolean answersNoted;
+
+  private record Replacement(Ranks ranks, long incarnation, Future<Void> outcome) {}
 
   ActorGroup(AgentContext agent, String mesh, long epoch, ActorHost host) {
     this.agent = agent;
@@ -75,6 +80,17 @@ final class ActorGroup {
 
   boolean isAllTerminated() {
     return spawns.stream().allMatch(SpawnedActors::isAllTerminated);
+  }
+
+  Traffic traffic() {
+    List<SpawnedActors> serving =
+        spawns.stream().filter(spawn -> !spawn.current().isEmpty()).toList();
+    return Endpoints.traffic(
+        mesh,
+        serving.stream()
+            .flatMap(spawn -> spawn.endpoints().existing(spawn.current()).values().stream())
+            .toList(),
+        serving.stream().flatMap(spawn -> spawn.endpoints().unhealthy().stream()).findFirst());
   }
 
   private Ranks collect(Function<SpawnedActors, Ranks> part) {
@@ -152,14 +168,73 @@ final class ActorGroup {
    * is not reported: the reply to the order says so.
    */
   void start(SpawnActors order, ActorType type) {
-    spawns.forEach(spawn -> spawn.replace(order.ranks()));
-    spawns.removeIf(spawn -> spawn.current().isEmpty());
     SpawnedActors spawn = new SpawnedActors(agent, order, type, this);
     spawns.add(spawn);
-    inbox = order.inbox().orElse(SpawnActors.LARGEST_INBOX);
+    promote(spawn, order);
+    spawn.deploy();
+  }
+
+  private void promote(SpawnedActors successor, SpawnActors request) {
+    spawns.forEach(spawn -> spawn.replace(request.ranks()));
+    successor.promote();
+    prune();
+    inbox = request.inbox().orElse(SpawnActors.LARGEST_INBOX);
     settled = false;
     waiters.changed(mesh);
-    spawn.deploy();
+  }
+
+  private void prune() {
+    spawns.removeIf(spawn -> spawn.current().isEmpty() && spawn.isAllTerminated());
+  }
+
+  /**
+   * Starts actors beside their predecessors. Once all of them run, they are reported instead, and
+   * the predecessors shut down; if one fails, the predecessors stay. A repeated request has the
+   * outcome of the first.
+   */
+  Future<Void> replace(SpawnActors request, ActorType type) {
+    for (Replacement known : replacements) {
+      if (known.incarnation() == request.incarnation()
+          && request.ranks().minus(known.ranks()).isEmpty()) {
+        return known.outcome();
+      }
+      if (known.incarnation() >= request.incarnation()
+          && known.ranks().intersects(request.ranks())) {
+        throw ErrorCode.CONFLICT.because(
+            "incarnation %s of ranks %s of %s was requested already"
+                .formatted(known.incarnation(), known.ranks(), mesh));
+      }
+    }
+    requireNewer(request);
+    SpawnedActors successor = new SpawnedActors(agent, request, type, this);
+    spawns.add(successor);
+    settled = false;
+    Future<Void> outcome =
+        successor
+            .deploy()
+            .compose(running -> takeOver(successor, request))
+            .onFailure(failure -> retire(successor, request, "the replacement failed"));
+    replacements.removeIf(known -> known.ranks().minus(request.ranks()).isEmpty());
+    replacements.add(new Replacement(request.ranks(), request.incarnation(), outcome));
+    return outcome;
+  }
+
+  private Future<Void> takeOver(SpawnedActors successor, SpawnActors request) {
+    requireNewer(request);
+    promote(successor, request);
+    onChange(request.ranks());
+    List.copyOf(spawns).stream()
+        .filter(spawn -> spawn.incarnation() < request.incarnation())
+        .forEach(spawn -> retire(spawn, request, "it was replaced"));
+    return Future.succeededFuture();
+  }
+
+  private void retire(SpawnedActors spawn, SpawnActors request, String reason) {
+    Duration deadline =
+        request
+            .stopDeadline()
+            .orElseGet(() -> agent.settings().get(MeshSettings.ACTOR_STOP_TIMEOUT));
+    spawn.stop(request.ranks(), Stop.graceful(Stop.requested(reason), deadline), Ranks.none());
   }
 
   /**
@@ -167,12 +242,8 @@ final class ActorGroup {
    * of them does.
    */
   void requireStartable(SpawnActors order) {
-    Ranks present = order.ranks().minus(toStart(order));
-    if (!present.isEmpty()) {
-      throw ErrorCode.CONFLICT.because(
-          "ranks " + present + " of " + mesh + " are here already; the others may be spawned");
-    }
-    Ranks alive = collect(spawn -> spawn.live(order.ranks()));
+    requireNewer(order);
+    Ranks alive = collect(spawn -> spawn.live(order.ranks().intersect(spawn.current())));
     if (!alive.isEmpty()) {
       throw ErrorCode.CONFLICT.because(
           "an earlier incarnation of ranks %s of %s still runs; stop it first"
@@ -180,27 +251,40 @@ final class ActorGroup {
     }
   }
 
+  private void requireNewer(SpawnActors order) {
+    Ranks present = order.ranks().minus(toStart(order));
+    if (!present.isEmpty()) {
+      throw ErrorCode.CONFLICT.because(
+          "ranks " + present + " of " + mesh + " are here already; the others may be spawned");
+    }
+  }
+
   void stop(StopRanks request) {
-    stop(covered(request), Stop.graceful(Stop.requested(request.reason()), request.deadline()));
+    stop(
+        covered(request),
+        request.ranks(),
+        Stop.graceful(Stop.requested(request.reason()), request.deadline()));
   }
 
   void kill(StopRanks request) {
-    kill(covered(request), Stop.killed(request.reason()));
+    covered(request).forEach(spawn -> spawn.kill(request.ranks(), Stop.killed(request.reason())));
   }
 
-  private Ranks covered(StopRanks request) {
-    return collect(
-            spawn -> request.covers(epoch, spawn.incarnation()) ? spawn.current() : Ranks.none())
-        .intersect(request.ranks());
+  private List<SpawnedActors> covered(StopRanks request) {
+    return spawns.stream().filter(spawn -> request.covers(epoch, spawn.incarnation())).toList();
   }
 
-  void stop(Ranks ranks, Stop stop) {
+  void stopAll(Stop stop) {
+    stop(List.copyOf(spawns), collect(SpawnedActors::ranks), stop);
+  }
+
+  private void stop(List<SpawnedActors> chosen, Ranks ranks, Stop stop) {
     Ranks asked = host.router().unanswered(mesh);
-    List.copyOf(spawns).forEach(spawn -> spawn.stop(ranks, stop, asked));
+    chosen.forEach(spawn -> spawn.stop(ranks, stop, asked.intersect(spawn.current())));
   }
 
-  void kill(Ranks ranks, Cause cause) {
-    List.copyOf(spawns).forEach(spawn -> spawn.kill(ranks, cause));
+  void killAll(Cause cause) {
+    List.copyOf(spawns).forEach(spawn -> spawn.kill(spawn.ranks(), cause));
   }
 
   /** An ask of this mesh was answered; the answers of one turn are looked at together. */
@@ -219,8 +303,10 @@ final class ActorGroup {
   }
 
   void onReportedFailure(ActorAddress actor, Throwable failure) {
-    spawnOf(actor.rank())
+    spawns.stream()
+        .filter(spawn -> spawn.ranks().contains(actor.rank()))
         .filter(spawn -> spawn.address(actor.rank()).equals(actor.address()))
+        .findFirst()
         .ifPresent(spawn -> spawn.onReportedFailure(actor.rank(), failure));
   }
 
@@ -245,7 +331,10 @@ final class ActorGroup {
 
   /** These ranks have ended, each once in its incarnation; {@link #onChange} was called before. */
   void onEnd(Ranks ended, MeshEvent event, long incarnation) {
-    host.onEnd(new MeshEvent(mesh, ended, event).ofIncarnation(incarnation));
+    if (!ended.isEmpty()) {
+      host.onEnd(new MeshEvent(mesh, ended, event).ofIncarnation(incarnation));
+    }
+    host.checkEnd();
   }
 
   void onChange(Ranks changed) {
@@ -261,7 +350,10 @@ final class ActorGroup {
     Ranks changed = changes.orElseGet(Ranks::builder).build();
     changes = Optional.empty();
     waiters.changed(mesh);
-    reporter.changed(mesh, changed);
+    prune();
+    if (!changed.isEmpty()) {
+      reporter.changed(mesh, changed);
+    }
     if (isAllTerminated()) {
       reporter
           .quiet()

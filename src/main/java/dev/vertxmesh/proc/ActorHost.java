@@ -13,7 +13,9 @@ import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.AgentMessages.StopRanks;
 import dev.vertxmesh.protocol.AgentMessages.WaitStatus;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.MeshSettings.FatalErrorPolicy;
 import io.vertx.core.Future;
@@ -24,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The actors of this proc. Decides which spawns and controllers it accepts, and how long it keeps
@@ -36,6 +39,7 @@ final class ActorHost {
   private final AgentContext agent;
   private final LeaseMonitor leases;
   private final boolean exposed;
+  private final Optional<ServiceDefinition> service;
   private final ActorRouter router;
   private final PendingSpawns pending = new PendingSpawns();
   private final Map<String, ActorGroup> groups = new HashMap<>();
@@ -51,8 +55,14 @@ final class ActorHost {
    *
    * @param exposed whether other machines can reach this proc: then it only spawns classes that a
    *     setting allows
+   * @param service what the actor type {@value ServiceDefinition#ACTOR_TYPE} deploys
    */
-  ActorHost(AgentContext agent, LeaseMonitor leases, boolean exposed) {
+  ActorHost(
+      AgentContext agent,
+      LeaseMonitor leases,
+      boolean exposed,
+      Optional<ServiceDefinition> service) {
+    this.service = service;
     this.agent = agent;
     this.leases = leases;
     this.exposed = exposed;
@@ -84,6 +94,13 @@ final class ActorHost {
     return fatalError.future();
   }
 
+  List<Traffic> traffic() {
+    return groups.values().stream()
+        .filter(group -> !group.isAllTerminated())
+        .map(ActorGroup::traffic)
+        .toList();
+  }
+
   void stopReports() {
     groups.values().forEach(ActorGroup::stopReports);
   }
@@ -91,16 +108,30 @@ final class ActorHost {
   // Spawning
 
   Future<Ack> spawn(SpawnActors spawn) {
+    return accept(spawn, type -> Future.succeededFuture(start(spawn, type)));
+  }
+
+  /** Starts actors beside their predecessors, and completes when they have taken over. */
+  Future<Ack> replace(SpawnActors spawn) {
+    return accept(spawn, type -> adopt(groupFor(spawn), spawn).replace(spawn, type).map(Ack.YES));
+  }
+
+  private Future<Ack> accept(SpawnActors spawn, Function<ActorType, Future<Ack>> start) {
     requireOpen();
     requireEpoch(spawn.mesh(), spawn.epoch());
     if (isHere(spawn)) {
       return Future.succeededFuture(repeated(spawn));
     }
     requireAllowed(spawn);
-    Future<ActorType> loaded = endEarlier(spawn).compose(ended -> load(spawn.type()));
+    Future<ActorType> loaded = endEarlier(spawn).compose(ended -> load(spawn));
     return pending
         .until(spawn.mesh(), spawn.epoch(), spawn.incarnation(), spawn.ranks(), loaded)
-        .map(type -> start(spawn, type));
+        .compose(
+            type -> {
+              requireOpen();
+              requireEpoch(spawn.mesh(), spawn.epoch());
+              return isHere(spawn) ? Future.succeededFuture(repeated(spawn)) : start.apply(type);
+            });
   }
 
   /** An owner that has crashed may spawn its mesh again while the earlier one still has a lease. */
@@ -112,8 +143,25 @@ final class ActorHost {
     }
     Duration deadline = agent.settings().get(MeshSettings.ACTOR_STOP_TIMEOUT);
     ActorGroup group = earlier.get();
-    group.stop(group.ranks(), Stop.atOnce(Stop.requested(SPAWNED_AGAIN), deadline));
+    group.stopAll(Stop.atOnce(Stop.requested(SPAWNED_AGAIN), deadline));
     return group.await(new WaitStatus(spawn.mesh(), Status.STOPPED, deadline.multipliedBy(2)));
+  }
+
+  private Future<ActorType> load(SpawnActors spawn) {
+    return serviceOf(spawn)
+        .map(own -> load(own.verticle()).map(type -> type.asService(own)))
+        .orElseGet(() -> load(spawn.type()));
+  }
+
+  private Optional<ServiceDefinition> serviceOf(SpawnActors spawn) {
+    if (!spawn.type().equals(ServiceDefinition.ACTOR_TYPE)) {
+      return Optional.empty();
+    }
+    if (service.isEmpty()) {
+      throw ErrorCode.BAD_REQUEST.because(
+          "proc " + agent.proc() + " was not started for a service; use `mesh deploy`");
+    }
+    return service;
   }
 
   private Future<ActorType> load(String name) {
@@ -122,10 +170,13 @@ final class ActorHost {
       return Future.succeededFuture(known);
     }
     ClassLoader loader = Thread.currentThread().getContextClassLoader();
-    return agent
-        .vertx()
-        .executeBlocking(() -> ActorType.load(name, loader), false)
-        .onSuccess(type -> types.put(name, type));
+    return ActorType.fromFactory(agent.vertx(), name, loader)
+        .orElseGet(
+            () ->
+                agent
+                    .vertx()
+                    .executeBlocking(() -> ActorType.load(name, loader), false)
+                    .onSuccess(type -> types.put(name, type)));
   }
 
   private boolean isHere(SpawnActors spawn) {
@@ -142,24 +193,26 @@ final class ActorHost {
   }
 
   private Ack start(SpawnActors spawn, ActorType type) {
-    requireOpen();
-    requireEpoch(spawn.mesh(), spawn.epoch());
-    if (isHere(spawn)) {
-      return repeated(spawn);
-    }
+    ActorGroup group = groupFor(spawn);
+    group.requireStartable(spawn);
+    adopt(group, spawn).start(spawn, type);
+    return Ack.YES;
+  }
+
+  private ActorGroup groupFor(SpawnActors spawn) {
     find(spawn.mesh())
         .filter(earlier -> earlier.epoch() < spawn.epoch())
-        .ifPresent(earlier -> earlier.kill(earlier.ranks(), Stop.killed(SPAWNED_AGAIN)));
-    ActorGroup group =
-        find(spawn.mesh())
-            .filter(present -> present.epoch() == spawn.epoch())
-            .orElseGet(() -> new ActorGroup(agent, spawn.mesh(), spawn.epoch(), this));
-    group.requireStartable(spawn);
+        .ifPresent(earlier -> earlier.killAll(Stop.killed(SPAWNED_AGAIN)));
+    return find(spawn.mesh())
+        .filter(present -> present.epoch() == spawn.epoch())
+        .orElseGet(() -> new ActorGroup(agent, spawn.mesh(), spawn.epoch(), this));
+  }
+
+  private ActorGroup adopt(ActorGroup group, SpawnActors spawn) {
     leases.grant(spawn.mesh(), spawn.controller(), spawn.epoch(), spawn.lease());
     groups.put(spawn.mesh(), group);
     group.reportTo(spawn.controller());
-    group.start(spawn, type);
-    return Ack.YES;
+    return group;
   }
 
   /** Takes no more spawns; {@code reason} ends the sentence "proc p1 takes no actors: ". */
@@ -200,7 +253,8 @@ final class ActorHost {
           "cannot spawn new actors on proc %s, because %s; spawn on another proc (%s)"
               .formatted(agent.proc(), fatalError().result(), MeshSettings.POISON));
     }
-    requireAllowed(spawn.type(), agent.settings().get(MeshSettings.SPAWN_ALLOW), exposed);
+    String verticle = serviceOf(spawn).map(ServiceDefinition::verticle).orElse(spawn.type());
+    requireAllowed(verticle, agent.settings().get(MeshSettings.SPAWN_ALLOW), exposed);
   }
 
   /** Rejects a class whose name begins with none of {@code prefixes}, if there are any. */
@@ -256,7 +310,7 @@ final class ActorHost {
   }
 
   void stop(String mesh, Stop stop) {
-    find(mesh).ifPresent(group -> group.stop(group.ranks(), stop));
+    find(mesh).ifPresent(group -> group.stopAll(stop));
   }
 
   /**
@@ -265,15 +319,15 @@ final class ActorHost {
    * @return completed once all have ended, and that was reported or a notice timeout has passed
    */
   Future<Void> stopAll(Stop stop) {
-    List.copyOf(groups.values()).forEach(group -> group.stop(group.ranks(), stop));
+    List.copyOf(groups.values()).forEach(group -> group.stopAll(stop));
     Promise<Void> end = Promise.promise();
     awaitingEnd.add(end);
     checkEnd();
     return end.future().compose(ended -> reported());
   }
 
-  private void checkEnd() {
-    if (groups.values().stream().allMatch(ActorGroup::isAllTerminated)) {
+  void checkEnd() {
+    if (!awaitingEnd.isEmpty() && groups.values().stream().allMatch(ActorGroup::isAllTerminated)) {
       List<Promise<Void>> ended = List.copyOf(awaitingEnd);
       awaitingEnd.clear();
       ended.forEach(Promise::complete);
@@ -311,9 +365,6 @@ final class ActorHost {
       fatalError.tryComplete(end.event().toString());
     }
     router.onEnd(end);
-    if (!awaitingEnd.isEmpty()) {
-      checkEnd();
-    }
   }
 
   /** Every rank of a mesh has ended, and that was reported: the mesh is removed after a while. */

@@ -1,17 +1,52 @@
 package dev.vertxmesh.proc;
 
+import dev.vertxmesh.agent.Contexts;
+import dev.vertxmesh.protocol.ServiceDefinition;
 import io.vertx.core.Deployable;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.spi.VerticleFactory;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 
-/** The class of a verticle that can be an actor. */
-final class ActorType {
+/**
+ * What an actor deploys: a class, or a verticle of a {@link VerticleFactory}.
+ *
+ * @param service present if the actor runs the service of its proc
+ */
+record ActorType(
+    String name,
+    ClassLoader loader,
+    Callable<? extends Deployable> creator,
+    Optional<ServiceDefinition> service) {
 
-  private final Constructor<? extends Deployable> constructor;
-
-  private ActorType(Constructor<? extends Deployable> constructor) {
-    this.constructor = constructor;
+  /** Asks the factories for the prefix of {@code name} in their order; empty if there is none. */
+  static Optional<Future<ActorType>> fromFactory(Vertx vertx, String name, ClassLoader loader) {
+    List<VerticleFactory> factories =
+        vertx.verticleFactories().stream()
+            .filter(factory -> name.startsWith(factory.prefix() + ":"))
+            .sorted(Comparator.comparingInt(VerticleFactory::order))
+            .toList();
+    if (factories.isEmpty()) {
+      return Optional.empty();
+    }
+    Future<Callable<? extends Deployable>> found = Future.failedFuture("no factory was asked");
+    for (VerticleFactory factory : factories) {
+      found =
+          found.recover(
+              previous -> Future.future(promise -> factory.createVerticle2(name, loader, promise)));
+    }
+    Promise<ActorType> onCaller = Contexts.promise(vertx);
+    found
+        .map(creator -> new ActorType(name, loader, creator, Optional.empty()))
+        .onComplete(onCaller);
+    return Optional.of(onCaller.future());
   }
 
   /**
@@ -20,8 +55,14 @@ final class ActorType {
    * @throws IllegalArgumentException naming the class and what is wrong with it
    */
   static ActorType load(String name, ClassLoader loader) {
+    String className = name.replaceFirst("^java:", "");
+    if (className.contains(":")) {
+      throw new IllegalArgumentException(
+          "no VerticleFactory on the class path of this proc has the prefix of %s; list one in META-INF/services/%s"
+              .formatted(name, VerticleFactory.class.getName()));
+    }
     try {
-      Class<?> type = Class.forName(name, true, loader);
+      Class<?> type = Class.forName(className, true, loader);
       if (!Deployable.class.isAssignableFrom(type)) {
         throw unfit(name, "is neither an io.vertx.core.Deployable nor an io.vertx.core.Verticle");
       }
@@ -33,7 +74,8 @@ final class ActorType {
       if (!Modifier.isPublic(type.getModifiers())) {
         throw unfit(name, "is not public");
       }
-      return new ActorType(constructor);
+      return new ActorType(
+          type.getName(), type.getClassLoader(), constructor::newInstance, Optional.empty());
     } catch (ClassNotFoundException missing) {
       throw unfit(
           name,
@@ -51,18 +93,14 @@ final class ActorType {
     return new IllegalArgumentException("class " + name + " " + reason);
   }
 
-  String name() {
-    return constructor.getDeclaringClass().getName();
-  }
-
-  ClassLoader loader() {
-    return constructor.getDeclaringClass().getClassLoader();
+  ActorType asService(ServiceDefinition definition) {
+    return new ActorType(name, loader, creator, Optional.of(definition));
   }
 
   /** A new verticle; throws what its constructor threw. */
   Deployable create() throws Exception {
     try {
-      return constructor.newInstance();
+      return creator.call();
     } catch (InvocationTargetException thrown) {
       if (thrown.getCause() instanceof Error error) {
         throw error;

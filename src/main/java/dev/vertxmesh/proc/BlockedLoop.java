@@ -116,8 +116,7 @@ record BlockedLoop(
       Thread thread, StackTraceElement[] stack, Map<Assignments, Ranks> actors) {
     Optional<Actor> working =
         EventLoopMonitor.contextOf(thread)
-            .map(context -> context.config())
-            .map(config -> config.getValue(ActorAddress.CONFIG_KEY))
+            .flatMap(ActorAddress::of)
             .flatMap(address -> all(actors).filter(one -> isAt(one, address)).findFirst());
     return working.or(
         () -> {

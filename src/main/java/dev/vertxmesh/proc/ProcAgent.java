@@ -35,12 +35,12 @@ import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcBootstrap;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
+import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.MeshSettings.HangAction;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Completable;
-import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -171,7 +171,12 @@ public final class ProcAgent extends AgentVerticle {
         new AgentContext(
             vertx, new SupervisedVertx(vertx), context, settings, proc(), client, loops, inboxes);
     leases = new LeaseMonitor(agent, Ticker.sinceBoot(), this::onLapse);
-    actors = new ActorHost(agent, leases, directory.isExposed());
+    actors =
+        new ActorHost(
+            agent,
+            leases,
+            directory.isExposed(),
+            options.bootstrap().flatMap(ProcBootstrap::service));
     if (options.bootstrap().isPresent()
         && settings.get(MeshSettings.HANG_ACTION) == HangAction.END_PROC) {
       Duration limit = settings.get(MeshSettings.ACTOR_STOP_TIMEOUT);
@@ -190,7 +195,14 @@ public final class ProcAgent extends AgentVerticle {
     consumer =
         ActionConsumer.at(vertx, address())
             .atMost(settings.get(MeshSettings.MESSAGE_LIMIT))
-            .on(Action.SPAWN_ACTORS, SpawnActors.class, this::onSpawnActors)
+            .on(
+                Action.SPAWN_ACTORS,
+                SpawnActors.class,
+                spawn -> actors.spawn(requireOtherMesh(spawn)))
+            .on(
+                Action.REPLACE_ACTORS,
+                SpawnActors.class,
+                spawn -> actors.replace(requireOtherMesh(spawn)))
             .on(Action.STOP_ACTORS, StopRanks.class, stop -> acknowledge(() -> actors.stop(stop)))
             .on(Action.KILL_ACTORS, StopRanks.class, kill -> acknowledge(() -> actors.kill(kill)))
             .on(Action.STOP_ALL, StopAll.class, stop -> acknowledge(() -> onStopAll(stop)))
@@ -267,12 +279,12 @@ public final class ProcAgent extends AgentVerticle {
     return Future.succeededFuture(Ack.YES);
   }
 
-  private Future<Ack> onSpawnActors(SpawnActors spawn) {
+  private SpawnActors requireOtherMesh(SpawnActors spawn) {
     if (isOwn(spawn.mesh())) {
       throw ErrorCode.CONFLICT.because(
           spawn.mesh() + " is the proc mesh of this proc; give the actor mesh another name");
     }
-    return actors.spawn(spawn);
+    return spawn;
   }
 
   private void onStopAll(StopAll stop) {
@@ -288,12 +300,14 @@ public final class ProcAgent extends AgentVerticle {
   }
 
   private Future<ProcState> describe(Inboxes inboxes, DescribeProc question) {
+    List<Traffic> traffic = actors.traffic();
     return vertx.executeBlocking(
         () ->
             new ProcState(
                 proc(),
                 inboxes.backlogs(),
-                question.metrics() ? ProcMetrics.scrape() : Optional.empty()),
+                question.metrics() ? ProcMetrics.scrape() : Optional.empty(),
+                traffic),
         false);
   }
 
@@ -411,10 +425,10 @@ public final class ProcAgent extends AgentVerticle {
    * Vert.x they would seem to have undeployed themselves.
    */
   private void onClose(Completable<Void> completion) {
-    Context caller = Vertx.currentContext();
+    Optional<String> caller = ActorAddress.of(Vertx.currentContext());
     Duration limit = options.settings().get(MeshSettings.ACTOR_STOP_TIMEOUT);
-    if (caller != null && caller.config().getValue(ActorAddress.CONFIG_KEY) instanceof String at) {
-      ActorAddress actor = ActorAddress.parse(at);
+    if (caller.isPresent()) {
+      ActorAddress actor = ActorAddress.parse(caller.get());
       String message = actor.mesh() + "[" + actor.rank() + "] has closed the Vertx of its proc";
       endCause = Optional.of(Cause.of(DetectedBy.PROCESS_EXIT, message));
     }

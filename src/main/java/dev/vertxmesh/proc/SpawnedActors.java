@@ -1,6 +1,5 @@
 package dev.vertxmesh.proc;
 
-import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.agent.Traces;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.model.Cause;
@@ -10,9 +9,12 @@ import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.model.UpdateOrder;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ActorAddress.ActorAddresses;
+import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.settings.EscapeAction;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Context;
@@ -29,13 +31,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.PrimitiveIterator;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import org.slf4j.Logger;
 
 /**
@@ -62,6 +62,9 @@ final class SpawnedActors {
   private final EventLoopMonitor.Assignments loops;
   private final ActorAddresses addresses;
   private final EscapeReporter escapes;
+  private final SpawnEndpoints endpoints;
+  private final Drain drain;
+  private final Promise<Void> allRunning = Promise.promise();
   private final int first;
   private final String[] deployments;
 
@@ -73,7 +76,7 @@ final class SpawnedActors {
 
   private final List<Long> timers = new ArrayList<>();
   private StopRequest[] orders = new StopRequest[0];
-  private Ranks current;
+  private Ranks current = Ranks.none();
 
   /** The ranks that are stopping and have not answered all asks. */
   private Ranks answering = Ranks.none();
@@ -104,20 +107,32 @@ final class SpawnedActors {
     this.spawn = spawn;
     this.type = type;
     this.group = group;
-    this.current = spawn.ranks();
-    this.first = current.first();
+    this.first = spawn.ranks().first();
     this.addresses = new ActorAddresses(spawn.mesh(), spawn.fencingToken(), spawn.extent());
-    this.deployments = new String[current.size()];
+    this.deployments = new String[spawn.ranks().size()];
     this.undeployments = new boolean[deployments.length];
     this.awaited = new AtomicReferenceArray<>(deployments.length);
     this.states = new ActorStates(first, deployments.length, spawn.incarnation());
     this.escapes = new EscapeReporter(agent, spawn, this::subject);
+    this.endpoints =
+        new SpawnEndpoints(
+            agent, type.service().flatMap(ServiceDefinition::health), this::onListenFailure);
+    this.drain =
+        new Drain(agent.vertx(), startsFirst(), drained -> undeploy(drained.minus(answering)));
     this.loops = agent.loops().assignments(spawn, rank -> subject(Ranks.of(rank)), this::onHang);
   }
 
-  /** The ranks that no later spawn has replaced. */
+  /** The ranks that are reported and receive messages: promoted, and not replaced since. */
   Ranks current() {
     return current;
+  }
+
+  Ranks ranks() {
+    return spawn.ranks();
+  }
+
+  void promote() {
+    current = spawn.ranks();
   }
 
   void replace(Ranks ranks) {
@@ -134,7 +149,7 @@ final class SpawnedActors {
 
   Ranks live(Ranks ranks) {
     Ranks.Builder live = Ranks.builder();
-    for (RankReport report : report(ranks)) {
+    for (RankReport report : states.report(ranks)) {
       if (!report.state().status().isTerminated()) {
         live.addAll(report.ranks());
       }
@@ -163,26 +178,52 @@ final class SpawnedActors {
     return agent.forActors();
   }
 
+  SpawnEndpoints endpoints() {
+    return endpoints;
+  }
+
+  boolean startsFirst() {
+    return spawn.updateOrder().orElse(UpdateOrder.STOP_FIRST) == UpdateOrder.START_FIRST;
+  }
+
+  /** The name under which these actors share ports with those of other procs, if they do. */
+  Optional<String> portGroup() {
+    return startsFirst()
+        ? Optional.of(agent.settings().get(MeshSettings.CLUSTER_NAME) + "/" + spawn.mesh())
+        : Optional.empty();
+  }
+
   // Starting
 
-  void deploy() {
+  /** Completes when all ranks run; fails with the cause if one terminates before that. */
+  Future<Void> deploy() {
     Batch.run(agent, spawn.ranks(), this::deploy, this::onDeployed);
+    return allRunning.future();
   }
 
   private Future<String> deploy(int rank) {
-    Map<String, Object> config = new LinkedHashMap<>(spawn.config().getMap());
-    config.put(ActorAddress.CONFIG_KEY, address(rank));
+    return agent.vertx().deployVerticle(new SupervisedActor(rank, this), options(rank));
+  }
+
+  DeploymentOptions options(int rank) {
     ThreadingModel threading =
         switch (spawn.threading()) {
           case EVENT_LOOP -> ThreadingModel.EVENT_LOOP;
           case WORKER -> ThreadingModel.WORKER;
+          case VIRTUAL_THREAD -> ThreadingModel.VIRTUAL_THREAD;
         };
-    DeploymentOptions options =
-        new DeploymentOptions()
-            .setConfig(new JsonObject(config))
-            .setClassLoader(type.loader())
-            .setThreadingModel(threading);
-    return agent.vertx().deployVerticle(new SupervisedActor(rank, this), options);
+    return new DeploymentOptions()
+        .setConfig(config(rank))
+        .setClassLoader(type.loader())
+        .setThreadingModel(threading);
+  }
+
+  private JsonObject config(int rank) {
+    if (type.service().isPresent()) {
+      return type.service().get().config().copy();
+    }
+    return new JsonObject(new LinkedHashMap<>(spawn.config().getMap()))
+        .put(ActorAddress.CONFIG_KEY, address(rank));
   }
 
   private void onDeployed(List<Batch.Outcome<String>> outcomes) {
@@ -199,11 +240,34 @@ final class SpawnedActors {
         continue;
       }
       deployments[rank - first] = outcome.value();
-      boolean wanted = states.status(rank) == Status.INITIALIZING;
-      (wanted ? running : unwanted).add(rank);
+      if (states.status(rank) != Status.INITIALIZING) {
+        unwanted.add(rank);
+        continue;
+      }
+      Future<?> ready = endpoints.ready(rank);
+      if (ready.succeeded()) {
+        running.add(rank);
+      } else {
+        ready.onComplete(done -> onAgent(() -> onReady(rank, done.cause())));
+      }
     }
-    change(states.move(running.build(), Status.RUNNING));
-    undeploy(unwanted.build());
+    onRunning(running.build());
+    undeploy(unwanted.build().minus(drain.ranks()));
+  }
+
+  private void onReady(int rank, Throwable failure) {
+    if (failure == null) {
+      onRunning(Ranks.of(rank));
+    } else if (states.status(rank) == Status.INITIALIZING) {
+      fail(rank, Cause.thrown(DetectedBy.START, failure), failure);
+    }
+  }
+
+  private void onRunning(Ranks ranks) {
+    change(states.move(ranks, Status.RUNNING));
+    if (states.isAllRunning()) {
+      allRunning.tryComplete();
+    }
   }
 
   /** The actor is about to start on {@code context}, on the thread that calls this. */
@@ -234,6 +298,7 @@ final class SpawnedActors {
       onAgent(() -> fail(rank, cause, failure));
       return;
     }
+    endpoints.of(rank).onFailure();
     String name = name(Ranks.of(rank));
     LOG.warn(
         "{}: an exception escaped; the actor goes on, because on-escape = report", name, failure);
@@ -242,6 +307,11 @@ final class SpawnedActors {
           group.onThrown(name, failure);
           escapes.add(rank, cause);
         });
+  }
+
+  private void onListenFailure(int rank, Throwable failure) {
+    LOG.warn("{}: listen() failed: {}", name(Ranks.of(rank)), failure.toString());
+    onAgent(() -> escapes.add(rank, Cause.thrown(DetectedBy.ESCAPE, failure)));
   }
 
   void onReportedFailure(int rank, Throwable failure) {
@@ -270,7 +340,7 @@ final class SpawnedActors {
   // Stopping
 
   /**
-   * Stops those of {@code ranks} that run. They may answer earlier asks first; one that has not
+   * Stops those of {@code ranks} that run. They may finish their requests first; one that has not
    * stopped at the deadline is given up.
    *
    * @param asked the ranks that have not answered all asks
@@ -284,10 +354,14 @@ final class SpawnedActors {
     order(moved, stop.cause());
     change(moved);
     answering = answering.union(moved.intersect(asked));
-    undeploy(moved.minus(asked));
+    endpoints.stopProbes(moved);
+    if (stop.forAnswers().toMillis() > 0) {
+      drain.begin(endpoints.existing(moved), stop.forAnswers());
+    }
+    undeploy(moved.minus(busy()));
     if (stop.forAnswers().toMillis() < 1) {
       stopWaiting(live);
-    } else if (isAnswering()) {
+    } else if (!busy().isEmpty()) {
       after(stop.forAnswers(), () -> stopWaiting(live));
     }
     after(stop.deadline(), () -> giveUp(live, stop));
@@ -309,11 +383,19 @@ final class SpawnedActors {
 
   /** Actors have answered; {@code asked} are the ranks that have not answered all asks. */
   void onAnswers(Ranks asked) {
-    stopWaiting(answering.minus(asked));
+    Ranks answered = answering.minus(asked);
+    answering = answering.minus(answered);
+    undeploy(answered.minus(drain.ranks()));
+  }
+
+  /** The stopping ranks that have not finished their requests. */
+  private Ranks busy() {
+    return answering.union(drain.ranks());
   }
 
   private void stopWaiting(Ranks ranks) {
-    Ranks over = answering.intersect(ranks);
+    Ranks over = busy().intersect(ranks);
+    drain.cancel(over);
     answering = answering.minus(over);
     undeploy(over);
   }
@@ -473,20 +555,26 @@ final class SpawnedActors {
   private void end(Ranks ranks, MeshEvent event) {
     Ranks ended = states.end(ranks, event);
     loops.release(ended);
+    drain.cancel(ended);
+    endpoints.stopProbes(ended);
     answering = answering.minus(ended);
     if (states.isAllTerminated()) {
       timers.forEach(agent.vertx()::cancelTimer);
       timers.clear();
     }
     if (!ended.isEmpty()) {
-      group.onChange(ended);
-      group.onEnd(ended, event, spawn.incarnation());
+      change(ended);
+      group.onEnd(ended.intersect(current), event, spawn.incarnation());
+      if (!allRunning.future().isComplete()) {
+        allRunning.fail(
+            ErrorCode.FAILED.because(name(ended) + " did not start: " + event.cause().message()));
+      }
     }
   }
 
   private void change(Ranks changed) {
     if (!changed.isEmpty()) {
-      group.onChange(changed);
+      group.onChange(changed.intersect(current));
     }
   }
 
@@ -500,90 +588,5 @@ final class SpawnedActors {
     }
     boolean few = ranks.runs().size() <= MOST_RUNS_IN_A_NAME;
     return spawn.mesh() + "[" + (few ? ranks : ranks.size() + " ranks") + "]";
-  }
-
-  /**
-   * Work on many ranks, on a context of its own. That is on the agent's event loop, which no actor
-   * can block. It is done in portions, so that the agent has its turns in between, and results are
-   * delivered in portions, so that 100,000 of them are not 100,000 tasks for the agent.
-   */
-  private static final class Batch<T> {
-
-    private static final int PER_TURN = 16;
-    private static final long GATHERED_MS = 10;
-
-    /** The result for one rank: a value or a failure; the other is null. */
-    record Outcome<T>(int rank, T value, Throwable failure) {}
-
-    private final AgentContext agent;
-    private final Context context;
-    private final PrimitiveIterator.OfInt ranks;
-    private final IntFunction<Future<T>> work;
-    private final Consumer<List<Outcome<T>>> report;
-    private List<Outcome<T>> outcomes = new ArrayList<>();
-    private int unknown;
-
-    /** None at first: Vert.x counts timers from 0. */
-    private long timer = -1;
-
-    private Batch(
-        AgentContext agent,
-        Ranks ranks,
-        IntFunction<Future<T>> work,
-        Consumer<List<Outcome<T>>> report) {
-      this.agent = agent;
-      this.context = Contexts.eventBus(agent.vertx());
-      this.ranks = ranks.stream().iterator();
-      this.unknown = ranks.size();
-      this.work = work;
-      this.report = report;
-    }
-
-    /** Calls {@code report} on the agent's context, with some results each time. */
-    static <T> void run(
-        AgentContext agent,
-        Ranks ranks,
-        IntFunction<Future<T>> work,
-        Consumer<List<Outcome<T>>> report) {
-      if (!ranks.isEmpty()) {
-        Batch<T> batch = new Batch<>(agent, ranks, work, report);
-        Contexts.dispatch(batch.context, batch::beginSome);
-      }
-    }
-
-    private void beginSome() {
-      for (int begun = 0; begun < PER_TURN && ranks.hasNext(); begun++) {
-        int rank = ranks.nextInt();
-        begin(rank).onComplete(done -> gather(new Outcome<>(rank, done.result(), done.cause())));
-      }
-      if (ranks.hasNext()) {
-        context.runOnContext(turn -> beginSome());
-      }
-    }
-
-    private Future<T> begin(int rank) {
-      try {
-        return work.apply(rank);
-      } catch (RuntimeException refused) {
-        return Future.failedFuture(refused);
-      }
-    }
-
-    private void gather(Outcome<T> outcome) {
-      outcomes.add(outcome);
-      unknown--;
-      if (unknown == 0) {
-        agent.vertx().cancelTimer(timer);
-        handOver();
-      } else if (outcomes.size() == 1) {
-        timer = agent.vertx().setTimer(GATHERED_MS, fired -> handOver());
-      }
-    }
-
-    private void handOver() {
-      List<Outcome<T>> portion = outcomes;
-      outcomes = new ArrayList<>();
-      agent.context().runOnContext(turn -> report.accept(portion));
-    }
   }
 }

@@ -1,9 +1,13 @@
 package dev.vertxmesh.proc;
 
 import dev.vertxmesh.agent.Contexts;
+import dev.vertxmesh.protocol.ActorAddress;
+import dev.vertxmesh.protocol.ServiceDefinition;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import java.util.Optional;
 
 /**
  * Deploys one verticle of a user, unmodified, and detects exceptions on its context. It does not
@@ -22,6 +26,25 @@ final class SupervisedActor implements Deployable {
     this.actors = actors;
   }
 
+  SpawnedActors spawn() {
+    return actors;
+  }
+
+  boolean startsFirst() {
+    return actors.startsFirst();
+  }
+
+  Endpoints endpoints() {
+    return actors.endpoints().of(rank);
+  }
+
+  /** The config of a service is the user's alone, so its contexts hold its address instead. */
+  void identify(Context verticleContext) {
+    if (actors.type().service().isPresent()) {
+      verticleContext.put(ActorAddress.CONTEXT_KEY, actors.address(rank));
+    }
+  }
+
   @Override
   public Future<?> deploy(Context own) throws Exception {
     context = Contexts.avoidEventBus(own);
@@ -30,21 +53,27 @@ final class SupervisedActor implements Deployable {
 
   private Future<?> start() throws Exception {
     context.exceptionHandler(failure -> actors.onEscape(rank, failure));
+    identify(context);
     actors.onStart(rank, context);
     verticle = actors.type().create();
     Future<?> started = actors.vertx().start(verticle, context);
     if (started == null) {
       return returnedNull("start");
     }
-    Future<?> awaited = actors.untilAbandoned(rank, started);
-    started.onSuccess(
-        up -> {
-          if (awaited.failed()) {
-            // It started too late, and Vert.x has given it up: nobody else would stop it.
-            context.runOnContext(late -> stop());
-          }
-        });
+    Future<?> awaited = actors.untilAbandoned(rank, withOtherInstances(started));
+    // If it starts although Vert.x has given the deployment up, nobody else would stop it.
+    awaited.onFailure(givenUp -> started.onSuccess(up -> context.runOnContext(late -> stop())));
     return awaited;
+  }
+
+  /** The first instance of a service is the actor, and the others are its children. */
+  private Future<?> withOtherInstances(Future<?> started) {
+    Optional<ServiceDefinition> service = actors.type().service();
+    if (service.isEmpty() || service.get().instances() == 1) {
+      return started;
+    }
+    DeploymentOptions options = actors.options(rank).setInstances(service.get().instances() - 1);
+    return Future.join(started, actors.vertx().deployChildren(context, actors.type(), options));
   }
 
   @Override

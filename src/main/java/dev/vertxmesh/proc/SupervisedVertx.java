@@ -1,63 +1,50 @@
 package dev.vertxmesh.proc;
 
 import dev.vertxmesh.agent.Contexts;
-import dev.vertxmesh.model.Cause.ExceptionInfo;
+import dev.vertxmesh.proc.Proxies.Interceptor;
 import io.vertx.core.AbstractVerticle;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
-import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.EventBus;
-import io.vertx.core.eventbus.Message;
+import io.vertx.core.http.HttpServerBuilder;
 import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.streams.ReadStream;
-import java.lang.reflect.InvocationTargetException;
+import io.vertx.core.internal.deployment.DeploymentContext;
 import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
  * The Vertx that all actors of a proc are given. Vert.x 5.2 swallows exceptions that the handler of
  * an event-bus consumer throws, and tells an actor nothing of exceptions in verticles that it
  * deployed; this one reports both to the actor's context, so that the actor fails. The sender of a
- * request gets the exception as its answer, where Vert.x would let it wait.
+ * request gets the exception as its answer, where Vert.x would let it wait. It also records each
+ * actor's {@link Endpoints}.
  */
 final class SupervisedVertx {
 
-  /** The methods of an event bus, and of its consumers, that take a handler of messages. */
-  private static final Set<String> TAKE_HANDLERS =
-      Set.of("consumer", "localConsumer", "handler", "processor");
-
-  /** The failure code of an answer that has none. */
-  private static final int NO_CODE = -1;
-
   private final Vertx vertx;
   private final Vertx supervised;
-
-  private interface Interceptor {
-    Object call(Method method, Object[] arguments) throws Exception;
-  }
+  private final Listeners listeners = new Listeners();
 
   SupervisedVertx(Vertx vertx) {
-    EventBus eventBus = (EventBus) reporting(vertx.eventBus());
+    EventBus eventBus = new SupervisedEventBus(vertx.eventBus()).proxy();
     this.vertx = vertx;
     this.supervised =
         (Vertx)
-            proxy(
+            Proxies.of(
                 vertx,
                 (method, arguments) ->
                     switch (method.getName()) {
                       case "eventBus" -> eventBus;
                       case "deployVerticle" -> deployVerticle(method, arguments);
+                      case "createHttpServer", "createNetServer", "httpServerBuilder" ->
+                          supervise(method.invoke(vertx, arguments));
                       case "close" -> refuseClose();
                       default -> method.invoke(vertx, arguments);
                     });
@@ -98,7 +85,7 @@ final class SupervisedVertx {
     Interceptor owner =
         (method, arguments) ->
             method.getName().equals("owner") ? supervised : method.invoke(context, arguments);
-    return verticle.deploy((Context) proxy(context, owner));
+    return verticle.deploy((Context) Proxies.of(context, owner));
   }
 
   /** An actor that closes its Vertx fails, and the others of its proc go on. */
@@ -117,12 +104,21 @@ final class SupervisedVertx {
   // Verticles that an actor deploys
 
   private Object deployVerticle(Method method, Object[] arguments) throws Exception {
-    ContextInternal parent = ContextInternal.current();
     DeploymentOptions options =
         arguments.length > 1 ? (DeploymentOptions) arguments[1] : new DeploymentOptions();
-    if (parent == null || options.isHa()) {
+    if (ContextInternal.current() == null || options.isHa()) {
       return method.invoke(vertx, arguments);
     }
+    Future<?> deployed = deployChild(method, arguments, options);
+    currentActor()
+        .filter(SupervisedActor::startsFirst)
+        .ifPresent(actor -> actor.endpoints().awaitAtStart(deployed));
+    return deployed;
+  }
+
+  private Future<?> deployChild(Method method, Object[] arguments, DeploymentOptions options)
+      throws Exception {
+    ContextInternal parent = ContextInternal.current();
     if (arguments[0] instanceof Deployable verticle) {
       return vertx.deployVerticle(new Child(parent, () -> verticle), options);
     }
@@ -130,35 +126,62 @@ final class SupervisedVertx {
       return vertx.deployVerticle(() -> made(parent, (Deployable) supplier.get()), options);
     }
     try {
-      ActorType type = type(arguments[0], options.getClassLoader());
-      return vertx.deployVerticle(() -> new Child(parent, type::create), options);
+      return type(arguments[0], options.getClassLoader())
+          .compose(type -> deployChildren(parent, type, options));
     } catch (IllegalArgumentException notSimplyAClass) {
-      return method.invoke(vertx, arguments);
+      return (Future<?>) method.invoke(vertx, arguments);
     }
+  }
+
+  /** Deploys children of the verticle on whose context, {@code parent}, this is called. */
+  Future<String> deployChildren(Context parent, ActorType type, DeploymentOptions options) {
+    return vertx.deployVerticle(() -> new Child((ContextInternal) parent, type::create), options);
   }
 
   private Child made(ContextInternal parent, Deployable verticle) {
     return verticle == null ? null : new Child(parent, () -> verticle);
   }
 
-  private static ActorType type(Object verticle, ClassLoader given) {
+  private Future<ActorType> type(Object verticle, ClassLoader given) {
     if (verticle instanceof Class<?> type) {
-      return ActorType.load(type.getName(), type.getClassLoader());
+      return Future.succeededFuture(ActorType.load(type.getName(), type.getClassLoader()));
     }
     ClassLoader loader = given == null ? Thread.currentThread().getContextClassLoader() : given;
-    return ActorType.load(String.valueOf(verticle).replaceFirst("^java:", ""), loader);
+    String name = String.valueOf(verticle);
+    return ActorType.fromFactory(vertx, name, loader)
+        .orElseGet(() -> Future.succeededFuture(ActorType.load(name, loader)));
+  }
+
+  /** The actor whose verticle, or one of whose descendants, is running on this thread. */
+  static Optional<SupervisedActor> currentActor() {
+    return actorOf(ContextInternal.current());
+  }
+
+  private static Optional<SupervisedActor> actorOf(ContextInternal context) {
+    DeploymentContext deployed =
+        context == null || context.deploymentID() == null ? null : context.deployment();
+    if (deployed == null) {
+      return Optional.empty();
+    }
+    Deployable verticle = deployed.deployment().instances().iterator().next();
+    if (verticle instanceof Child child) {
+      return child.actor;
+    }
+    return verticle instanceof SupervisedActor actor ? Optional.of(actor) : Optional.empty();
   }
 
   /** A verticle whose exceptions are those of the verticle that deployed it. */
   private final class Child implements Deployable {
 
     private final ContextInternal parent;
+    private final Optional<SupervisedActor> actor;
     private final Callable<? extends Deployable> maker;
     private Context context;
     private Deployable verticle;
 
     Child(ContextInternal parent, Callable<? extends Deployable> maker) {
       this.parent = parent;
+      this.actor = actorOf(parent);
       this.maker = maker;
     }
 
@@ -166,6 +189,7 @@ final class SupervisedVertx {
     public Future<?> deploy(Context own) throws Exception {
       context = Contexts.avoidEventBus(own);
       context.exceptionHandler(parent::reportException);
+      actor.ifPresent(owner -> owner.identify(context));
       return call(
           own,
           context,
@@ -181,74 +205,23 @@ final class SupervisedVertx {
     }
   }
 
-  // Consumers
+  // Servers
 
-  /** An event bus, or a stream of messages, that reports what the handlers given to it throw. */
-  private static Object reporting(Object target) {
-    return proxy(
-        target,
-        (method, arguments) -> {
-          if (TAKE_HANDLERS.contains(method.getName())) {
-            int last = arguments.length - 1;
-            if (arguments[last] instanceof Handler<?> handler) {
-              arguments[last] = reportingHandler(handler);
-            } else if (arguments[last] instanceof Function<?, ?> processor) {
-              arguments[last] = reportingProcessor(processor);
-            }
-          }
-          Object result = method.invoke(target, arguments);
-          return result instanceof ReadStream<?> && result != target ? reporting(result) : result;
-        });
-  }
-
-  private static <T> Handler<T> reportingHandler(Handler<T> handler) {
-    return message -> {
-      try {
-        handler.handle(message);
-      } catch (Throwable escaped) {
-        report(escaped, message);
-      }
-    };
-  }
-
-  /** Who waits for an answer to {@code message} gets the exception, once the agent has it. */
-  private static void report(Throwable escaped, Object message) {
-    ContextInternal.current().reportException(escaped);
-    if (message instanceof Message<?> request && request.replyAddress() != null) {
-      request.fail(NO_CODE, ExceptionInfo.of(escaped).toString());
+  private Object supervise(Object created) {
+    if (created instanceof HttpServerBuilder) {
+      return Proxies.of(
+          created,
+          (method, arguments) -> {
+            Object result = method.invoke(created, arguments);
+            return result == created ? result : supervise(result);
+          });
     }
+    return currentActor()
+        .map(actor -> new TrackedServer(created, actor.endpoints(), listeners).proxy())
+        .orElse(created);
   }
 
-  private static <T> Function<T, Object> reportingProcessor(Function<T, ?> processor) {
-    return message -> {
-      try {
-        return processor.apply(message);
-      } catch (Throwable escaped) {
-        report(escaped, message);
-        return Future.failedFuture(escaped);
-      }
-    };
-  }
-
-  /** Has all interfaces of {@code target}, because libraries cast a Vertx to internal ones. */
-  private static Object proxy(Object target, Interceptor interceptor) {
-    Set<Class<?>> interfaces = new LinkedHashSet<>();
-    for (Class<?> type = target.getClass(); type != null; type = type.getSuperclass()) {
-      interfaces.addAll(List.of(type.getInterfaces()));
-    }
-    return Proxy.newProxyInstance(
-        target.getClass().getClassLoader(),
-        interfaces.toArray(Class<?>[]::new),
-        (self, method, arguments) -> {
-          if (method.getName().equals("equals")) {
-            return self == arguments[0];
-          }
-          try {
-            Object result = interceptor.call(method, arguments);
-            return result == target ? self : result;
-          } catch (InvocationTargetException thrown) {
-            throw thrown.getCause();
-          }
-        });
+  Listeners listeners() {
+    return listeners;
   }
 }

@@ -2,6 +2,9 @@ package dev.vertxmesh.protocol;
 
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.NameRules;
+import io.vertx.core.Context;
+import io.vertx.core.json.JsonObject;
+import java.util.Optional;
 
 /**
  * The local address of one actor, with its position: the one entry that is added to its config.
@@ -13,6 +16,9 @@ public record ActorAddress(String mesh, int rank, long incarnation, Extent exten
   /** The entry of {@code config()} that holds the address. */
   public static final String CONFIG_KEY = "mesh";
 
+  /** The entry of a service's contexts that holds the address, which its config does not. */
+  public static final String CONTEXT_KEY = ActorAddress.class.getName();
+
   /** What the addresses of all actors begin with. */
   public static final String PREFIX = "mesh.inbox";
 
@@ -21,6 +27,19 @@ public record ActorAddress(String mesh, int rank, long incarnation, Extent exten
 
   public ActorAddress {
     NameRules.require("mesh", mesh);
+  }
+
+  /** The address of the actor that {@code context} belongs to; the context may be null. */
+  public static Optional<String> of(Context context) {
+    if (context == null) {
+      return Optional.empty();
+    }
+    JsonObject config = context.config();
+    return config != null
+            && config.getValue(CONFIG_KEY) instanceof String address
+            && address.startsWith(PREFIX)
+        ? Optional.of(address)
+        : Optional.ofNullable(context.get(CONTEXT_KEY));
   }
 
   /** The address as text: {@code mesh.inbox/scores/3/1/hosts=2,procs=2}. */

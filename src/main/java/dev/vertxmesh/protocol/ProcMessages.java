@@ -275,6 +275,8 @@ public final class ProcMessages {
    * @param onEscape what an uncaught exception does to its actor; the proc's setting if absent
    * @param inbox how many messages may wait for each actor; {@value #LARGEST_INBOX} if absent
    * @param updateOrder stop-first if absent
+   * @param stopDeadline for {@code replace-actors}: how long the predecessors may take to stop; the
+   *     proc's setting if absent
    */
   public record SpawnActors(
       String mesh,
@@ -289,7 +291,8 @@ public final class ProcMessages {
       Threading threading,
       Optional<EscapeAction> onEscape,
       Optional<Integer> inbox,
-      Optional<UpdateOrder> updateOrder)
+      Optional<UpdateOrder> updateOrder,
+      @JsonProperty("stop-deadline-ms") Optional<Duration> stopDeadline)
       implements Order {
 
     /** No program that works reaches it. */
@@ -297,7 +300,8 @@ public final class ProcMessages {
 
     public enum Threading {
       EVENT_LOOP,
-      WORKER
+      WORKER,
+      VIRTUAL_THREAD
     }
 
     public SpawnActors {
@@ -338,6 +342,7 @@ public final class ProcMessages {
           threading,
           onEscape,
           inbox,
+          Optional.empty(),
           Optional.empty());
     }
 
@@ -363,7 +368,26 @@ public final class ProcMessages {
           spec.threading(),
           spec.onEscape(),
           spec.inbox(),
-          spec.updateOrder());
+          spec.updateOrder(),
+          Optional.empty());
+    }
+
+    public SpawnActors withStopDeadline(Duration deadline) {
+      return new SpawnActors(
+          mesh,
+          epoch,
+          controller,
+          lease,
+          extent,
+          ranks,
+          incarnation,
+          type,
+          config,
+          threading,
+          onEscape,
+          inbox,
+          updateOrder,
+          Optional.of(deadline));
     }
 
     /**

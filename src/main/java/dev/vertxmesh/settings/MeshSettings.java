@@ -257,7 +257,7 @@ public final class MeshSettings {
               "mesh.spawn.allow",
               list(
                   "class prefixes",
-                  Pattern.compile("[\\p{javaJavaIdentifierPart}.]+"),
+                  Pattern.compile("[\\p{javaJavaIdentifierPart}.:-]+"),
                   "com.example.,org.acme.Proc"),
               "")
           .means(

@@ -4,12 +4,16 @@ import com.hazelcast.config.Config;
 import com.hazelcast.config.NetworkConfig;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
+import dev.vertxmesh.registry.AttachedNodes;
+import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.settings.SettingsLayer;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +33,7 @@ public final class TestCluster implements AutoCloseable {
   private final List<Vertx> nodes = new ArrayList<>();
   private final List<HazelcastInstance> strangers = new ArrayList<>();
 
+  private AttachedNodes attached;
   private Optional<Path> keys = Optional.empty();
 
   private TestCluster() {}
@@ -56,7 +61,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** A cluster whose nodes have these keys; without a node yet. */
-  static TestCluster with(Path keys) {
+  public static TestCluster with(Path keys) {
     TestCluster cluster = new TestCluster();
     cluster.keys = Optional.of(keys);
     return cluster;
@@ -90,6 +95,25 @@ public final class TestCluster implements AutoCloseable {
 
   public Vertx addLite() {
     return add(options(true));
+  }
+
+  /** Starts the Vertx of a proc that is attached to the first node; the caller closes it. */
+  public Vertx attachProc(String id) {
+    Map<String, String> settings =
+        Map.of(
+            "mesh.cluster.name",
+            name,
+            "mesh.cluster.interface",
+            "127.0.0.1",
+            "mesh.cluster.keys",
+            keys.map(Path::toString).orElse(""));
+    AttachedClusterManager manager =
+        new AttachedClusterManager(
+            Settings.of(SettingsLayer.commandLine(settings)), Optional.empty());
+    if (attached == null) {
+      attached = new AttachedNodes(node(0));
+    }
+    return await(manager.join(attached.attach(id, manager::hear)::hear));
   }
 
   /** Starts one more node, which this cluster will close. */
@@ -157,6 +181,9 @@ public final class TestCluster implements AutoCloseable {
 
   @Override
   public void close() {
+    if (attached != null) {
+      await(attached.close());
+    }
     for (int i = nodes.size() - 1; i >= 0; i--) {
       await(nodes.get(i).close());
     }

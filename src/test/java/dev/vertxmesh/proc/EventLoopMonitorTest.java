@@ -236,7 +236,7 @@ class EventLoopMonitorTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Threading.class)
+  @EnumSource(names = {"EVENT_LOOP", "WORKER"})
   @DisplayName("Who works on many messages for longer than the hang timeout is not blocked")
   void busy(Threading threading) {
     bench.close();

@@ -375,7 +375,7 @@ class FailureTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Threading.class)
+  @EnumSource(names = {"EVENT_LOOP", "WORKER"})
   @DisplayName("Who does not stop in time is given up")
   void stubborn(Threading threading) {
     SpawnActors spawn =

@@ -7,6 +7,8 @@ import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.model.UpdateOrder;
+import dev.vertxmesh.node.TestCluster;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
@@ -18,9 +20,13 @@ import dev.vertxmesh.protocol.AgentMessages.WaitStatus;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.HangReport;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcBootstrap;
+import dev.vertxmesh.protocol.ProcMessages.ProcState;
+import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors.Threading;
+import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.settings.EscapeAction;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.SettingsLayer;
@@ -51,16 +57,12 @@ final class ProcBench implements AutoCloseable {
   static final String CONTROLLER = Addresses.controller(MESH);
   static final Duration PATIENCE = Duration.ofMinutes(1);
 
-  final Vertx vertx =
-      Vertx.builder()
-          .with(new VertxOptions().setMetricsOptions(new MetricsOptions().setEnabled(true)))
-          .withMetrics(new Inboxes(Optional.empty()))
-          .build();
-  final EventBusClient caller = new EventBusClient(vertx);
+  final Vertx vertx;
+  final EventBusClient caller;
   final List<StateReport> reports = new CopyOnWriteArrayList<>();
 
   /** Where the test is a client: no actor can block that event loop. */
-  private final Context agentLoop = Contexts.eventBus(vertx);
+  private final Context agentLoop;
 
   final ProcAgent agent;
   final String deployment;
@@ -74,11 +76,30 @@ final class ProcBench implements AutoCloseable {
       Map<String, String> settings,
       Optional<ProcBootstrap> worker,
       Optional<Consumer<HangReport>> lifeline) {
+    this(
+        Vertx.builder()
+            .with(new VertxOptions().setMetricsOptions(new MetricsOptions().setEnabled(true)))
+            .withMetrics(new Inboxes(Optional.empty()))
+            .build(),
+        worker.map(ProcBootstrap::id).orElse("p1"),
+        settings,
+        worker,
+        lifeline);
+  }
+
+  private ProcBench(
+      Vertx vertx,
+      String proc,
+      Map<String, String> settings,
+      Optional<ProcBootstrap> worker,
+      Optional<Consumer<HangReport>> lifeline) {
+    this.vertx = vertx;
+    caller = new EventBusClient(vertx);
+    agentLoop = Contexts.eventBus(vertx);
     // With assertions on, Vert.x loses the result of a deployment that its close interrupts.
     Map<String, String> quick = new HashMap<>(Map.of("mesh.cleanup-timeout", "2s"));
     quick.putAll(settings);
     Settings all = Settings.of(SettingsLayer.commandLine(quick));
-    String proc = worker.map(ProcBootstrap::id).orElse("p1");
     ProcAgent.Options options = new ProcAgent.Options(proc, all, worker);
     agent =
         new ProcAgent(any -> options, node -> ProcRegistration.none(), Ticker.system(), lifeline);
@@ -99,6 +120,58 @@ final class ProcBench implements AutoCloseable {
   /** An agent whose watchdog reports to {@code lifeline}. */
   static ProcBench watched(Map<String, String> settings, Consumer<HangReport> lifeline) {
     return new ProcBench(settings, Optional.empty(), Optional.of(lifeline));
+  }
+
+  static ProcBench in(TestCluster cluster, String proc) {
+    return new ProcBench(
+        cluster.attachProc(proc), proc, Map.of(), Optional.empty(), Optional.empty());
+  }
+
+  static ProcBench service(ServiceDefinition service, Map<String, String> settings) {
+    ProcBootstrap bootstrap =
+        new ProcBootstrap(
+            "workers-0",
+            "alpha",
+            "workers",
+            0,
+            1,
+            Extent.of("procs", 1),
+            5,
+            Addresses.controller("workers"),
+            Duration.ZERO,
+            Map.of(),
+            Optional.of(service),
+            Optional.empty());
+    return new ProcBench(settings, Optional.of(bootstrap));
+  }
+
+  /** Starts rank 0 of a start-first mesh whose exceptions are only reported. */
+  static SpawnActors startFirst(String mesh, String type, long incarnation, JsonObject config) {
+    return new SpawnActors(
+        mesh,
+        7,
+        CONTROLLER,
+        Duration.ZERO,
+        Extent.of("actors", 1),
+        Ranks.of(0),
+        incarnation,
+        type,
+        config,
+        Threading.EVENT_LOOP,
+        Optional.of(EscapeAction.REPORT),
+        Optional.empty(),
+        Optional.of(UpdateOrder.START_FIRST),
+        Optional.of(PATIENCE.multipliedBy(5)));
+  }
+
+  void replace(SpawnActors spawn) {
+    get(ask(Action.REPLACE_ACTORS, spawn, Ack.class));
+  }
+
+  Traffic traffic() {
+    return get(ask(Action.DESCRIBE_PROC, new DescribeProc(false), ProcState.class))
+        .traffic()
+        .get(0);
   }
 
   static ProcBench foreign() {

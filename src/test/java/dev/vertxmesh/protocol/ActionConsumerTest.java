@@ -218,7 +218,7 @@ class ActionConsumerTest {
     assertRefused(
         send(spawn.put("threading", "virtual"), "spawn-actors"),
         ErrorCode.BAD_REQUEST,
-        "field 'threading': 'virtual' is not one of event-loop, worker");
+        "field 'threading': 'virtual' is not one of event-loop, worker, virtual-thread");
     assertRefused(
         send(new JsonObject().put("mesh", "scores").put("later", 1), "stop"),
         ErrorCode.BAD_REQUEST,

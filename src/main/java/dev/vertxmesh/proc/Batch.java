@@ -1,0 +1,96 @@
+package dev.vertxmesh.proc;
+
+import dev.vertxmesh.agent.Contexts;
+import dev.vertxmesh.model.Ranks;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.PrimitiveIterator;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+
+/**
+ * Work on many ranks, on a context of its own. That is on the agent's event loop, which no actor
+ * can block. It is done in portions, so that the agent has its turns in between, and results are
+ * delivered in portions, so that 100,000 of them are not 100,000 tasks for the agent.
+ */
+final class Batch<T> {
+
+  private static final int PER_TURN = 16;
+  private static final long GATHERED_MS = 10;
+
+  /** The result for one rank: a value or a failure; the other is null. */
+  record Outcome<T>(int rank, T value, Throwable failure) {}
+
+  private final AgentContext agent;
+  private final Context context;
+  private final PrimitiveIterator.OfInt ranks;
+  private final IntFunction<Future<T>> work;
+  private final Consumer<List<Outcome<T>>> report;
+  private List<Outcome<T>> outcomes = new ArrayList<>();
+  private int unknown;
+
+  /** None at first: Vert.x counts timers from 0. */
+  private long timer = -1;
+
+  private Batch(
+      AgentContext agent,
+      Ranks ranks,
+      IntFunction<Future<T>> work,
+      Consumer<List<Outcome<T>>> report) {
+    this.agent = agent;
+    this.context = Contexts.eventBus(agent.vertx());
+    this.ranks = ranks.stream().iterator();
+    this.unknown = ranks.size();
+    this.work = work;
+    this.report = report;
+  }
+
+  /** Calls {@code report} on the agent's context, with some results each time. */
+  static <T> void run(
+      AgentContext agent,
+      Ranks ranks,
+      IntFunction<Future<T>> work,
+      Consumer<List<Outcome<T>>> report) {
+    if (!ranks.isEmpty()) {
+      Batch<T> batch = new Batch<>(agent, ranks, work, report);
+      Contexts.dispatch(batch.context, batch::beginSome);
+    }
+  }
+
+  private void beginSome() {
+    for (int begun = 0; begun < PER_TURN && ranks.hasNext(); begun++) {
+      int rank = ranks.nextInt();
+      begin(rank).onComplete(done -> gather(new Outcome<>(rank, done.result(), done.cause())));
+    }
+    if (ranks.hasNext()) {
+      context.runOnContext(turn -> beginSome());
+    }
+  }
+
+  private Future<T> begin(int rank) {
+    try {
+      return work.apply(rank);
+    } catch (RuntimeException refused) {
+      return Future.failedFuture(refused);
+    }
+  }
+
+  private void gather(Outcome<T> outcome) {
+    outcomes.add(outcome);
+    unknown--;
+    if (unknown == 0) {
+      agent.vertx().cancelTimer(timer);
+      handOver();
+    } else if (outcomes.size() == 1) {
+      timer = agent.vertx().setTimer(GATHERED_MS, fired -> handOver());
+    }
+  }
+
+  private void handOver() {
+    List<Outcome<T>> portion = outcomes;
+    outcomes = new ArrayList<>();
+    agent.context().runOnContext(turn -> report.accept(portion));
+  }
+}

@@ -1,0 +1,155 @@
+package dev.vertxmesh.proc;
+
+import dev.vertxmesh.agent.Contexts;
+import dev.vertxmesh.agent.Deadlines;
+import io.netty.handler.codec.http.HttpStatusClass;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxException;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.RequestOptions;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Requests the health path of one actor. Its own port may be shared with other instances, or need
+ * TLS, so the probe reaches the actor's request handler through a loopback port that serves only
+ * that path. Confined to the agent's context.
+ */
+final class HealthProbe {
+
+  private static final String LOOPBACK = "127.0.0.1";
+  private static final long STARTING_INTERVAL_MS = 100;
+  private static final long INTERVAL_MS = 1000;
+  private static final long TIMEOUT_MS = 5000;
+  private static final int NOT_FOUND = 404;
+
+  private final Vertx vertx;
+  private final Endpoints endpoints;
+  private final String path;
+  private final HttpClient client;
+  private final Map<TrackedServer, Future<HttpServer>> mirrors = new HashMap<>();
+  private final Promise<Void> passed = Promise.promise();
+  private Optional<String> failure;
+  private long timer = -1;
+  private boolean closed;
+
+  HealthProbe(Vertx vertx, Endpoints endpoints, String path) {
+    this.vertx = vertx;
+    this.endpoints = endpoints;
+    this.path = path;
+    this.client = vertx.createHttpClient();
+    this.failure = failed("no response yet");
+  }
+
+  /** Starts probing; completes at the first success, or fails after {@code limit}. */
+  Future<Void> start(Duration limit) {
+    probe();
+    return Deadlines.within(vertx, limit, "the health check", passed.future())
+        .recover(
+            late ->
+                Future.failedFuture(
+                    new VertxException(
+                        "not healthy within %s ms: %s"
+                            .formatted(limit.toMillis(), failure.orElse(path)),
+                        true)));
+  }
+
+  /** Why the latest probe failed. */
+  Optional<String> failure() {
+    return failure;
+  }
+
+  /** Stops probing. The loopback servers close with their verticles. */
+  void close() {
+    closed = true;
+    vertx.cancelTimer(timer);
+    client.close();
+    passed.tryComplete();
+  }
+
+  private void probe() {
+    List<Future<Integer>> statuses =
+        endpoints.servers().stream()
+            .filter(server -> server.handler().isPresent())
+            .map(this::status)
+            .toList();
+    Future.join(statuses)
+        .onComplete(
+            done -> {
+              failure = judge(statuses);
+              if (failure.isEmpty()) {
+                passed.tryComplete();
+              }
+              if (!closed) {
+                timer =
+                    vertx.setTimer(
+                        passed.future().isComplete() ? INTERVAL_MS : STARTING_INTERVAL_MS,
+                        fired -> probe());
+              }
+            });
+  }
+
+  /** One server must answer 2xx and none 5xx; the others need not know the path. */
+  private Optional<String> judge(List<Future<Integer>> responses) {
+    if (responses.isEmpty()) {
+      return failed("the verticle has no HTTP server");
+    }
+    List<Integer> statuses =
+        responses.stream().filter(Future::succeeded).map(Future::result).toList();
+    if (statuses.isEmpty()) {
+      return failed(responses.get(0).cause().getMessage());
+    }
+    int worst = Collections.max(statuses);
+    boolean healthy =
+        statuses.stream().anyMatch(HttpStatusClass.SUCCESS::contains)
+            && !HttpStatusClass.SERVER_ERROR.contains(worst);
+    return healthy ? Optional.empty() : failed("status " + worst);
+  }
+
+  private Optional<String> failed(String reason) {
+    return Optional.of("GET " + path + ": " + reason);
+  }
+
+  private Future<Integer> status(TrackedServer server) {
+    Promise<HttpServer> mirror = Contexts.promise(vertx);
+    mirrors.computeIfAbsent(server, this::mirror).onComplete(mirror);
+    return mirror
+        .future()
+        .compose(
+            local ->
+                client.request(
+                    new RequestOptions()
+                        .setHost(LOOPBACK)
+                        .setPort(local.actualPort())
+                        .setURI(path)
+                        .setTimeout(TIMEOUT_MS)))
+        .compose(HttpClientRequest::send)
+        .map(HttpClientResponse::statusCode);
+  }
+
+  private Future<HttpServer> mirror(TrackedServer server) {
+    Handler<HttpServerRequest> healthOnly =
+        request -> {
+          if (request.method().equals(HttpMethod.GET) && request.uri().equals(path)) {
+            server.handler().orElseThrow().handle(request);
+          } else {
+            request.response().setStatusCode(NOT_FOUND).end();
+          }
+        };
+    return Contexts.on(
+        server.context(),
+        () -> vertx.createHttpServer().requestHandler(healthOnly).listen(0, LOOPBACK));
+  }
+}

@@ -1,0 +1,98 @@
+package dev.vertxmesh.proc;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
+import io.netty.handler.codec.http.websocketx.WebSocketFrameEncoder;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
+import io.vertx.core.net.impl.ShutdownEvent;
+import java.time.Duration;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Delays the shutdown of one connection, so that its client can leave first. Vert.x closes an idle
+ * connection at once, which fails a request that is on its way. Reads and writes bypass this
+ * handler.
+ */
+final class LingeringShutdown extends ChannelInboundHandlerAdapter {
+
+  private final Supplier<Duration> linger;
+
+  /** {@code linger} is zero unless the mesh is shutting a server down. */
+  LingeringShutdown(Supplier<Duration> linger) {
+    this.linger = linger;
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext connection, Object event) {
+    if (event instanceof ShutdownEvent shutdown
+        && !shutdown.timeout().isZero()
+        && !linger.get().isZero()) {
+      announceGoAway(connection);
+      ScheduledFuture<?> later =
+          connection
+              .executor()
+              .schedule(
+                  () -> shutDown(connection, shutdown),
+                  linger.get().toMillis(),
+                  TimeUnit.MILLISECONDS);
+      connection.channel().closeFuture().addListener(closed -> later.cancel(false));
+    } else {
+      connection.fireUserEventTriggered(event);
+    }
+  }
+
+  /** Sends the first GOAWAY of an HTTP/2 shutdown, which refuses no stream (RFC 9113, 6.8). */
+  private static void announceGoAway(ChannelHandlerContext connection) {
+    ChannelHandlerContext http2 = connection.pipeline().context(Http2ConnectionHandler.class);
+    if (http2 != null
+        && http2.handler() instanceof Http2ConnectionHandler codec
+        && !codec.connection().goAwaySent()) {
+      codec
+          .encoder()
+          .frameWriter()
+          .writeGoAway(
+              http2,
+              Integer.MAX_VALUE,
+              Http2Error.NO_ERROR.code(),
+              Unpooled.EMPTY_BUFFER,
+              http2.newPromise())
+          .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+      http2.flush();
+    }
+  }
+
+  private static void shutDown(ChannelHandlerContext connection, ShutdownEvent shutdown) {
+    ChannelHandlerContext webSocket = connection.pipeline().context(WebSocketFrameEncoder.class);
+    if (webSocket != null) {
+      connection.pipeline().addAfter(webSocket.name(), null, new GoingAway());
+    }
+    connection.fireUserEventTriggered(shutdown);
+  }
+
+  /** Closes a WebSocket with 1001 instead of 1000, so that its client knows to reconnect. */
+  private static final class GoingAway extends ChannelOutboundHandlerAdapter {
+    @Override
+    public void write(ChannelHandlerContext connection, Object frame, ChannelPromise promise)
+        throws Exception {
+      if (frame instanceof CloseWebSocketFrame close
+          && close.statusCode() == WebSocketCloseStatus.NORMAL_CLOSURE.code()) {
+        close.release();
+        super.write(
+            connection,
+            new CloseWebSocketFrame(WebSocketCloseStatus.ENDPOINT_UNAVAILABLE),
+            promise);
+      } else {
+        super.write(connection, frame, promise);
+      }
+    }
+  }
+}

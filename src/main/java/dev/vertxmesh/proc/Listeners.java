@@ -1,0 +1,196 @@
+package dev.vertxmesh.proc;
+
+import dev.vertxmesh.agent.Contexts;
+import dev.vertxmesh.agent.Deadlines;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.MaxMessagesRecvByteBufAllocator;
+import io.netty.channel.nio.AbstractNioChannel.NioUnsafe;
+import io.netty.channel.socket.nio.NioChannelOption;
+import io.netty.util.NetUtil;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.StandardSocketOptions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.function.Supplier;
+
+/**
+ * The listening sockets of a proc's actors. Servers of one JVM share a socket through Vert.x; procs
+ * of a start-first mesh share a port through {@code SO_REUSEPORT}.
+ */
+public final class Listeners {
+
+  private static final long MAX_PAUSE_MS = 500;
+
+  private final Set<Listener> listeners = ConcurrentHashMap.newKeySet();
+  private final Set<TrackedServer> servers = ConcurrentHashMap.newKeySet();
+
+  Listeners() {}
+
+  /** Called by the transport before a server binds; ignores servers that belong to no actor. */
+  public static void configure(ServerBootstrap bootstrap) {
+    SupervisedVertx.currentActor()
+        .map(SupervisedActor::spawn)
+        .ifPresent(
+            spawn ->
+                bootstrap.handler(
+                    spawn.vertx().listeners()
+                    .new Listener(Vertx.currentContext().owner(), spawn.portGroup())));
+  }
+
+  void add(TrackedServer server) {
+    servers.removeIf(known -> !known.isListening());
+    servers.add(server);
+  }
+
+  /**
+   * Runs {@code removal}, which takes a server off its port, while no connection is accepted there:
+   * Vert.x would reset it. The socket is closed if no other server needs it.
+   */
+  void leave(int port, Duration linger, Supplier<Future<?>> removal) {
+    boolean needed =
+        servers.stream()
+            .anyMatch(other -> other.port() == port && !other.isDraining() && other.isListening());
+    List<Listener> sockets = listeners.stream().filter(listener -> listener.port == port).toList();
+    Promise<Void> removed = Promise.promise();
+    Future.join(
+            sockets.stream()
+                .map(socket -> socket.stopAccepting(linger, needed, removed.future()))
+                .toList())
+        .eventually(removal::get)
+        .onComplete(done -> removed.complete());
+  }
+
+  /** One listening socket; confined to the acceptor thread once it is bound. */
+  private final class Listener extends ChannelDuplexHandler {
+
+    private final Vertx vertx;
+    private final Optional<String> group;
+    private Channel channel;
+    private int port;
+    private int pauses;
+    private volatile Duration linger = Duration.ZERO;
+
+    Listener(Vertx vertx, Optional<String> group) {
+      this.vertx = vertx;
+      this.group = group;
+    }
+
+    @Override
+    public void bind(ChannelHandlerContext socket, SocketAddress address, ChannelPromise promise)
+        throws Exception {
+      channel = socket.channel();
+      if (address instanceof InetSocketAddress inet) {
+        book(inet.getPort())
+            .onComplete(
+                booked ->
+                    socket
+                        .bind(address)
+                        .addListener(bound -> onBound(inet, bound.cause(), promise)));
+      } else {
+        super.bind(socket, address, promise);
+      }
+    }
+
+    /** Without a booking the socket is exclusive, so the kernel reports any conflict. */
+    private Future<?> book(int wanted) {
+      if (group.isEmpty() || wanted == 0) {
+        return Future.succeededFuture();
+      }
+      Context blocking = Contexts.eventBus(vertx);
+      return blocking.executeBlocking(
+          () -> {
+            if (PortBookings.book(wanted, group.get())) {
+              channel
+                  .config()
+                  .setOption(NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT), true);
+              channel
+                  .closeFuture()
+                  .addListener(
+                      closed ->
+                          blocking.executeBlocking(
+                              Executors.callable(() -> PortBookings.release(wanted))));
+            }
+            return null;
+          });
+    }
+
+    private void onBound(InetSocketAddress address, Throwable failure, ChannelPromise promise) {
+      if (failure == null) {
+        port = ((InetSocketAddress) channel.localAddress()).getPort();
+        listeners.add(this);
+        channel.closeFuture().addListener(closed -> listeners.remove(this));
+        promise.setSuccess();
+      } else {
+        promise.setFailure(failure instanceof BindException ? explain(address, failure) : failure);
+      }
+    }
+
+    private static BindException explain(InetSocketAddress address, Throwable failure) {
+      String advice =
+          String.valueOf(failure.getMessage()).contains("in use")
+              ? "; choose another port: only the procs of one start-first mesh can share a port"
+              : "";
+      return new BindException(
+          "%s: %s:%s%s"
+              .formatted(failure.getMessage(), address.getHostString(), address.getPort(), advice));
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext socket, Object accepted) {
+      ((Channel) accepted).pipeline().addFirst(new LingeringShutdown(() -> linger));
+      socket.fireChannelRead(accepted);
+    }
+
+    Future<Void> stopAccepting(Duration lingerTime, boolean temporarily, Future<Void> until) {
+      linger = lingerTime;
+      Promise<Void> stopped = Promise.promise();
+      channel
+          .eventLoop()
+          .execute(
+              () -> {
+                if (temporarily) {
+                  pause(until);
+                } else {
+                  acceptAndClose();
+                }
+                stopped.complete();
+              });
+      return stopped.future();
+    }
+
+    private void pause(Future<Void> until) {
+      pauses++;
+      channel.config().setAutoRead(false);
+      Deadlines.within(vertx, Duration.ofMillis(MAX_PAUSE_MS), "removing a server", until)
+          .onComplete(
+              over ->
+                  channel.eventLoop().execute(() -> channel.config().setAutoRead(--pauses == 0)));
+    }
+
+    /** The kernel resets the connections that still wait in the socket's accept queue. */
+    private void acceptAndClose() {
+      if (channel.isActive()) {
+        channel
+            .config()
+            .<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator()
+            .maxMessagesPerRead(NetUtil.SOMAXCONN);
+        ((NioUnsafe) channel.unsafe()).read();
+        channel.unsafe().close(channel.unsafe().voidPromise());
+      }
+    }
+  }
+}

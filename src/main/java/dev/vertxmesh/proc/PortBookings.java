@@ -1,0 +1,94 @@
+package dev.vertxmesh.proc;
+
+import dev.vertxmesh.logging.StderrLogging;
+import dev.vertxmesh.process.UserDirectory;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+
+/**
+ * Books shared ports per mesh, across all hosts and clusters of this user on this machine. The
+ * kernel alone would let unrelated meshes split the connections of one port between them.
+ *
+ * <p>A booking is a shared lock on one byte of the port's empty file, at a position derived from
+ * the mesh's name, so it expires with its process. File locks belong to the JVM, hence the static
+ * state. Every call blocks.
+ */
+final class PortBookings {
+
+  private static final Logger LOG = StderrLogging.logger(PortBookings.class);
+  private static final Map<Integer, Booking> BOOKINGS = new HashMap<>();
+
+  private record Booking(String group, FileChannel file, AtomicInteger sockets) {}
+
+  private PortBookings() {}
+
+  /** Whether {@code group} may share the port; if so, {@link #release} must follow. */
+  static synchronized boolean book(int port, String group) {
+    Booking booking = BOOKINGS.computeIfAbsent(port, free -> acquire(port, group).orElse(null));
+    if (booking == null || !booking.group().equals(group)) {
+      return false;
+    }
+    booking.sockets().incrementAndGet();
+    return true;
+  }
+
+  static synchronized void release(int port) {
+    if (BOOKINGS.get(port).sockets().decrementAndGet() == 0) {
+      try {
+        BOOKINGS.remove(port).file().close();
+      } catch (IOException failure) {
+        LOG.warn("Cannot release the booking of port {}", port, failure);
+      }
+    }
+  }
+
+  private static Optional<Booking> acquire(int port, String group) {
+    try {
+      Path directory = UserDirectory.claim(Path.of(System.getProperty("java.io.tmpdir")));
+      Path path = UserDirectory.make(directory.resolve(".ports")).resolve(port + ".lock");
+      FileChannel file =
+          FileChannel.open(
+              path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+      boolean locked = false;
+      try {
+        locked = lock(file, position(group));
+        return locked
+            ? Optional.of(new Booking(group, file, new AtomicInteger()))
+            : Optional.empty();
+      } finally {
+        if (!locked) {
+          file.close();
+        }
+      }
+    } catch (IOException failure) {
+      LOG.warn("Cannot book port {}, so no other proc can share it: {}", port, failure.toString());
+      return Optional.empty();
+    }
+  }
+
+  private static long position(String group) {
+    return 2
+        + (UUID.nameUUIDFromBytes(group.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits()
+            >>> 2);
+  }
+
+  /** Locks {@code position} if no other is locked. Byte 0 lets one process look at a time. */
+  private static boolean lock(FileChannel file, long position) throws IOException {
+    FileLock turn = file.lock(0, 1, false);
+    try (turn;
+        FileLock before = file.tryLock(1, position - 1, false);
+        FileLock after = file.tryLock(position + 1, Long.MAX_VALUE - position - 1, false)) {
+      return before != null && after != null && file.tryLock(position, 1, true) != null;
+    }
+  }
+}

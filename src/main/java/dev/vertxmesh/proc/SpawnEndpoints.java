@@ -1,0 +1,81 @@
+package dev.vertxmesh.proc;
+
+import dev.vertxmesh.agent.Deadlines;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.settings.MeshSettings;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+
+/** The {@link Endpoints} of the actors of one spawn, by rank, and their health probes. */
+final class SpawnEndpoints {
+
+  private final AgentContext agent;
+  private final Optional<String> healthPath;
+  private final BiConsumer<Integer, Throwable> reporter;
+  private final Map<Integer, Endpoints> endpoints = new ConcurrentHashMap<>();
+  private final Map<Integer, HealthProbe> probes = new HashMap<>();
+  private final BitSet deployed = new BitSet();
+
+  SpawnEndpoints(
+      AgentContext agent, Optional<String> healthPath, BiConsumer<Integer, Throwable> reporter) {
+    this.agent = agent;
+    this.healthPath = healthPath;
+    this.reporter = reporter;
+  }
+
+  /** Creates them at first use. Unlike the other methods, it may be called on any thread. */
+  Endpoints of(int rank) {
+    return endpoints.computeIfAbsent(rank, this::create);
+  }
+
+  private Endpoints create(int rank) {
+    synchronized (deployed) {
+      return new Endpoints(deployed.get(rank), failure -> reporter.accept(rank, failure));
+    }
+  }
+
+  Map<Integer, Endpoints> existing(Ranks ranks) {
+    return endpoints.isEmpty()
+        ? Map.of()
+        : ranks.stream()
+            .filter(endpoints::containsKey)
+            .boxed()
+            .collect(Collectors.toMap(rank -> rank, endpoints::get));
+  }
+
+  /** Completes, on any thread, when a deployed actor serves requests and its health path passes. */
+  Future<?> ready(int rank) {
+    synchronized (deployed) {
+      deployed.set(rank);
+    }
+    Future<Void> serving =
+        endpoints.containsKey(rank) ? of(rank).ready() : Future.succeededFuture();
+    if (healthPath.isEmpty()) {
+      return serving;
+    }
+    HealthProbe probe = new HealthProbe(agent.vertx(), of(rank), healthPath.get());
+    probes.put(rank, probe);
+    // The cause must reach the controller before it gives up on the spawn.
+    Duration limit = Deadlines.forAnswers(agent.settings().get(MeshSettings.ACTOR_SPAWN_MAX_IDLE));
+    return Future.all(serving, probe.start(limit));
+  }
+
+  Optional<String> unhealthy() {
+    return probes.values().stream().flatMap(probe -> probe.failure().stream()).findFirst();
+  }
+
+  void stopProbes(Ranks ranks) {
+    List.copyOf(probes.keySet()).stream()
+        .filter(ranks::contains)
+        .map(probes::remove)
+        .forEach(HealthProbe::close);
+  }
+}
