@@ -140,6 +140,9 @@ final class SpawnCommand {
     @Option(names = "--worker", description = "Runs them on Vert.x worker threads.")
     private boolean worker;
 
+    @Option(names = "--virtual-threads", description = "Runs them on virtual threads (Java 21+).")
+    private boolean virtualThreads;
+
     @Option(
         names = "--on-escape",
         paramLabel = "<action>",
@@ -171,7 +174,18 @@ final class SpawnCommand {
       if (inbox != null) {
         body.put("inbox", inbox);
       }
-      return spawn("actors", actors, body.put("threading", worker ? "worker" : "event-loop"));
+      return spawn("actors", actors, body.put("threading", threading()));
+    }
+
+    private String threading() {
+      if (worker && virtualThreads) {
+        throw new IllegalArgumentException(
+            "--worker and --virtual-threads exclude each other; choose one");
+      }
+      if (virtualThreads) {
+        return "virtual-thread";
+      }
+      return worker ? "worker" : "event-loop";
     }
   }
 

@@ -33,7 +33,9 @@ final class ActorCodecs {
       throws ReflectiveOperationException {
     MessageCodec<?, ?> codec = (MessageCodec<?, ?>) arguments[arguments.length - 1];
     Object key = arguments.length > 1 ? arguments[0] : codec.name();
-    if (registrations.containsKey(key) && registrations.get(key).users().isEmpty()) {
+    if (caller().isPresent()
+        && registrations.containsKey(key)
+        && registrations.get(key).users().isEmpty()) {
       remove(key);
     }
     if (!registrations.containsKey(key) || registrations.get(key).codecType() != codec.getClass()) {
@@ -42,11 +44,9 @@ final class ActorCodecs {
     }
     Set<Context> users = registrations.get(key).users();
     caller()
+        .filter(users::add)
         .ifPresent(
-            user -> {
-              users.add(user);
-              user.closeFuture().future().onComplete(undeployed -> users.remove(user));
-            });
+            user -> user.closeFuture().future().onComplete(undeployed -> users.remove(user)));
     return bus;
   }
 

@@ -286,6 +286,10 @@ final class ClientCommandsTest {
             "meshes {\"on\":\"m\",\"type\":\"com.acme.Score\",\"config\":{},"
                 + "\"on-escape\":\"report\",\"threading\":\"event-loop\",\"mesh\":\"s\","
                 + "\"kind\":\"actors\",\"extent\":\"actors=1\",\"restart\":\"never\"}");
+    assertThat(api.run("spawn", "actors", "s", actor, "--on", "m", "--virtual-threads")).isZero();
+    assertThat(api.requests).last().asString().contains("virtual-thread");
+    assertThat(api.run("spawn", "actors", "s", actor, "--on", "m", "--virtual-threads", "--worker"))
+        .isEqualTo(2);
   }
 
   @Test
