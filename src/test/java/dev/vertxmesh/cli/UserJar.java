@@ -44,9 +44,15 @@ final class UserJar {
 
   /** Compiles the verticle and packs it. */
   static Path in(Path folder) throws IOException {
-    Path source = folder.resolve("ScoreVerticle.java");
-    Path classes = Files.createDirectories(folder.resolve("classes"));
-    Files.writeString(source, SOURCE);
+    return pack(
+        compile(folder.resolve("ScoreVerticle.java"), SOURCE, folder.resolve("classes")),
+        folder.resolve("score.jar"));
+  }
+
+  /** Writes {@code text} to {@code source}, and returns the directory of its classes. */
+  static Path compile(Path source, String text, Path classes) throws IOException {
+    Files.createDirectories(classes);
+    Files.writeString(source, text);
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
       String vertx =
@@ -58,10 +64,10 @@ final class UserJar {
                   .call())
           .isTrue();
     }
-    return pack(classes, folder.resolve("score.jar"));
+    return classes;
   }
 
-  private static Path pack(Path classes, Path jar) throws IOException {
+  static Path pack(Path classes, Path jar) throws IOException {
     try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar));
         Stream<Path> files = Files.walk(classes)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
