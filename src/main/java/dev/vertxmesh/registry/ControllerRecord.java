@@ -4,6 +4,7 @@ import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.Term;
 import io.vertx.core.json.JsonObject;
+import java.util.Objects;
 
 /**
  * What another host needs to take over the controller of a mesh.
@@ -14,18 +15,19 @@ import io.vertx.core.json.JsonObject;
  * @param generation rises with every change that must be durable; 0 in records of older versions
  */
 public record ControllerRecord(
-    String mesh, long epoch, long takeovers, SpawnMesh order, JsonObject state, long generation) {
+    String mesh, long epoch, long takeovers, SpawnMesh order, JsonObject state, Long generation) {
 
   public ControllerRecord {
     NameRules.require("mesh", mesh);
     RecordMap.require("order", order);
     RecordMap.require("state", state);
+    generation = Objects.requireNonNullElse(generation, 0L);
   }
 
   /** A record of generation 0. */
   public ControllerRecord(
       String mesh, long epoch, long takeovers, SpawnMesh order, JsonObject state) {
-    this(mesh, epoch, takeovers, order, state, 0);
+    this(mesh, epoch, takeovers, order, state, 0L);
   }
 
   public boolean isPersistent() {
