@@ -224,4 +224,15 @@ class MessagingTest extends MessagingFixture {
     await(actors.stop("done"));
     assertThat(await(asked)).isEqualTo("last");
   }
+
+  @Test
+  @DisplayName("a paused consumer keeps every cast that its inbox has accepted")
+  void pausedConsumer() {
+    ActorMesh actors = spawn(1, spec -> spec.inbox(5000));
+    await(actors.askAll("", doing("pause")));
+    await(Future.all(sendEach(0, 3000, n -> actors.cast(0, n))));
+    assertThat(RECEIVED).isEmpty();
+    receiver.eventBus().publish("resume", null);
+    assertReceivedOnceInOrder(3000);
+  }
 }
