@@ -45,7 +45,8 @@ public final class Bench {
           new AskJob());
 
   /** Those that run only when they are named. */
-  static final List<Job> MORE = List.of(new LimitsJob(), new KeysJob(), new PeersJob());
+  static final List<Job> MORE =
+      List.of(new HttpJob(), new LimitsJob(), new KeysJob(), new PeersJob());
 
   /** Of two jobs at a time one mostly waits; then figures say nothing of speed. */
   private static final int QUICK_LANES = 2;
@@ -61,7 +62,8 @@ public final class Bench {
       Measures how fast a mesh is, each figure beside what bare Vert.x or the JVM takes for the
       same in the same run. A missed target is shown, and fails nothing. Without jobs it runs J1 to
       J12, which takes half an hour; --quick shows only that they run. PEERS measures the same
-      with Apache Pekko. --json prints JSON. The report is left in target/bench.""";
+      with Apache Pekko. J17 measures the HTTP throughput of a service. --json prints JSON.
+      The report is left in target/bench.""";
 
   private Bench() {}
 

@@ -76,7 +76,10 @@ enum Goal {
   /** Asks of 100 B per second, one at a time: over bare requests. */
   J12_SERIAL(Target.ratioAtLeast(0.8)),
   /** Asks of 64 KiB per second, 16 in flight: over bare requests. */
-  J12_LARGE(Target.ratioAtLeast(0.8));
+  J12_LARGE(Target.ratioAtLeast(0.8)),
+
+  /** HTTP requests per second of a deployed verticle: over the same jar under java -jar. */
+  J17_RATE(Target.ratioAtLeast(0.95));
 
   private final Target.Kind kind;
   private final Target.Basis basis;

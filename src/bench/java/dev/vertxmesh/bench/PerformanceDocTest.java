@@ -9,6 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
+import java.util.function.ToDoubleFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.DisplayName;
@@ -30,6 +32,12 @@ class PerformanceDocTest {
 
       | median | vertx-mesh | Pekko |
       | --- | ---: | ---: |
+      """;
+  private static final String THROUGHPUT_HEAD =
+      """
+
+      | load | by | per second | ratio | p99 | CPU time each |
+      | --- | --- | ---: | ---: | ---: | ---: |
       """;
   private static final List<ForUsers> FOR_USERS =
       List.of(
@@ -84,8 +92,41 @@ class PerformanceDocTest {
               .reduce((above, below) -> above + below)
               .map(rows -> PEERS_HEAD + rows + "\n")
               .orElse("");
+      case "J12" -> throughput(runs.of(block), "`eventBus().request`");
+      case "J17" -> throughput(runs.of(block), "`java -jar`");
       default -> throw new IllegalArgumentException("no figures are called " + block);
     };
+  }
+
+  /** A row for each contender, below a row for the floor of its load. */
+  private static String throughput(List<Measured> figures, String floor) {
+    StringBuilder table = new StringBuilder(THROUGHPUT_HEAD);
+    String load = "";
+    for (int first = 0; first + 3 <= figures.size(); first += 3) {
+      List<Measured> contender = figures.subList(first, first + 3);
+      List<String> names = List.of(contender.get(0).metric().split(": |, rate", -1));
+      if (!load.equals(names.get(0))) {
+        load = names.get(0);
+        table.append(throughputRow(load, floor, contender, Measured::floor));
+      }
+      table.append(throughputRow("", names.get(1), contender, Measured::value));
+    }
+    return figures.isEmpty() ? "\nNot measured yet.\n\n" : table + "\n";
+  }
+
+  /** The figures are the rate, the p99 and the CPU time, as {@link Throughput} reports them. */
+  private static String throughputRow(
+      String load, String way, List<Measured> figures, ToDoubleFunction<Measured> side) {
+    double rate = side.applyAsDouble(figures.get(0));
+    return String.format(
+        Locale.ROOT,
+        "| %s | %s | %,.0f | %.2f | %s | %s |%n",
+        load,
+        way,
+        rate,
+        rate / figures.get(0).floor(),
+        text(side.applyAsDouble(figures.get(1)), "µs"),
+        text(side.applyAsDouble(figures.get(2)), "µs"));
   }
 
   private static String besidePekko(Measured figure) {
