@@ -19,6 +19,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -68,7 +70,7 @@ public final class BusyDayMain {
     await(actors.stop("enough"));
   }
 
-  /** A verticle that blocks its loop for a moment as it starts. */
+  /** Blocks its loop briefly as it starts, in a task that a thread pool runs in the caller. */
   public static final class Sleeper extends VerticleBase {
 
     /** How a stack names its blocking call. */
@@ -76,7 +78,12 @@ public final class BusyDayMain {
 
     @Override
     public Future<?> start() throws Exception {
-      boolean woken = new CountDownLatch(1).await(300, TimeUnit.MILLISECONDS);
+      ThreadPoolExecutor rejecting =
+          new ThreadPoolExecutor(
+              0, 1, 0, TimeUnit.SECONDS, new SynchronousQueue<>(), (task, pool) -> task.run());
+      rejecting.shutdown();
+      boolean woken =
+          rejecting.submit(() -> new CountDownLatch(1).await(300, TimeUnit.MILLISECONDS)).get();
       return woken ? Future.failedFuture("nobody wakes it") : Future.succeededFuture();
     }
   }

@@ -13,6 +13,7 @@ import java.util.Queue;
 import java.util.Timer;
 import java.util.TimerTask;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import reactor.blockhound.BlockHound;
@@ -74,8 +75,9 @@ public final class EventLoopGuard implements BlockHoundIntegration {
 
   /**
    * Random numbers come from a device that does not wait; classes and log lines are the platform's
-   * to load and to write where they are needed; the lock of Vert.x's own queue of blocking work is
-   * held while a task is put into it, and no longer.
+   * to load and to write where they are needed; the locks of the queues of blocking work, ordered
+   * and unordered, are held only while a task is added or taken. A pool that rejects a task may run
+   * it in the caller, so that path stays guarded.
    */
   @Override
   public void applyTo(BlockHound.Builder builder) {
@@ -89,6 +91,8 @@ public final class EventLoopGuard implements BlockHoundIntegration {
             others -> others.or(thread -> thread.getName().startsWith(LOOP)))
         .allowBlockingCallsInside("java.util.UUID", "randomUUID")
         .allowBlockingCallsInside("io.vertx.core.impl.TaskQueue", "execute")
+        .allowBlockingCallsInside(ThreadPoolExecutor.class.getName(), "execute")
+        .disallowBlockingCallsInside(ThreadPoolExecutor.class.getName(), "reject")
         .allowBlockingCallsInside("ch.qos.logback.classic.Logger", "callAppenders")
         .blockingMethodCallback(method -> unwritten.add(method + " by " + frames()));
   }
