@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** A page of the documentation, for tests that keep it true. */
 public final class MarkdownPage {
@@ -39,6 +40,23 @@ public final class MarkdownPage {
   public static MarkdownPage of(String file) {
     Path path = Path.of(file);
     return new MarkdownPage(path, read(path));
+  }
+
+  /** Returns the README, the changelog and every page under {@code docs}. */
+  public static List<MarkdownPage> all() {
+    try (Stream<Path> docs = Files.walk(Path.of("docs"))) {
+      return Stream.concat(
+              Stream.of("README.md", "CHANGELOG.md"), docs.map(Path::toString).sorted())
+          .filter(file -> file.endsWith(".md"))
+          .map(MarkdownPage::of)
+          .toList();
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
+  }
+
+  public Path file() {
+    return file;
   }
 
   /** All of it. */

@@ -20,22 +20,28 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @DisplayName("README.md and docs say what there is")
 class ReadmeTest {
 
   private static final Path EXAMPLES = Path.of("src", "test", "java", "examples");
   private static final Path VERBS = Path.of("src", "main", "java", "dev", "vertxmesh", "cli");
+  private static final Path README = Path.of("README.md");
   private static final Path LIBRARY = Path.of("docs", "library.md");
   private static final Pattern REGION =
       Pattern.compile("^ *// tag::([\\w-]+)\\[]\\n(.*?)^ *// end::\\1\\[]", allLines());
   private static final Pattern VERB = Pattern.compile("name = \"([a-z]+)\"");
   private static final Pattern CALL = Pattern.compile("launcher/mesh ([a-z]+)");
   private static final Pattern ROUTE = Pattern.compile("(api|health)/");
+  private static final Pattern RANKS = Pattern.compile("[a-z]+/[0-9-]+");
   private static final Pattern FILE =
       Pattern.compile("(?<![\\w:/.{\"-])(?:\\./)?((?:[\\w.-]+/)+[\\w.-]+)");
   private static final Pattern LINK = Pattern.compile("]\\((?!http)([^)#]*)(?:#([\\w-]+))?\\)");
   private static final Pattern CLASS = Pattern.compile("\\b(?:[a-z]+\\.)+[A-Z]\\w+");
+  private static final Pattern PAGE = Pattern.compile("docs/[\\w/-]+\\.md");
+  private static final Pattern TYPE = Pattern.compile("`([A-Z][a-z]\\w+)[`.]");
   private static final Pattern SHORT_NAME = Pattern.compile("mesh:[a-z]+");
 
   private static int allLines() {
@@ -68,6 +74,7 @@ class ReadmeTest {
     assertThat(files)
         .filteredOn(
             file -> !file.equals("target/vertx-mesh.jar") && !ROUTE.matcher(file).lookingAt())
+        .filteredOn(file -> !RANKS.matcher(file).matches())
         .allSatisfy(file -> assertThat(Path.of(file)).exists());
   }
 
@@ -85,6 +92,58 @@ class ReadmeTest {
         }
       }
     }
+  }
+
+  @Test
+  @DisplayName("the README links to every page")
+  void index() {
+    List<Path> linked = found(PAGE, read(README)).stream().map(Path::of).toList();
+    assertThat(pageFiles()).filteredOn(page -> page.startsWith("docs")).isSubsetOf(linked);
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "rolling update, rolling-updates",
+    "rollback, rolling-updates",
+    "failover, high-availability",
+    "quorum, high-availability",
+    "high availability, high-availability",
+    "graceful, graceful-shutdown",
+    "backpressure, messaging",
+    "mutual TLS, security",
+    "cluster singleton, cluster-singleton"
+  })
+  @DisplayName("a standard term leads from the README to its page")
+  void terms(String term, String name) {
+    String page = "docs/" + name + ".md";
+    assertThat(read(README).lines())
+        .anySatisfy(
+            row -> assertThat(row).startsWith("|").contains(page).containsIgnoringCase(term));
+    assertThat(read(Path.of(page))).containsIgnoringCase(term);
+  }
+
+  @Test
+  @DisplayName("each page that the sources or the archive refer to exists")
+  void referencedPages() {
+    List<String> texts = new ArrayList<>(sources(Path.of("src", "main", "java")));
+    texts.add(read(Path.of("src", "dist", "mesh.properties")));
+    texts.add(read(Path.of("src", "dist", "vertx-mesh.service")));
+    assertThat(texts)
+        .flatMap(text -> found(PAGE, text))
+        .isNotEmpty()
+        .allSatisfy(page -> assertThat(Path.of(page)).exists());
+  }
+
+  @Test
+  @DisplayName("each type that the architecture page names exists")
+  void architecture() {
+    Pattern declaration = Pattern.compile("(?:class|interface|record|enum) ([A-Z]\\w+)");
+    Set<String> declared = new TreeSet<>();
+    sources(Path.of("src")).forEach(source -> declared.addAll(found(declaration, source)));
+    assertThat(found(TYPE, read(Path.of("docs", "architecture.md"))))
+        .isNotEmpty()
+        .filteredOn(type -> !declared.contains(type))
+        .isEmpty();
   }
 
   @Test
@@ -127,17 +186,11 @@ class ReadmeTest {
   }
 
   private static List<MarkdownPage> pages() {
-    return pageFiles().stream().map(Path::toString).map(MarkdownPage::of).toList();
+    return MarkdownPage.all();
   }
 
   private static List<Path> pageFiles() {
-    List<Path> pages = new ArrayList<>(List.of(Path.of("README.md")));
-    try (Stream<Path> files = Files.list(Path.of("docs"))) {
-      files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException(unreadable);
-    }
-    return pages;
+    return pages().stream().map(MarkdownPage::file).toList();
   }
 
   private static List<String> headings(Path page) {

@@ -14,22 +14,19 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@DisplayName("each page of docs/how-to does what it says, command by command")
+@DisplayName("each tutorial does what it says, command by command")
 class HowToIT {
 
   @TempDir Path folder;
 
-  static List<Path> pages() throws IOException {
-    try (Stream<Path> pages = Files.list(Path.of("docs", "how-to"))) {
-      return pages.sorted().toList();
-    }
+  static List<Path> pages() {
+    return List.of(Path.of("docs", "getting-started.md"), Path.of("docs", "http-tutorial.md"));
   }
 
   @ParameterizedTest(name = "{0}")
