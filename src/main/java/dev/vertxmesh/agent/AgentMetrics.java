@@ -45,6 +45,12 @@ public interface AgentMetrics extends Shareable {
   /** An agent has compared the registry with itself, and {@code corrected} so many entries. */
   default void reconciled(int corrected) {}
 
+  /** The actor with that inbox address is about to start; an earlier instance may still run. */
+  default void actorStarting(String address) {}
+
+  /** The actor with that inbox address has stopped. */
+  default void actorStopped(String address) {}
+
   interface ControllerMetrics {
 
     ControllerMetrics NONE = new ControllerMetrics() {};

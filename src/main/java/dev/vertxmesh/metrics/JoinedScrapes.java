@@ -1,15 +1,21 @@
 package dev.vertxmesh.metrics;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
-/** Several answers to Prometheus as one: what has one name stands together, under one heading. */
+/**
+ * Joins several scrapes into one, with one heading for each metric family. Prometheus rejects
+ * duplicate series, so the first scrape that has a series wins.
+ */
 public final class JoinedScrapes {
 
   private static final String HEADING = "# ";
 
   private final Map<String, StringBuilder> families = new LinkedHashMap<>();
+  private final Set<String> series = new HashSet<>();
 
   private JoinedScrapes() {}
 
@@ -35,6 +41,8 @@ public final class JoinedScrapes {
         if (!isNew) {
           continue;
         }
+      } else if (!series.add(line.substring(0, line.lastIndexOf(' ') + 1))) {
+        continue;
       }
       family.append(line).append('\n');
     }

@@ -1,14 +1,17 @@
 package dev.vertxmesh.metrics;
 
+import dev.vertxmesh.agent.AgentMetrics;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.spi.VertxMetricsFactory;
 import io.vertx.micrometer.MicrometerMetricsFactory;
 import io.vertx.micrometer.MicrometerMetricsOptions;
 import io.vertx.micrometer.backends.BackendRegistries;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
@@ -20,6 +23,7 @@ public final class ProcMetrics {
 
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+  private final ActorGauges gauges = new ActorGauges(registry);
 
   /** Each series says which proc it is of. */
   public ProcMetrics(String cluster, String mesh, int rank) {
@@ -33,21 +37,28 @@ public final class ProcMetrics {
     return new MicrometerMetricsFactory(registry);
   }
 
+  /** Follows the actors of that proc; call it before any starts. */
+  public void install(Vertx vertx) {
+    AgentMetrics.install(vertx, gauges);
+  }
+
   /** Shows what waits for actors, and what was refused because they were busy. */
   public void showInboxes(LongSupplier waiting, LongSupplier refused) {
     Gauge.builder(MeshMetric.WAITING.id(), waiting, LongSupplier::getAsLong)
         .description(MeshMetric.WAITING.meaning())
         .strongReference(true)
         .register(registry);
-    FunctionCounter.builder(MeshMetric.REFUSED.id(), refused, LongSupplier::getAsLong)
+    // A function counter holds its object weakly, and its function strongly.
+    FunctionCounter.builder(MeshMetric.REFUSED.id(), registry, any -> refused.getAsLong())
         .description(MeshMetric.REFUSED.meaning())
         .register(registry);
   }
 
   /** All that this JVM counts, as Prometheus reads it; empty if it is no proc that counts. */
-  public static Optional<String> scrape() {
+  public static Optional<String> scrape(Vertx vertx) {
+    String retired = AgentMetrics.of(vertx) instanceof ActorGauges gauges ? gauges.scrape() : "";
     return BackendRegistries.getDefaultNow() instanceof PrometheusMeterRegistry counting
-        ? Optional.of(counting.scrape())
+        ? Optional.of(JoinedScrapes.join(List.of(counting.scrape(), retired)))
         : Optional.empty();
   }
 }

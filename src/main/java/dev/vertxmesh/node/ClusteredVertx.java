@@ -181,15 +181,20 @@ public final class ClusteredVertx {
   static Future<Vertx> attach(
       ClusterOptions options, ClusterManager manager, Optional<ProcMetrics> metrics) {
     return build(
-        options,
-        vertx -> {
-          vertx.setMetricsOptions(new MetricsOptions().setEnabled(true));
-          Inboxes inboxes = new Inboxes(metrics.map(counting -> counting.countVertx(vertx)));
-          metrics.ifPresent(counting -> counting.showInboxes(inboxes::total, inboxes::refused));
-          return Optional.of(inboxes);
-        },
-        options.keys.map(KeyFile::read),
-        manager);
+            options,
+            vertx -> {
+              vertx.setMetricsOptions(new MetricsOptions().setEnabled(true));
+              Inboxes inboxes = new Inboxes(metrics.map(counting -> counting.countVertx(vertx)));
+              metrics.ifPresent(counting -> counting.showInboxes(inboxes::total, inboxes::refused));
+              return Optional.of(inboxes);
+            },
+            options.keys.map(KeyFile::read),
+            manager)
+        .map(
+            vertx -> {
+              metrics.ifPresent(counting -> counting.install(vertx));
+              return vertx;
+            });
   }
 
   /**

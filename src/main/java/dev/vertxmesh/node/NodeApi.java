@@ -17,6 +17,7 @@ import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.quorum.NodeQuorum;
+import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.settings.AdminSettings;
@@ -30,6 +31,7 @@ import io.vertx.ext.web.Router;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -97,7 +99,7 @@ final class NodeApi {
         .mapEmpty();
   }
 
-  /** What this node counts, and what its procs count if they do. */
+  /** The metrics of this node and its procs. Of two procs with one rank, the newer one wins. */
   private Future<String> scrape(MeshMetrics metrics, Vertx vertx, String host) {
     Future<String> own = metrics.scrape(vertx);
     if (!settings.get(MeshSettings.PROC_METRICS)) {
@@ -113,6 +115,7 @@ final class NodeApi {
                 Future.join(
                         procs.stream()
                             .filter(proc -> proc.host().equals(host))
+                            .sorted(Comparator.comparingLong(ProcRecord::incarnation).reversed())
                             .map(
                                 proc ->
                                     client.ask(

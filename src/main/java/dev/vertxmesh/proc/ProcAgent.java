@@ -306,7 +306,7 @@ public final class ProcAgent extends AgentVerticle {
             new ProcState(
                 proc(),
                 inboxes.backlogs(),
-                question.metrics() ? ProcMetrics.scrape() : Optional.empty(),
+                question.metrics() ? ProcMetrics.scrape(vertx) : Optional.empty(),
                 traffic),
         false);
   }

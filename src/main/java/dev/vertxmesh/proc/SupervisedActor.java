@@ -1,5 +1,6 @@
 package dev.vertxmesh.proc;
 
+import dev.vertxmesh.agent.AgentMetrics;
 import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ServiceDefinition;
@@ -55,6 +56,7 @@ final class SupervisedActor implements Deployable {
     context.exceptionHandler(failure -> actors.onEscape(rank, failure));
     identify(context);
     actors.onStart(rank, context);
+    meters().ifPresent(meters -> meters.actorStarting(actors.address(rank)));
     verticle = actors.type().create();
     Future<?> started = actors.vertx().start(verticle, context);
     if (started == null) {
@@ -91,7 +93,13 @@ final class SupervisedActor implements Deployable {
     }
     Future<?> outcome = stopped == null ? returnedNull("stop") : stopped;
     actors.onStopCalled(rank, outcome);
+    meters()
+        .ifPresent(meters -> outcome.onComplete(done -> meters.actorStopped(actors.address(rank))));
     return actors.untilAbandoned(rank, outcome);
+  }
+
+  private Optional<AgentMetrics> meters() {
+    return Optional.of(AgentMetrics.of(context.owner())).filter(any -> any != AgentMetrics.NONE);
   }
 
   private Future<?> returnedNull(String method) {

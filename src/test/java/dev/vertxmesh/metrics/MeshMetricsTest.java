@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -84,11 +85,16 @@ class MeshMetricsTest {
   }
 
   private static String ofProc(int rank) {
+    return ofProc(rank, 2);
+  }
+
+  private static String ofProc(int rank, long refused) {
     VertxOptions options = new VertxOptions();
     ProcMetrics counting = new ProcMetrics("shop", "workers", rank);
     Vertx proc = Vertx.builder().withMetrics(counting.countVertx(options)).with(options).build();
-    counting.showInboxes(() -> 70, () -> 2);
-    String text = ProcMetrics.scrape().orElseThrow();
+    counting.showInboxes(() -> 70, new AtomicLong(refused)::get);
+    System.gc();
+    String text = ProcMetrics.scrape(proc).orElseThrow();
     await(proc.close());
     return text.lines()
         .filter(line -> line.contains("vertx_mesh_"))
@@ -104,6 +110,14 @@ class MeshMetricsTest {
     assertThat(page.value("vertx_mesh_proc_waiting", labels)).isEqualTo(70);
     assertThat(page.value("vertx_mesh_proc_refused_total", labels)).isEqualTo(2);
     assertThat(JoinedScrapes.join(List.of(ofProc(3), ofProc(4))).split("# TYPE", -1)).hasSize(3);
+  }
+
+  @Test
+  @DisplayName("two procs of one rank, as during a rolling update, yield each series once")
+  void overlappingProcs() {
+    Exposition page = new Exposition(JoinedScrapes.join(List.of(ofProc(3, 5), ofProc(3, 900))));
+    String[] labels = {"cluster", "shop", "mesh", "workers", "rank", "3"};
+    assertThat(page.value("vertx_mesh_proc_refused_total", labels)).isEqualTo(5);
   }
 
   @Test
