@@ -271,7 +271,7 @@ public final class ClusteredVertx {
     metrics.apply(vertx).ifPresent(builder::withMetrics);
     if (options.tracing) {
       try {
-        Tracing.install(builder, vertx);
+        Tracing.install(builder, vertx, manager instanceof AttachedClusterManager);
       } catch (NoClassDefFoundError missing) {
         throw new IllegalArgumentException(
             MeshSettings.TRACING + " needs io.vertx:vertx-opentelemetry on the class path",

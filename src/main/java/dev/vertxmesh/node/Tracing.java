@@ -1,9 +1,12 @@
 package dev.vertxmesh.node;
 
 import dev.vertxmesh.agent.Traces;
+import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.ActorAddress;
 import io.opentelemetry.api.GlobalOpenTelemetry;
+import io.opentelemetry.sdk.OpenTelemetrySdk;
+import io.opentelemetry.sdk.autoconfigure.AutoConfiguredOpenTelemetrySdk;
 import io.vertx.core.Context;
 import io.vertx.core.VertxBuilder;
 import io.vertx.core.VertxOptions;
@@ -16,8 +19,14 @@ import io.vertx.core.tracing.TracingOptions;
 import io.vertx.core.tracing.TracingPolicy;
 import io.vertx.tracing.opentelemetry.OpenTelemetryOptions;
 import io.vertx.tracing.opentelemetry.OpenTelemetryTracingFactory;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map.Entry;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import org.slf4j.Logger;
 
 /**
  * Traces requests by OpenTelemetry, as Vert.x does, with the names of meshes for what goes to
@@ -28,15 +37,80 @@ final class Tracing implements VertxTracerFactory {
   /** Has OpenTelemetry read its usual variables, {@code OTEL_…}, unless the application set it. */
   private static final String AUTOMATIC = "otel.java.global-autoconfigure.enabled";
 
+  private static final String PROTOCOL = "otel.exporter.otlp.protocol";
+  private static final String AUTOCONFIGURE =
+      "io/opentelemetry/sdk/autoconfigure/AutoConfiguredOpenTelemetrySdk.class";
+
+  /** Where versions of OpenTelemetry look for a gRPC client. */
+  private static final List<String> GRPC_SENDERS =
+      List.of(
+          "META-INF/services/io.opentelemetry.exporter.internal.grpc.GrpcSenderProvider",
+          "META-INF/services/io.opentelemetry.sdk.common.export.GrpcSenderProvider");
+
+  private static final Duration FLUSH_LIMIT = Duration.ofSeconds(3);
+  private static final Logger LOG = StderrLogging.logger(Tracing.class);
+
   private Tracing() {}
 
-  static void install(VertxBuilder builder, VertxOptions options) {
+  /** Installs the tracer; only a proc can be sure that no application has set OpenTelemetry up. */
+  static void install(VertxBuilder builder, VertxOptions options, boolean isProc) {
+    preferHttp();
     if (System.getProperty(AUTOMATIC) == null) {
-      System.setProperty(AUTOMATIC, "true");
+      if (isProc && isOnClassPath(AUTOCONFIGURE)) {
+        OwnSdk.start()
+            .ifPresent(
+                flush -> Runtime.getRuntime().addShutdownHook(new Thread(flush, "mesh-traces")));
+      } else {
+        System.setProperty(AUTOMATIC, "true");
+      }
     }
     options.setTracingOptions(new OpenTelemetryOptions());
     builder.withTracer(new Tracing());
     Traces.begin();
+  }
+
+  /** OpenTelemetry defaults to gRPC, and exports nothing if it has no client for that. */
+  static void preferHttp() {
+    if (System.getProperty(PROTOCOL, System.getenv("OTEL_EXPORTER_OTLP_PROTOCOL")) == null
+        && GRPC_SENDERS.stream().noneMatch(Tracing::isOnClassPath)) {
+      System.setProperty(PROTOCOL, "http/protobuf");
+    }
+  }
+
+  private static boolean isOnClassPath(String resource) {
+    return Tracing.class.getClassLoader().getResource(resource) != null;
+  }
+
+  /**
+   * The SDK without its shutdown hook, which waits as long for an unresponsive collector as a host
+   * waits for its proc. A class of its own, because the SDK is optional.
+   */
+  static final class OwnSdk {
+
+    private OwnSdk() {}
+
+    /** Sets the global OpenTelemetry, and returns what exports the last spans before the exit. */
+    static Optional<Runnable> start() {
+      try {
+        OpenTelemetrySdk sdk =
+            AutoConfiguredOpenTelemetrySdk.builder()
+                .disableShutdownHook()
+                .setResultAsGlobal()
+                .build()
+                .getOpenTelemetrySdk();
+        return Optional.of(() -> flush(sdk));
+      } catch (RuntimeException invalid) {
+        LOG.error("cannot configure OpenTelemetry from the OTEL_ variables", invalid);
+        return Optional.empty();
+      }
+    }
+
+    /** On another thread, because the shutdown of the metric reader blocks by itself. */
+    private static void flush(OpenTelemetrySdk sdk) {
+      CompletableFuture.runAsync(sdk::close, task -> new Thread(task).start())
+          .completeOnTimeout(null, FLUSH_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+          .join();
+    }
   }
 
   @Override
