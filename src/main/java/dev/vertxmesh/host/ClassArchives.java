@@ -61,7 +61,12 @@ final class ClassArchives {
           "25-99:-XX:AOTCache=%s",
           "25-99:-Xlog:aot=off");
 
-  private static final List<String> SMALL = List.of("-Xms16m", "-Xmx128m", "-XX:-AlwaysPreTouch");
+  /**
+   * The maker leaves its heap untouched, but keeps the size: from 32 GB a JVM has no compressed
+   * pointers, and ignores an archive that was written with them.
+   */
+  private static final String UNTOUCHED_HEAP = "-XX:-AlwaysPreTouch";
+
   private static final String AGENT = "(\\$\\{hidden})?-(java)?agent.*";
   private static final String CHOSEN_BY_USER = "(?s).*-X\\S*(share:|Archive|AOT).*";
   private static final String NAME = "class-archive";
@@ -227,7 +232,7 @@ final class ClassArchives {
     List<String> words = new ArrayList<>(with(MAKE, part, plan).command());
     words.removeIf(word -> word.matches(AGENT));
     words.set(words.indexOf("-cp") + 1, String.join(File.pathSeparator, jars(plan)));
-    words.addAll(words.indexOf("-cp"), SMALL);
+    words.add(words.indexOf("-cp"), UNTOUCHED_HEAP);
     ProcBootstrap proc = ProcBootstrap.from(plan.environment());
     Map<String, String> settings = new HashMap<>(proc.settings());
     settings.put(MeshSettings.PROCESS_TERMINATE_TIMEOUT.name(), LIMIT.toSeconds() + "s");

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @DisplayName("the archive of the classes of procs")
@@ -29,14 +30,17 @@ class ClassArchivesIT {
 
   @TempDir private Path directory;
 
-  static List<String> javas() {
-    return LocalHosts.JAVAS;
+  /** Each Java with its default heap, and one with a heap too large for compressed pointers. */
+  static Stream<Arguments> javas() {
+    return Stream.concat(
+        LocalHosts.JAVAS.stream().map(java -> Arguments.of(java, "")),
+        Stream.of(Arguments.of(LocalHosts.JAVAS.get(0), " -Xmx40g")));
   }
 
   @ParameterizedTest
   @MethodSource("javas")
   @DisplayName("an idle host makes one, the next procs use it, and a damaged one harms none")
-  void archive(String java) throws IOException {
+  void archive(String java, String heap) throws IOException {
     String port = Integer.toString(RealCluster.freePorts(1));
     Map<String, String> settings =
         Map.of(
@@ -56,7 +60,9 @@ class ClassArchivesIT {
     System.setProperty("java.class.path", jars(classPath));
     try (TestJvm host =
         TestJvm.host(
-                directory, settings, List.of("env", "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1"))
+                directory,
+                settings,
+                List.of("env", "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1" + heap))
             .awaitUp()) {
       host.spawnProcs("first", 1, Optional.empty());
       eventually(() -> assertThat(archives()).hasSize(1));
