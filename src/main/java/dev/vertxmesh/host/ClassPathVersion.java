@@ -7,9 +7,11 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -50,22 +52,44 @@ record ClassPathVersion(String entry, List<String> elements) {
         && Files.exists(file);
   }
 
-  /** For people: the entry and its newest file, as {@code scores: v2/scores.jar of …}. Blocks. */
-  String describe() throws IOException {
+  /**
+   * For people: the entry, its newest file, and a hash of all its files, as {@code scores:
+   * v2/scores.jar of …, sha256 …}. Reproducible builds give all versions the same time. Blocks.
+   *
+   * @param hashes the last hash of each entry, so that a restart does not read the files again
+   */
+  String describe(Map<String, Hash> hashes) throws IOException {
     List<Newest> all = new ArrayList<>();
+    List<Path> contents = new ArrayList<>();
+    List<Map<String, Object>> stamps = new ArrayList<>();
     for (String element : elements) {
       Path path = Path.of(element);
       if (!Files.exists(path)) {
         continue;
       }
       try (Stream<Path> files = Files.walk(path)) {
-        for (Path file : files.filter(Files::isRegularFile).toList()) {
+        for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
           all.add(new Newest(nameOf(path, file), Files.getLastModifiedTime(file).toInstant()));
+          if (Files.isReadable(file)) {
+            contents.add(file);
+            stamps.add(Files.readAttributes(file, "unix:fileKey,size,ctime"));
+          }
         }
       }
     }
-    return entry + all.stream().max(Newest.ORDER).map(Newest::toString).orElse(": no files");
+    if (all.isEmpty()) {
+      return entry + ": no files";
+    }
+    Hash hash = hashes.get(entry);
+    if (hash == null || !hash.stamps().equals(stamps)) {
+      hash = new Hash(stamps, UploadedJars.hash(contents));
+      hashes.put(entry, hash);
+    }
+    return entry + Collections.max(all, Newest.ORDER) + ", sha256 " + hash.digits();
   }
+
+  /** A hash, valid while the files have these attributes; no copy preserves their change time. */
+  record Hash(List<Map<String, Object>> stamps, String digits) {}
 
   /** With the directory that the element lies in: releases often have one each. */
   private static String nameOf(Path element, Path file) {

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -59,6 +60,7 @@ final class LaunchPlanner {
   private volatile HostAgentOptions options;
   private final Supplier<JoinInfo> joinInfo;
   private final UnaryOperator<LaunchPlan> change;
+  private final Map<String, ClassPathVersion.Hash> hashes = new ConcurrentHashMap<>();
 
   LaunchPlanner(
       HostAgentOptions options, Supplier<JoinInfo> joinInfo, UnaryOperator<LaunchPlan> change) {
@@ -110,7 +112,7 @@ final class LaunchPlanner {
       described.add(UploadedJars.describe(jar));
     }
     for (ClassPathVersion version : versions) {
-      described.add(version.describe());
+      described.add(version.describe(hashes));
     }
     String version = String.join("; ", described);
     Settings own = options.settings();

@@ -120,10 +120,11 @@ final class UploadedJars implements JarCache {
     return new URLClassLoader(places.toArray(URL[]::new), null);
   }
 
-  /** For people: its name, and when it was built. Blocks. */
+  /** For people: its name, when it was built, and the hash in its folder's name. Blocks. */
   static String describe(Path jar) throws IOException {
     Instant built = Files.getLastModifiedTime(jar).toInstant().truncatedTo(ChronoUnit.SECONDS);
-    return jar.getFileName() + " of " + built;
+    String folder = jar.getParent().getFileName().toString();
+    return jar.getFileName() + " of " + built + ", sha256 " + folder.replaceFirst(".*@", "");
   }
 
   /**
@@ -204,7 +205,7 @@ final class UploadedJars implements JarCache {
     if (Files.exists(jar) || !Files.exists(backup)) {
       return Files.exists(jar);
     }
-    if (!name.endsWith(hash(backup))) {
+    if (!name.endsWith(hash(List.of(backup)))) {
       LOG.error(
           "{} is damaged, and is kept as {}. The other hosts restore it; if there are none, upload it again",
           backup,
@@ -291,7 +292,7 @@ final class UploadedJars implements JarCache {
       throw ErrorCode.BAD_REQUEST.because(
           "%s is no jar, or not whole (%s): build it again".formatted(file, broken.getMessage()));
     }
-    String name = InternalNames.uploadedJar(file, hash(jar));
+    String name = InternalNames.uploadedJar(file, hash(List.of(jar)));
     Path folder = options.jars().resolve(name);
     // A power loss must not leave a partial jar under its final name.
     try (FileChannel content = FileChannel.open(jar, StandardOpenOption.WRITE)) {
@@ -310,11 +311,16 @@ final class UploadedJars implements JarCache {
     return name;
   }
 
-  private static String hash(Path jar) throws IOException {
-    try (InputStream in = Files.newInputStream(jar)) {
-      DigestInputStream digest = new DigestInputStream(in, MessageDigest.getInstance("SHA-256"));
-      digest.transferTo(OutputStream.nullOutputStream());
-      return HexFormat.of().formatHex(digest.getMessageDigest().digest()).substring(0, HASH_DIGITS);
+  /** The first digits of the SHA-256 of the concatenated files. Blocks. */
+  static String hash(List<Path> files) throws IOException {
+    try {
+      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      for (Path file : files) {
+        try (InputStream in = new DigestInputStream(Files.newInputStream(file), digest)) {
+          in.transferTo(OutputStream.nullOutputStream());
+        }
+      }
+      return HexFormat.of().formatHex(digest.digest()).substring(0, HASH_DIGITS);
     } catch (NoSuchAlgorithmException impossible) {
       throw new IllegalStateException(impossible);
     }

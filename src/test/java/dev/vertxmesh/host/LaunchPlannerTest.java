@@ -19,9 +19,11 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -96,9 +98,31 @@ class LaunchPlannerTest {
     ProcPlan after = planner.plan(request("app")).get(0);
 
     assertThat(before.launch().command()).anyMatch(word -> word.endsWith("/v1/app.jar"));
-    assertThat(before.version()).isEqualTo("app: v1/app.jar of 2026-01-02T03:04:05Z");
+    assertThat(before.version())
+        .isEqualTo("app: v1/app.jar of 2026-01-02T03:04:05Z, sha256 e3b0c44298fc1c14");
     assertThat(after.launch().command()).anyMatch(word -> word.endsWith("/v2/app.jar"));
-    assertThat(after.version()).isEqualTo("app: v2/app.jar of 2026-01-02T03:04:05Z");
+    assertThat(after.version())
+        .isEqualTo("app: v2/app.jar of 2026-01-02T03:04:05Z, sha256 e3b0c44298fc1c14");
+  }
+
+  @Test
+  @DisplayName("Two jars with the same name, size and timestamp differ in their hash")
+  void equalTimestamps() throws IOException {
+    Path jar = hostDirectory.resolve("app.jar");
+    LaunchPlanner planner =
+        planner(new JsonObject().put("mesh.host.classpath.app", jar.toString()));
+    List<String> versions = new ArrayList<>();
+    for (String content : List.of("abc", "abd")) {
+      Path built = Files.writeString(hostDirectory.resolve("built"), content);
+      Files.setLastModifiedTime(built, FileTime.from(Instant.parse("2026-01-02T03:04:05Z")));
+      Files.move(built, jar, StandardCopyOption.REPLACE_EXISTING);
+      versions.add(planner.plan(request("app")).get(0).version());
+    }
+
+    assertThat(versions.get(0))
+        .endsWith("app.jar of 2026-01-02T03:04:05Z, sha256 ba7816bf8f01cfea");
+    assertThat(versions.get(1))
+        .endsWith("app.jar of 2026-01-02T03:04:05Z, sha256 a52d159f262b2c6d");
   }
 
   @Test
@@ -111,7 +135,8 @@ class LaunchPlannerTest {
         .isEqualTo(ownClassPath() + ":" + fresh);
     ProcPlan first = planner.plan(request("known.jar@0123456789abcdef")).get(0);
     assertThat(classPath(first)).isEqualTo(ownClassPath() + ":" + known);
-    assertThat(first.version()).isEqualTo("known.jar of 2026-01-02T03:04:05Z");
+    assertThat(first.version())
+        .isEqualTo("known.jar of 2026-01-02T03:04:05Z, sha256 0123456789abcdef");
     assertThatThrownBy(() -> planner.plan(request("../known.jar@0123456789abcdef")))
         .hasMessageContaining("no entry '../known.jar@0123456789abcdef'");
   }

@@ -99,7 +99,7 @@ class UploadedJarsTest {
     assertThat(kept(HostFixture.HOST)).hasSize(2);
     Path first = home.resolve("jars").resolve(HostFixture.HOST).resolve(name);
     assertThat(UploadedJars.describe(first.resolve("scores.jar")))
-        .isEqualTo("scores.jar of 2026-01-02T03:04:05Z");
+        .isEqualTo("scores.jar of 2026-01-02T03:04:05Z, sha256 " + name.split("@", -1)[1]);
   }
 
   @Test
