@@ -33,12 +33,14 @@ import io.vertx.core.shareddata.Shareable;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 
 /**
@@ -251,9 +253,17 @@ final class MeshClient {
     return ask(what, Addresses.host(host), node, action, message, reply, timeout);
   }
 
+  /** The request for {@code spec}; a node without hosts, as in tests, may have an adapter. */
+  private SpawnMesh request(MeshSpec<?> spec, Optional<MeshHandle<?>> base) {
+    LocalMap<String, UnaryOperator<SpawnMesh>> adapters =
+        vertx.sharedData().getLocalMap(SpawnMesh.class.getName());
+    return Objects.requireNonNullElse(adapters.get(""), UnaryOperator.<SpawnMesh>identity())
+        .apply(spec.request(base));
+  }
+
   /** Spawns what {@code spec} says, on {@code base} if that is given. */
   Future<MeshClientState> spawn(MeshSpec<?> spec, Optional<MeshHandle<?>> base) {
-    SpawnMesh request = spec.request(base);
+    SpawnMesh request = request(spec, base);
     Context caller = vertx.getOrCreateContext();
     Handler<MeshEvent> handler = spec.failureHandler().orElse(event -> LOG.warn("{}", event));
     Handler<MeshEvent> owner =
@@ -276,7 +286,7 @@ final class MeshClient {
 
   private Future<MeshClientState> spawnOrFind(
       MeshSpec<?> spec, Optional<MeshHandle<?>> base, long deadline) {
-    SpawnMesh request = spec.request(base);
+    SpawnMesh request = request(spec, base);
     return Future.all(registry.meshes().get(spec.name), registry.controllers().get(spec.name))
         .compose(
             found -> {

@@ -27,6 +27,11 @@ public final class MeshOptions {
     return this;
   }
 
+  /** Returns these settings in the form that {@link #MeshOptions(JsonObject)} reads. */
+  public JsonObject toJson() {
+    return new JsonObject(new TreeMap<String, Object>(settings));
+  }
+
   /** These over what the process was started with. */
   Settings resolve() {
     return Settings.ofVerticle(settings);

@@ -3,23 +3,32 @@ package dev.vertxmesh.testing;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.ProcMesh;
+import dev.vertxmesh.controller.MeshSpawnService;
 import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.node.ClusterOptions;
 import dev.vertxmesh.node.ClusteredVertx;
 import dev.vertxmesh.proc.ProcAgent;
 import dev.vertxmesh.protocol.ActorAddress;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.shareddata.Shareable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.UnaryOperator;
 
 /**
  * A mesh in this JVM, for the tests of an application: all actors run in one {@link Vertx}. What
@@ -40,61 +49,96 @@ import java.util.concurrent.TimeoutException;
  * }
  * }</pre>
  *
- * <p>The first one of a JVM takes a second or two; the others share its cluster, which nobody else
- * joins.
+ * <p>Each instance has its own {@link Vertx} and cluster, which nobody else joins, so tests share
+ * no meshes, consumers or clustered data. There are no hosts: every mesh of procs, including that
+ * of a singleton, has this JVM as its only rank, and nothing is persistent.
  */
 public final class TestMesh implements AutoCloseable {
 
   private static final String PROC = "test";
   private static final Duration DEADLINE = Duration.ofSeconds(30);
 
-  private final Mesh mesh;
+  private final MeshOptions options;
+  private Optional<Node> node = Optional.empty();
 
-  /** Starts with the JVM's first one. */
-  private static final class Shared {
-    private static final Vertx VERTX = start();
+  private record Node(Vertx vertx, Mesh mesh) {}
+
+  /** Adapts specifications to a cluster whose only proc is this JVM. */
+  private static final class InThisJvm implements UnaryOperator<SpawnMesh>, Shareable {
+
+    private static final Set<String> OF_ATTACHED_PROCS =
+        Set.of("mesh", "kind", "lease-ms", "poll-ms");
+
+    @Override
+    public SpawnMesh apply(SpawnMesh spec) {
+      if (spec.kind() == MeshKind.PROCS && spec.members().isEmpty()) {
+        JsonObject json = Json.toJson(spec);
+        json.fieldNames().retainAll(OF_ATTACHED_PROCS);
+        return Json.read(SpawnMesh.class, json.put("members", JsonArray.of(PROC)));
+      }
+      if (spec.persistent().isPresent()) {
+        JsonObject json = Json.toJson(spec);
+        json.remove("persistent");
+        return Json.read(SpawnMesh.class, json);
+      }
+      return spec;
+    }
   }
 
-  /** The mesh of this JVM, as at first. */
+  /** Starts a cluster with the default settings. */
   public TestMesh() {
     this(new MeshOptions());
   }
 
   /** As {@link #TestMesh()}, with settings for what is spawned. */
   public TestMesh(MeshOptions options) {
-    mesh = Mesh.create(Shared.VERTX, options);
+    this.options = options;
+    node();
   }
 
-  private static Vertx start() {
-    ClusterOptions options =
+  private synchronized Node node() {
+    if (node.isEmpty()) {
+      node = Optional.of(start(options));
+    }
+    return node.get();
+  }
+
+  private static Node start(MeshOptions settings) {
+    ClusterOptions cluster =
         new ClusterOptions()
             .clusterName("test-" + UUID.randomUUID())
             .ephemeralPort()
             .members(List.of())
             .networkInterface("127.0.0.1")
             .handsOver(false);
-    JsonObject name = new JsonObject().put(MeshSettings.PROC_NAME.name(), PROC);
-    return get(
-        ClusteredVertx.start(options)
-            .compose(
-                vertx ->
-                    vertx
-                        .deployVerticle(new ProcAgent(), new DeploymentOptions().setConfig(name))
-                        .map(vertx)));
+    Vertx vertx = get(ClusteredVertx.start(cluster));
+    try {
+      Mesh mesh = Mesh.create(vertx, settings);
+      vertx.sharedData().getLocalMap(SpawnMesh.class.getName()).put("", new InThisJvm());
+      JsonObject name = new JsonObject().put(MeshSettings.PROC_NAME.name(), PROC);
+      get(vertx.deployVerticle(new ProcAgent(), new DeploymentOptions().setConfig(name)));
+      get(
+          vertx.deployVerticle(
+              new MeshSpawnService(), new DeploymentOptions().setConfig(settings.toJson())));
+      return new Node(vertx, mesh);
+    } catch (RuntimeException failure) {
+      get(ClusteredVertx.leave(vertx, DEADLINE));
+      throw failure;
+    }
   }
 
   /** Where the actors run; {@code Mesh.create(vertx)} is {@link #mesh()}. */
   public Vertx vertx() {
-    return Shared.VERTX;
+    return node().vertx();
   }
 
   public Mesh mesh() {
-    return mesh;
+    return node().mesh();
   }
 
   /** A mesh of procs with one rank, which is this JVM. {@code mesh().findProcs(name)} finds it. */
   public ProcMesh procs(String name) {
-    return await(mesh.procs(name, PROC));
+    return await(mesh().procs(name, PROC));
   }
 
   /** What {@code future} becomes; throws its failure, or an AssertionError after half a minute. */
@@ -126,13 +170,29 @@ public final class TestMesh implements AutoCloseable {
     return alone.getConfig().getString(ActorAddress.CONFIG_KEY);
   }
 
-  /** Ends all meshes: their names are free for the next test. */
+  /** Stops its meshes and closes its {@link #vertx()}. Using it again starts a new cluster. */
   @Override
   public void close() {
-    List<Future<?>> ends = new ArrayList<>();
-    for (MeshRecord one : await(mesh.list())) {
-      ends.add(mesh.find(one.name()).compose(found -> found.stop("the test is over")));
+    Optional<Node> running;
+    synchronized (this) {
+      running = node;
     }
-    await(Future.join(ends).otherwiseEmpty());
+    running.ifPresent(this::stop);
+  }
+
+  private void stop(Node running) {
+    Mesh mesh = running.mesh();
+    try {
+      List<Future<?>> stops = new ArrayList<>();
+      for (MeshRecord one : get(mesh.list())) {
+        stops.add(mesh.find(one.name()).compose(found -> found.stop("the test is over")));
+      }
+      get(Future.join(stops).otherwiseEmpty());
+    } finally {
+      synchronized (this) {
+        node = Optional.empty();
+      }
+      get(ClusteredVertx.leave(running.vertx(), DEADLINE));
+    }
   }
 }
