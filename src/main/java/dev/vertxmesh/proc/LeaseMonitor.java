@@ -60,7 +60,7 @@ final class LeaseMonitor {
           holder,
           length.toMillis());
     }
-    checkSooner();
+    checkSooner(length);
   }
 
   void renew(String mesh) {
@@ -90,8 +90,9 @@ final class LeaseMonitor {
     checks.stop();
   }
 
-  private void checkSooner() {
-    Duration wanted = leases.checkInterval().orElse(NEVER);
+  /** The other leases are covered already; reading them at each renewal would be quadratic. */
+  private void checkSooner(Duration length) {
+    Duration wanted = length.isZero() ? NEVER : HeldLeases.interval(length);
     if (!checks.isRunning() || wanted.compareTo(armed) < 0) {
       checks.stop();
       checks.start();
