@@ -76,7 +76,8 @@ public final class RegistrationKeeper {
     this.meters = meters;
     this.entries = entries;
     this.watch = watch;
-    this.rounds = new PeriodicTask(scheduler, () -> interval, (due, now) -> look());
+    this.rounds =
+        new PeriodicTask(scheduler, () -> scheduler.coalesced(interval), (due, now) -> look());
   }
 
   public void begin() {

@@ -29,6 +29,14 @@ public interface Scheduler extends Ticker {
   /** Runs {@code task} once after {@code delay}, and returns the id of the timer. */
   long after(Duration delay, Runnable task);
 
+  /**
+   * The delay until the next round of a task with that interval. It may differ by a few percent, so
+   * that the rounds of many tasks share one wake-up; the mean stays {@code interval}.
+   */
+  default Duration coalesced(Duration interval) {
+    return interval;
+  }
+
   void cancel(long timer);
 
   /** Runs {@code task} after the tasks that are already queued. */

@@ -13,6 +13,9 @@ import java.util.concurrent.ThreadLocalRandom;
 /** Schedules tasks with the timers of Vert.x. */
 record VertxScheduler(Vertx vertx, Ticker ticker) implements Scheduler {
 
+  private static final Duration COALESCED_FROM = Duration.ofSeconds(5);
+  private static final int SLOTS_PER_INTERVAL = 20;
+
   @Override
   public Duration now() {
     return ticker.now();
@@ -21,6 +24,17 @@ record VertxScheduler(Vertx vertx, Ticker ticker) implements Scheduler {
   @Override
   public long after(Duration delay, Runnable task) {
     return vertx.setTimer(Math.max(1, delay.toMillis()), fired -> task.run());
+  }
+
+  /** Waking an idle event loop costs more than a poll, so rounds move to the nearest slot. */
+  @Override
+  public Duration coalesced(Duration interval) {
+    if (interval.compareTo(COALESCED_FROM) < 0) {
+      return interval;
+    }
+    long slot = interval.toMillis() / SLOTS_PER_INTERVAL;
+    long due = now().plus(interval).toMillis();
+    return interval.minusMillis(Math.floorMod(due + slot / 2, slot) - slot / 2);
   }
 
   @Override

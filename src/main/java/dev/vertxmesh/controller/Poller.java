@@ -101,7 +101,9 @@ final class Poller {
     this.requests = requests;
     this.listener = listener;
     this.agents = new PolledAgents(interval, scope.lease());
-    this.rounds = new PeriodicTask(scope.scheduler(), () -> interval, this::round);
+    this.rounds =
+        new PeriodicTask(
+            scope.scheduler(), () -> scope.scheduler().coalesced(interval), this::round);
   }
 
   void start() {

@@ -16,7 +16,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,6 +44,25 @@ class AgentTimersTest {
     Ticker ticker = Ticker.system();
     Duration earlier = ticker.now();
     assertThat(ticker.now()).isGreaterThanOrEqualTo(earlier);
+  }
+
+  @Test
+  @DisplayName("rounds that begin at any time share 20 wake-ups an interval, and do not drift")
+  void coalescedRounds(Vertx vertx) {
+    Duration interval = Duration.ofSeconds(10);
+    Set<Duration> wakeUps = new HashSet<>();
+    for (long millis = -5_000; millis < 5_000; millis += 7) {
+      Duration now = Duration.ofMillis(millis);
+      Duration delay = Scheduler.of(vertx, () -> now).coalesced(interval);
+      assertThat(delay).isCloseTo(interval, Duration.ofMillis(250));
+      Duration due = now.plus(delay);
+      wakeUps.add(due);
+      Duration late = due.plusMillis(40);
+      assertThat(late.plus(Scheduler.of(vertx, () -> late).coalesced(interval)))
+          .isEqualTo(due.plus(interval));
+    }
+    assertThat(wakeUps).as("both ends of the interval included").hasSize(21);
+    assertThat(Scheduler.of(vertx).coalesced(SHORT)).isEqualTo(SHORT);
   }
 
   @Test
