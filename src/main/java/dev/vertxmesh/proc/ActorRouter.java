@@ -111,8 +111,11 @@ final class ActorRouter {
       if (isBusy(actor, route.inbox())) {
         busy.addAll(actor.rank());
         refused++;
-      } else {
+      } else if (delivery.isAsk() || agent.inboxes().reserve(actor.address(), delivery.bytes())) {
         send(route.mesh(), actor, delivery);
+      } else {
+        agent.inboxes().refused(1);
+        delivery.add(Outcome.refused(AskReply.Refused.full(route.mesh(), actor.rank())));
       }
     }
     if (refused > 0) {

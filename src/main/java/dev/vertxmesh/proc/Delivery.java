@@ -30,6 +30,11 @@ abstract class Delivery {
   /** The body for one actor. */
   abstract Object body();
 
+  /** The size of the body on the wire; 0 if it is unknown. */
+  int bytes() {
+    return 0;
+  }
+
   /** The body of a reply in the form that the sender gets; throws if it cannot be sent. */
   abstract Object bodyOf(Message<Object> reply);
 

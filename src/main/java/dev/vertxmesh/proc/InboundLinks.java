@@ -234,6 +234,11 @@ final class InboundLinks {
     }
 
     @Override
+    int bytes() {
+      return body.bytes().length();
+    }
+
+    @Override
     Object bodyOf(Message<Object> reply) {
       return payloads.encodeReply(reply);
     }

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -33,16 +34,23 @@ public final class Inboxes implements VertxMetricsFactory, Shareable {
   private static final long LONG = 1_000_000_000;
   private static final int MOST_TOLD = 20;
 
+  /** Decoded messages take several times their size on the wire, so they get an eighth. */
+  private static final long BYTE_LIMIT = Runtime.getRuntime().maxMemory() / 8;
+
+  private static final int OVERHEAD_BYTES = 128;
+
   private static final EventBusMetrics<Object> NO_OTHERS = new EventBusMetrics<>() {};
 
   private final Optional<VertxMetricsFactory> others;
   private final Map<String, Inbox<?>> inboxes = new ConcurrentHashMap<>();
   private final LongAdder refused = new LongAdder();
   private final LongAdder total = new LongAdder();
+  private final LongAdder totalBytes = new LongAdder();
 
   /** What waits for one consumer, and what others keep about it. */
   private static final class Inbox<H> {
     private final AtomicInteger waiting = new AtomicInteger();
+    private final AtomicLong bytes = new AtomicLong();
     private final String address;
     private final H kept;
     private volatile long takenAt;
@@ -80,6 +88,36 @@ public final class Inboxes implements VertxMetricsFactory, Shareable {
   int waiting(String address) {
     Inbox<?> inbox = inboxes.get(address);
     return inbox == null ? 0 : inbox.waiting.get();
+  }
+
+  /**
+   * Accounts for the memory of a cast, which its sender no longer limits once it is accepted. When
+   * the proc is at its limit, an inbox still takes an equal share of it.
+   *
+   * @return whether the inbox has room for it
+   */
+  boolean reserve(String address, int bytes) {
+    Inbox<?> inbox = inboxes.get(address);
+    if (inbox == null) {
+      return true;
+    }
+    if (totalBytes.sum() >= BYTE_LIMIT
+        && inbox.waiting.get() > 0
+        && inbox.bytes.get() * inboxes.size() >= BYTE_LIMIT) {
+      return false;
+    }
+    long size = (long) bytes + OVERHEAD_BYTES;
+    inbox.bytes.addAndGet(size);
+    totalBytes.add(size);
+    return true;
+  }
+
+  /** Releases the mean size of so many messages: Vert.x does not say which one was taken. */
+  private void release(Inbox<?> inbox, int waiting) {
+    if (inbox.bytes.get() > 0) {
+      long before = inbox.bytes.getAndUpdate(bytes -> bytes - bytes / waiting);
+      totalBytes.add(-(before / waiting));
+    }
   }
 
   /** Actors did not get so many messages, because they are busy. */
@@ -160,6 +198,7 @@ public final class Inboxes implements VertxMetricsFactory, Shareable {
     @Override
     public void handlerUnregistered(Inbox<H> inbox) {
       inboxes.remove(inbox.address, inbox);
+      release(inbox, 1);
       more.handlerUnregistered(inbox.kept);
     }
 
@@ -193,7 +232,9 @@ public final class Inboxes implements VertxMetricsFactory, Shareable {
 
     private void took(Inbox<H> inbox, boolean local) {
       inbox.takenAt = System.nanoTime();
-      if (inbox.waiting.getAndUpdate(count -> Math.max(0, count - 1)) > 0) {
+      int waiting = inbox.waiting.getAndUpdate(count -> Math.max(0, count - 1));
+      release(inbox, Math.max(1, waiting));
+      if (waiting > 0) {
         total.decrement();
       } else {
         more.scheduleMessage(inbox.kept, local);

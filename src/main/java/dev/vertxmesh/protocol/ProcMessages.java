@@ -110,6 +110,11 @@ public final class ProcMessages {
         return new Refused(ranks, ErrorCode.UNAVAILABLE.code(), are(mesh, ranks) + why);
       }
 
+      public static Refused full(String mesh, Ranks ranks) {
+        String why = "busy: its queued casts have reached the memory limit of its proc";
+        return new Refused(ranks, ErrorCode.UNAVAILABLE.code(), are(mesh, ranks) + why);
+      }
+
       private static String are(String mesh, Ranks ranks) {
         return ranks.size() == 1
             ? "rank " + ranks + " of " + mesh + " is "

@@ -69,6 +69,7 @@ public abstract class MessagingFixture {
       }
       switch (String.valueOf(message.headers().get("do"))) {
         case "nothing" -> {}
+        case "throw" -> throw new IllegalStateException("told to");
         case "fail" -> message.fail(42, "no");
         case "headers" -> message.reply(message.headers().getAll("action").toString());
         case "rank" -> message.reply(MeshContext.of(context).rank());

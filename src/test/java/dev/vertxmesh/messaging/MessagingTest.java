@@ -5,11 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.vertxmesh.ActorMesh;
+import dev.vertxmesh.ActorSpec;
 import dev.vertxmesh.Answer;
 import dev.vertxmesh.Mesh;
+import dev.vertxmesh.ProcMesh;
+import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.model.KeyMapping;
+import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.AgentMessages.GetStates;
+import dev.vertxmesh.protocol.EventBusClient;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.MessageCodec;
@@ -21,6 +31,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
@@ -223,6 +234,39 @@ class MessagingTest extends MessagingFixture {
     Future<Object> asked = actors.ask(0, "last");
     await(actors.stop("done"));
     assertThat(await(asked)).isEqualTo("last");
+  }
+
+  @Test
+  @DisplayName("a poll and a failure report overtake the casts that saturate their proc")
+  void saturation() {
+    String proc = newName();
+    deployProc(proc);
+    ProcMesh procs = await(mesh.procs(newName(), proc));
+    ActorMesh flooded = await(procs.spawn(ActorSpec.of(newName(), Echo.class)));
+    ActorMesh failing = await(procs.spawn(ActorSpec.of(newName(), Echo.class)));
+    await(Future.all(flooded.cast(""), failing.cast("")));
+    Context loop = Contexts.eventBus(sender);
+    Promise<MeshEvent> failure = Promise.promise();
+    await(Contexts.on(loop, () -> failing.subscribe(failure::tryComplete)));
+    DeliveryOptions patient = new DeliveryOptions().setSendTimeout(60_000);
+    GetStates poll = new GetStates(flooded.name(), Optional.empty());
+
+    Future<Boolean> overtook =
+        Contexts.on(
+            loop,
+            () -> {
+              Future<?> flood = Future.all(sendEach(0, 100_000, n -> flooded.cast(0, "", patient)));
+              failing.castAll("", doing("throw"));
+              Future<?> polled =
+                  new EventBusClient(sender)
+                      .tell(Addresses.proc(proc), Action.GET_STATES, poll, Duration.ofMinutes(1));
+              return Future.all(polled, failure.future())
+                  .map(both -> !flood.isComplete())
+                  .compose(flood::map);
+            });
+
+    assertThat(await(overtook)).isTrue();
+    assertThat(failure.future().result().cause().message()).contains("told to");
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.proc.TestActors.Obedient;
 import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ProcMessages.AskReply;
 import dev.vertxmesh.protocol.ProcMessages.AskReply.Refused;
@@ -13,6 +14,7 @@ import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.spi.metrics.EventBusMetrics;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -87,6 +89,40 @@ class InboxesTest {
     EventBusMetrics<?> bus = inboxes.metrics(new VertxOptions()).createEventBusMetrics();
     deliverEarly(bus);
     assertThat(inboxes.total()).isZero();
+  }
+
+  @Test
+  @DisplayName("Queued casts are limited in bytes; other actors keep their share, and room returns")
+  void bytes() {
+    Inboxes inboxes = new Inboxes(Optional.empty());
+    fill(inboxes, inboxes.metrics(new VertxOptions()).createEventBusMetrics());
+  }
+
+  private static <H> void fill(Inboxes inboxes, EventBusMetrics<H> bus) {
+    String slow = ActorAddress.PREFIX + "/slow";
+    String other = ActorAddress.PREFIX + "/other";
+    H slowInbox = bus.handlerRegistered(slow);
+    H otherInbox = bus.handlerRegistered(other);
+    int tenth = (int) (Runtime.getRuntime().maxMemory() / 8 / 10);
+    assertThat(offer(inboxes, bus, slow, slowInbox, tenth)).isEqualTo(10);
+    assertThat(offer(inboxes, bus, other, otherInbox, tenth)).isEqualTo(5);
+
+    IntStream.range(0, 8).forEach(taken -> bus.messageDelivered(slowInbox, true));
+    assertThat(offer(inboxes, bus, slow, slowInbox, tenth)).isEqualTo(3);
+
+    bus.handlerUnregistered(otherInbox);
+    assertThat(offer(inboxes, bus, slow, slowInbox, tenth)).isEqualTo(5);
+  }
+
+  /** Offers twenty casts, and returns how many were accepted. */
+  private static <H> int offer(
+      Inboxes inboxes, EventBusMetrics<H> bus, String address, H inbox, int bytes) {
+    int accepted = 0;
+    while (accepted < 20 && inboxes.reserve(address, bytes)) {
+      bus.scheduleMessage(inbox, true);
+      accepted++;
+    }
+    return accepted;
   }
 
   private static <H> void deliverEarly(EventBusMetrics<H> bus) {
