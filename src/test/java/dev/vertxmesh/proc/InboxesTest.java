@@ -95,7 +95,8 @@ class InboxesTest {
   @DisplayName("Queued casts are limited in bytes; other actors keep their share, and room returns")
   void bytes() {
     Inboxes inboxes = new Inboxes(Optional.empty());
-    fill(inboxes, inboxes.metrics(new VertxOptions()).createEventBusMetrics());
+    EventBusMetrics<?> bus = inboxes.metrics(new VertxOptions()).createEventBusMetrics();
+    fill(inboxes, bus);
   }
 
   private static <H> void fill(Inboxes inboxes, EventBusMetrics<H> bus) {
