@@ -14,14 +14,15 @@ import java.util.regex.Pattern;
 final class MemberLimit {
 
   private static final List<Integer> SIZES = List.of(20, 100, 300, 1000);
+  private static final int LARGEST_MEASURED = 20;
   private static final Pattern METRIC = Pattern.compile("(\\d+) members: (.*)");
   private static final double MILLISECONDS_A_SECOND = 1e3;
   private static final double BYTES_A_MEGABYTE = 1e6;
   private static final String HEAD =
       """
 
-      | members | CPU of each until all have joined | CPU of all for one that dies | heartbeats of all |
-      | ---: | ---: | ---: | ---: |
+      | members | basis | CPU per member until all have joined | total CPU when one crashes | total heartbeat traffic |
+      | ---: | --- | ---: | ---: | ---: |
       """;
 
   private final List<Measured> pieces;
@@ -42,9 +43,10 @@ final class MemberLimit {
     for (int members : SIZES) {
       double others = members - 1;
       table.append(
-          "| %d | %s s | %s s | %s MB/s |%n"
+          "| %d | %s | %s s | %s s | %s MB/s |%n"
               .formatted(
                   members,
+                  members > LARGEST_MEASURED ? "extrapolated" : "from measurements",
                   Numbers.plain(join * others / MILLISECONDS_A_SECOND),
                   Numbers.plain(death * others / MILLISECONDS_A_SECOND),
                   Numbers.plain(heartbeat * members * others / BYTES_A_MEGABYTE)));

@@ -42,23 +42,23 @@ class PerformanceDocTest {
   private static final List<ForUsers> FOR_USERS =
       List.of(
           new ForUsers(
-              "An exception in an actor → a handler in another JVM is told",
+              "Uncaught exception in an actor → handler in another JVM",
               "J1",
               "controller-here, back to back, p50"),
           new ForUsers(
-              "The JVM of an actor is killed → the handler is told",
+              "SIGKILL of a proc → handler in another JVM",
               "J2",
               "subscriber of actors, p50 (floor: onExit)"),
-          new ForUsers("An exception in an actor → it answers again", "J11", "throw, p50"),
-          new ForUsers("The JVM of an actor is killed → it answers again", "J11", "kill, p50"),
-          new ForUsers("Start of a proc until it takes actors", "J5", "p50"),
-          new ForUsers("Memory of a proc", "J5", "memory of its own"),
+          new ForUsers("Uncaught exception in an actor → it answers again", "J11", "throw, p50"),
+          new ForUsers("SIGKILL of a proc → its actor answers again", "J11", "kill, p50"),
+          new ForUsers("Start of a proc until it accepts actors", "J5", "p50"),
+          new ForUsers("Private memory of an idle proc", "J5", "memory of its own"),
           new ForUsers(
               "Memory of an actor, above that of a bare verticle",
               "J4",
               "heap of each of 100000, no config, above a bare one"),
           new ForUsers(
-              "A question to 10,000 actors in two JVMs, until all have answered",
+              "An ask to 10,000 actors in two JVMs, until all have answered",
               "J9",
               "ask to 10000, p50 (floor: 2 requests and local sends)"));
   private static final Pattern BLOCK =
