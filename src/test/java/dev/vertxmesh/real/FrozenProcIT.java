@@ -33,7 +33,7 @@ class FrozenProcIT {
   @Test
   @Tag("endurance")
   void forFifteenSeconds() {
-    try (RealCluster cluster = RealCluster.start(1)) {
+    try (RealCluster cluster = RealCluster.start(1, "mesh.hang-timeout", "60s")) {
       freeze(cluster.mesh(cluster.client().vertx()), Duration.ofSeconds(15), 4);
     }
   }
