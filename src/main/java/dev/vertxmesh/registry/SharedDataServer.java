@@ -28,10 +28,13 @@ import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.shareddata.Counter;
 import io.vertx.core.spi.cluster.ClusterManager;
+import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
@@ -53,6 +56,60 @@ final class SharedDataServer {
 
   /** The least recently used first. Opening a counter costs a blocking call to the cluster. */
   private final Map<String, Future<Counter>> counters = new LinkedHashMap<>(16, 0.75f, true);
+
+  /** The keys that have operations in progress. */
+  private final Map<Key, Lane> lanes = new HashMap<>();
+
+  private record Key(String map, Data key) {}
+
+  private record Call(Operation operation, Payload arguments, Promise<Payload> result) {}
+
+  /**
+   * The operations on one key. Hazelcast retries invocations in any order while a partition
+   * migrates, so only reads may be in progress together.
+   */
+  private final class Lane {
+
+    private final Key key;
+    private final Queue<Call> waiting = new ArrayDeque<>();
+    private int running;
+    private boolean reading;
+
+    Lane(Key key) {
+      this.key = key;
+    }
+
+    Future<Payload> add(Operation operation, Payload arguments) {
+      Call call = new Call(operation, arguments, Promise.promise());
+      waiting.add(call);
+      advance();
+      return call.result().future();
+    }
+
+    private void advance() {
+      while (!waiting.isEmpty()
+          && (running == 0 || (reading && waiting.element().operation() == Operation.GET))) {
+        start(waiting.remove());
+      }
+      if (running == 0) {
+        lanes.remove(key);
+      }
+    }
+
+    private void start(Call call) {
+      running++;
+      reading = call.operation() == Operation.GET;
+      Future.succeededFuture()
+          .compose(now -> invoke(call.operation(), key.map(), call.arguments()))
+          .onComplete(call.result())
+          .onComplete(done -> context.runOnContext(turn -> finish()));
+    }
+
+    private void finish() {
+      running--;
+      advance();
+    }
+  }
 
   SharedDataServer(VertxInternal vertx, NodeEngine engine) {
     this.hazelcast = Registry.hazelcast(vertx);
@@ -77,7 +134,9 @@ final class SharedDataServer {
     return switch (operation) {
       case OPEN_MAP -> blocking(() -> Payload.ofBoolean(canServe(map(name))));
       case GET, PUT, PUT_IF_ABSENT, REMOVE, REMOVE_IF_PRESENT, REPLACE, REPLACE_IF_PRESENT ->
-          invoke(operation, name, arguments);
+          lanes
+              .computeIfAbsent(new Key(name, new HeapData(arguments.objects().get(0))), Lane::new)
+              .add(operation, arguments);
       case CLEAR -> blocking(() -> clear(name));
       case SIZE -> blocking(() -> Payload.ofNumbers(map(name).size()));
       case KEYS -> blocking(() -> page(name, IterationType.KEY, arguments.number()));

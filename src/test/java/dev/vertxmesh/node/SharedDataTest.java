@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.hazelcast.config.MapConfig;
 import com.hazelcast.config.NearCacheConfig;
 import com.hazelcast.map.IMap;
+import com.hazelcast.partition.PartitionService;
 import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.registry.AttachedNodes;
 import dev.vertxmesh.registry.AttachedNodes.Attachment;
@@ -37,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -202,6 +204,28 @@ class SharedDataTest {
     assertThat(await(map.values())).containsExactlyInAnyOrderElementsOf(expected.values());
     await(map.clear());
     assertThat(await(map.entries())).isEmpty();
+  }
+
+  @Test
+  @DisplayName("operations on one key keep their order while its partition moves to a new member")
+  void migration() {
+    AsyncMap<Object, Object> map = map(proc);
+    PartitionService partitions = Registry.hazelcast(host).getPartitionService();
+    CompletableFuture<Vertx> joined = CompletableFuture.supplyAsync(cluster::addData);
+    try {
+      do {
+        List<Future<Object>> reads = new ArrayList<>();
+        for (int key = 0; key < 300; key++) {
+          map.put(key, "first");
+          map.put(key, "second");
+          reads.add(map.get(key));
+          map.remove(key);
+        }
+        assertThat(await(Future.all(reads)).list()).containsOnly("second");
+      } while (!joined.isDone() || !partitions.isClusterSafe());
+    } finally {
+      cluster.close(joined.join());
+    }
   }
 
   @Test
