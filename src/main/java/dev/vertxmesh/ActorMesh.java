@@ -20,7 +20,7 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
- * A mesh of actors: verticles that take casts and asks.
+ * A mesh of actors: verticles that receive casts and asks.
  *
  * <pre>{@code
  * scores.cast(new JsonObject().put("threshold", 3));              // to all
@@ -29,10 +29,12 @@ import java.util.function.Supplier;
  * scores.ask("how many?").onSuccess(answers -> sum(answers));     // an answer from each
  * }</pre>
  *
- * <p>A body is anything that the event bus can carry. Ranks that have ended are sent nothing: a
- * cast reports them as missed, and an ask answers for them at once, with the event of their end.
+ * <p>A body is anything that the event bus can carry. Nothing is sent to ranks that have stopped or
+ * failed permanently: a cast reports them as missed, and an ask answers for them at once, with the
+ * cause.
  *
- * <p>A rank gets each message at most once, and those of one sender in order, also while it moves.
+ * <p>A rank receives each message at most once, and those of one sender in order, also while it
+ * migrates.
  */
 public final class ActorMesh extends MeshHandle<ActorMesh> {
 
@@ -48,8 +50,8 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
   }
 
   /**
-   * Sends {@code body} to the inbox of each rank: one message for each proc concerned. Whether an
-   * actor then deals with it is not known: use {@link #ask} for that.
+   * Sends {@code body} to the inbox of each rank without expecting a reply. Success does not mean
+   * that an actor has processed it: use {@link #ask} for that.
    *
    * @return completed when each proc has accepted it or could not be reached, after 11 s at most;
    *     failed if the event bus has no codec for the body
@@ -80,7 +82,7 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
   /**
    * As {@link #cast(Object)}, to one rank of this view.
    *
-   * @return failed also if its inbox did not take the message, saying why
+   * @return failed also if its inbox did not accept the message
    */
   public Future<Void> cast(int rank, Object body) {
     return cast(rank, body, options(CAST_TIMEOUT));
@@ -99,8 +101,7 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
   /**
    * Sends {@code body} to the inbox of each rank, and collects the replies.
    *
-   * @param timeout how long an actor may take; its proc gets a second more to report that it did
-   *     not answer
+   * @param timeout how long an actor may take; its proc has one more second to report the timeout
    * @return an answer for each rank of this view, in order; failed only if the event bus has no
    *     codec for the body, or no host is left in the cluster
    */
@@ -146,8 +147,8 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
   /**
    * Asks one rank of this view.
    *
-   * @param type of the reply, as in {@link Answer#as}
-   * @return what it replied; failed with a {@link MeshException} if it did not, saying why
+   * @param type the type of the reply, as in {@link Answer#as}
+   * @return the reply; failed with a {@link MeshException} if there is none
    */
   public <T> Future<T> ask(int rank, Object body, Class<T> type, Duration timeout) {
     return within(timeout, options -> ask(rank, body, type, options));
@@ -159,8 +160,8 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
   }
 
   /**
-   * As {@link #ask(int, Object, Class)}, of the rank that is responsible for {@code key}: always
-   * the same one, so that it can keep what belongs to the key.
+   * As {@link #ask(int, Object, Class)}, to the rank that is responsible for {@code key}. See
+   * {@link #rankOf}.
    */
   public <T> Future<T> askKey(String key, Object body, Class<T> type) {
     return within(defaultTimeout(), options -> askKey(key, body, type, options));
@@ -172,8 +173,9 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
   }
 
   /**
-   * The rank of this view that is responsible for {@code key}: on every node the same, also after
-   * restarts. {@link ActorSpec#keyMapping} decides how many keys move when the mesh is scaled.
+   * Returns the rank of this view that is responsible for {@code key}. It is the same on every node
+   * and after restarts. {@link ActorSpec#keyMapping} decides how many keys move when the mesh is
+   * scaled.
    */
   public int rankOf(String key) {
     return mesh().record().rankOf(key, ranks());

@@ -11,8 +11,8 @@ import io.vertx.core.json.JsonObject;
 import java.util.Optional;
 
 /**
- * Which verticles to deploy as actors: {@code ActorSpec.of("scores", ScoreVerticle.class)}. One on
- * each proc unless given.
+ * Specifies an actor mesh: {@code ActorSpec.of("scores", ScoreVerticle.class)}. By default there is
+ * one actor on each proc.
  */
 public final class ActorSpec extends MeshSpec<ActorSpec> {
 
@@ -22,8 +22,8 @@ public final class ActorSpec extends MeshSpec<ActorSpec> {
   }
 
   /**
-   * A mesh of that name, which no other mesh of the cluster may have, of verticles of this class.
-   * The procs need the class on their class path; by default they have that of their host.
+   * Specifies a mesh of verticles of this class, under a name that is unique in the cluster. The
+   * procs need the class on their class path, which by default is that of their host.
    */
   public static ActorSpec of(String name, Class<? extends Deployable> type) {
     return of(name, type.getName());
@@ -34,19 +34,19 @@ public final class ActorSpec extends MeshSpec<ActorSpec> {
     return new ActorSpec(name, className);
   }
 
-  /** The actors on each proc, as a shape. */
+  /** Sets the extent of the actors on each proc. */
   public ActorSpec perProc(Extent shape) {
     extent = shape;
     return this;
   }
 
-  /** The {@code config()} of each actor, which gains the entry {@code "mesh"}. */
+  /** Sets the {@code config()} of each actor. The mesh adds the entry {@code "mesh"}. */
   public ActorSpec config(JsonObject json) {
     config = json.copy();
     return this;
   }
 
-  /** The threads that the actors run on; event loops unless given. */
+  /** Sets the threading model; event loops by default. */
   public ActorSpec threading(Threading model) {
     threading = model.inMessages();
     return this;
@@ -63,8 +63,8 @@ public final class ActorSpec extends MeshSpec<ActorSpec> {
   }
 
   /**
-   * Which actors are deployed again after they have ended; none unless given. An actor whose proc
-   * has ended is deployed again once that is back: give its mesh a policy as well.
+   * Sets the restart policy; by default nothing is restarted. An actor whose proc has failed
+   * restarts once that proc runs again, so give the proc mesh a policy too.
    */
   public ActorSpec restart(Restart policy) {
     restart = Optional.of(policy);
@@ -72,8 +72,8 @@ public final class ActorSpec extends MeshSpec<ActorSpec> {
   }
 
   /**
-   * What an exception does to an actor that does not catch it; as the setting {@code
-   * mesh.on-escape} of its proc says unless given, which is to end it.
+   * Sets what an uncaught exception does. The default is the proc's {@code mesh.on-escape}, which
+   * by default fails the actor.
    */
   public ActorSpec onEscape(EscapeAction action) {
     onEscape = Optional.of(action);
@@ -81,9 +81,9 @@ public final class ActorSpec extends MeshSpec<ActorSpec> {
   }
 
   /**
-   * How many messages may wait for each actor: casts that it has not begun to handle, and asks that
-   * it has not answered. One more is refused: an ask is answered at once that the actor is busy, a
-   * cast has missed it. A million unless given.
+   * Limits the queue depth of each actor: casts that it has not begun to handle, and asks that it
+   * has not answered. Beyond the limit an ask fails at once, and a cast reports the rank as missed.
+   * The default is one million.
    */
   public ActorSpec inbox(int messages) {
     inbox = Optional.of(messages);
@@ -91,8 +91,8 @@ public final class ActorSpec extends MeshSpec<ActorSpec> {
   }
 
   /**
-   * How {@link ActorMesh#askKey} and {@link ActorMesh#castKey} select a rank; {@link
-   * KeyMapping#MODULO} unless given. With {@link KeyMapping#CONSISTENT}, most keys keep their rank
+   * Sets how {@link ActorMesh#askKey} and {@link ActorMesh#castKey} select a rank; {@link
+   * KeyMapping#MODULO} by default. With {@link KeyMapping#CONSISTENT}, most keys keep their rank
    * when the mesh is scaled.
    */
   public ActorSpec keyMapping(KeyMapping mapping) {

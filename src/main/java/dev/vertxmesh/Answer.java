@@ -15,11 +15,12 @@ import java.util.Optional;
  *         answer -> log.info(answer.succeeded() ? answer.as(String.class) : answer.problem())));
  * }</pre>
  *
- * @param body what the actor replied, as its codec decodes it, or null; shared by the ranks that
- *     replied the same
- * @param problem why there is no body, as a sentence; "" if there is one
+ * @param body the actor's reply, as its codec decodes it, or null; shared by ranks with equal
+ *     replies
+ * @param problem why there is no body; "" if there is one
  * @param code the failure code that the actor gave; -1 for none
- * @param cause the end of the rank, if that is why; its ranks are those of the whole mesh
+ * @param cause the failure or stop of the rank, if that is the reason; its ranks are those of the
+ *     whole mesh
  */
 public record Answer(Object body, String problem, int code, Optional<MeshEvent> cause) {
 
@@ -43,7 +44,7 @@ public record Answer(Object body, String problem, int code, Optional<MeshEvent> 
   }
 
   /**
-   * The body.
+   * Returns the body.
    *
    * @throws MeshException if there is none, with the {@link #problem()} and the {@link #cause()}
    */

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which ranks a cast has reached. Ranks are those of the view that cast: of a slice, its own.
+ * The ranks that a cast has reached. For a slice, these are the slice's own rank numbers.
  *
- * @param accepted the ranks whose inbox took the message
+ * @param accepted the ranks whose inbox accepted the message
  * @param missed the ranks that it did not reach, with the reason
  */
 public record CastResult(Ranks accepted, List<Missed> missed) {
@@ -19,9 +19,9 @@ public record CastResult(Ranks accepted, List<Missed> missed) {
   /**
    * Ranks that a cast did not reach.
    *
-   * @param ranks which
-   * @param problem why, as a sentence
-   * @param cause the end of the ranks, if that is why; its ranks are those of the whole mesh
+   * @param problem the reason
+   * @param cause the failure or stop of the ranks, if that is the reason; its ranks are those of
+   *     the whole mesh
    */
   public record Missed(Ranks ranks, String problem, Optional<MeshEvent> cause) {}
 
@@ -43,7 +43,7 @@ public record CastResult(Ranks accepted, List<Missed> missed) {
     return new CastResult(view.viewRanks(accepted.build()), missed);
   }
 
-  /** Whether every rank took it. */
+  /** Whether every rank accepted the message. */
   public boolean isComplete() {
     return missed.isEmpty();
   }

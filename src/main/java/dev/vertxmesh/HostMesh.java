@@ -5,8 +5,8 @@ import io.vertx.core.Future;
 import java.util.Optional;
 
 /**
- * A mesh of hosts, which start procs. To stop it ends its watch over the hosts, and not the hosts;
- * {@link Mesh#drain} ends the procs of a host.
+ * A mesh of hosts, which start procs. Stopping it only stops monitoring the hosts; use {@link
+ * Mesh#drain} to empty one.
  */
 public final class HostMesh extends MeshHandle<HostMesh> {
 
@@ -20,15 +20,15 @@ public final class HostMesh extends MeshHandle<HostMesh> {
   }
 
   /**
-   * Starts procs on each host of this view. Their shape is that of this view, then that on each
-   * host. Takes one to two seconds, more if hosts start many.
+   * Starts procs on each host of this view. Their extent is that of this view, followed by {@link
+   * ProcSpec#perHost}. This takes one to two seconds, or more for many procs.
    *
    * <pre>{@code
    * hosts.spawn(ProcSpec.named("workers").perHost(Extent.of("procs", 2)));
    * }</pre>
    *
-   * @return completed once every proc takes actors; failed, with every proc ended again, if one
-   *     does not start, if the name is taken, or if a label is in both shapes. {@link
+   * @return completed once every proc accepts actors; failed, with every proc stopped again, if one
+   *     does not start, the name is taken, or a label is in both extents. {@link
    *     MeshException#events()} has all causes
    */
   public Future<ProcMesh> spawn(ProcSpec spec) {

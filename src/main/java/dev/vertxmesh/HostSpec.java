@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Which running hosts to attach to: {@code HostSpec.of("alpha", "beta").named("farm")}. */
+/** Selects running hosts for a host mesh: {@code HostSpec.of("alpha", "beta").named("farm")}. */
 public final class HostSpec extends MeshSpec<HostSpec> {
 
   private HostSpec(String name, List<String> members, int count) {
@@ -14,13 +14,13 @@ public final class HostSpec extends MeshSpec<HostSpec> {
     this.hosts = count;
   }
 
-  /** All hosts of the cluster. */
+  /** Selects all hosts of the cluster. */
   public static HostSpec all() {
     return new HostSpec(generatedName(), List.of(), 0);
   }
 
   /**
-   * Any hosts, this number of them.
+   * Selects any {@code count} hosts.
    *
    * @throws IllegalArgumentException if {@code count} is below 1
    */
@@ -31,12 +31,12 @@ public final class HostSpec extends MeshSpec<HostSpec> {
     return new HostSpec(generatedName(), List.of(), count);
   }
 
-  /** The hosts of these names, in this order. */
+  /** Selects the named hosts, in this order. */
   public static HostSpec of(String... names) {
     return new HostSpec(generatedName(), List.of(names), names.length);
   }
 
-  /** The same hosts under a name of their own; {@code hosts-} and a random number otherwise. */
+  /** Sets the name of the mesh; by default {@code hosts-} and a random number. */
   public HostSpec named(String name) {
     this.name = name;
     return this;

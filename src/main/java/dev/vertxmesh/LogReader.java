@@ -21,17 +21,16 @@ import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 
 /**
- * The log of one proc: what its JVM writes to stdout and stderr. It lies on the host that started
- * the proc, can be read from any node, and outlives the proc: the host keeps the logs of the last
- * {@code mesh.host.log-retention} procs that ended. When a log reaches {@code mesh.host.log-limit}
- * bytes it becomes the older copy, in place of the one before, and a new one begins.
+ * Reads the stdout and stderr of one proc, from any node. The log is stored on the proc's host,
+ * which keeps those of the last {@code mesh.host.log-retention} exited procs. A log is rotated at
+ * {@code mesh.host.log-limit} bytes, and one older copy is kept.
  *
  * <pre>{@code
  * scores.logs(2).tail(LogStream.ERR, 20).onSuccess(lines -> lines.forEach(System.out::println));
  * }</pre>
  *
  * <p>Every call fails with a {@link MeshException} if no host has the log: it was deleted, its host
- * has left, or the proc is a JVM that no host started. Each message carries at most 256 KiB.
+ * has left, or the proc is external. Each message carries at most 256 KiB.
  */
 public final class LogReader {
 
@@ -52,9 +51,9 @@ public final class LogReader {
   }
 
   /**
-   * The last lines, the newest last; also from the older copy where the log has just begun anew.
+   * Returns the last lines, oldest first, including those from just before a rotation.
    *
-   * @param lines how many at most; fewer if they are not in the last 256 KiB
+   * @param lines the maximum number; only the last 256 KiB are read
    */
   public Future<List<String>> tail(LogStream stream, int lines) {
     return last(stream, false, lines);
@@ -88,12 +87,11 @@ public final class LogReader {
   }
 
   /**
-   * Calls {@code handler} with each of the last lines, then with each new line, on the present
-   * context, in order. What it throws goes to the exception handler of that context. The host is
-   * asked twice a second.
+   * Calls {@code handler} with each of the last lines and then with each new line, in order, on the
+   * current context. Its exceptions go to that context's exception handler. The host is polled
+   * twice a second.
    *
-   * @param lines with how many of the last lines to begin, as {@link #tail(LogStream, int)}; 0 for
-   *     none
+   * @param lines how many existing lines to begin with, as in {@link #tail(LogStream, int)}
    */
   public LogFollowing follow(LogStream stream, int lines, Handler<String> handler) {
     requireLines(0, lines);
@@ -205,7 +203,7 @@ public final class LogReader {
         reason);
   }
 
-  /** Reads a log until it ends or {@link #cancel} is called. */
+  /** Follows a log until its proc exits or {@link #cancel} is called. */
   public static final class LogFollowing {
 
     private static final long PAUSE_MS = 500;
@@ -227,14 +225,14 @@ public final class LogReader {
     }
 
     /**
-     * Completed once the proc has ended and all of its log was read, or after {@link #cancel};
-     * failed if the host has left the cluster, or has deleted the log.
+     * Returns a future that completes once the proc has exited and its whole log was read, or after
+     * {@link #cancel}. It fails if the host has left the cluster or deleted the log.
      */
     public Future<Void> ended() {
       return ended.future();
     }
 
-    /** Calls the handler no more. */
+    /** Stops calling the handler. */
     public void cancel() {
       ended.tryComplete();
       context.runOnContext(now -> vertx.cancelTimer(timer));

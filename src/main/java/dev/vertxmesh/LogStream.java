@@ -2,11 +2,11 @@ package dev.vertxmesh;
 
 import dev.vertxmesh.protocol.HostMessages;
 
-/** Which log of a proc. */
+/** An output stream of a proc. */
 public enum LogStream {
-  /** What its JVM writes to stdout. */
+  /** Standard output. */
   OUT,
-  /** What its JVM writes to stderr. */
+  /** Standard error. */
   ERR;
 
   HostMessages.LogStream inMessages() {

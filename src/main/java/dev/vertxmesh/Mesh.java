@@ -37,10 +37,9 @@ import java.util.stream.Collectors;
  *     .onSuccess(answers -> answers.forEach(answer -> System.out.println(answer.orThrow())));
  * }</pre>
  *
- * <p>This JVM owns what it spawns: the mesh ends when the JVM does, unless it is {@linkplain
- * MeshSpec#resident resident}. Safe from any thread. Futures complete on the caller's context, and
- * fail with a {@link MeshException} that says why, or an IllegalArgumentException for a wrong
- * argument.
+ * <p>This JVM owns what it spawns: a mesh stops when the JVM exits, unless it is {@linkplain
+ * MeshSpec#resident resident}. This class is thread-safe. Futures complete on the caller's context,
+ * and fail with a {@link MeshException}, or an IllegalArgumentException for an invalid argument.
  */
 public final class Mesh implements Shareable {
 
@@ -57,21 +56,19 @@ public final class Mesh implements Shareable {
   }
 
   /**
-   * The meshes of the cluster that {@code vertx} has joined, with the settings that were last given
-   * for this {@code vertx} by {@link #create(Vertx, MeshOptions)}, or else those of the process.
-   * The same object each time: call it wherever it is needed.
+   * Returns the shared instance for {@code vertx}. It has the settings last passed to {@link
+   * #create(Vertx, MeshOptions)}, or else those of the process.
    *
-   * @throws IllegalStateException if the Vertx is not clustered by Hazelcast, saying what to do
+   * @throws IllegalStateException if the Vertx is not clustered by Hazelcast
    */
   public static Mesh create(Vertx vertx) {
     return known(vertx).computeIfAbsent("", first -> separate(vertx, new MeshOptions()));
   }
 
   /**
-   * As {@link #create(Vertx)}, with settings. They are given once: they hold for later calls
-   * without settings too.
+   * As {@link #create(Vertx)}, with settings that also apply to later calls without any.
    *
-   * @throws IllegalArgumentException if a setting is unknown or has a bad value, naming each
+   * @throws IllegalArgumentException if a setting is unknown or invalid
    */
   public static Mesh create(Vertx vertx, MeshOptions options) {
     Mesh mesh = separate(vertx, options);
@@ -79,7 +76,7 @@ public final class Mesh implements Shareable {
     return mesh;
   }
 
-  /** As {@link #create(Vertx, MeshOptions)}; but the settings hold for this object alone. */
+  /** Creates an instance that is not shared, so that the settings apply only to it. */
   public static Mesh separate(Vertx vertx, MeshOptions options) {
     return new Mesh(new MeshClient(vertx, options.resolve()));
   }
@@ -92,25 +89,25 @@ public final class Mesh implements Shareable {
     return client;
   }
 
-  /** All hosts of the cluster, as a mesh of the dimension {@code hosts}. */
+  /** Creates a mesh of all hosts, with the dimension {@code hosts}. */
   public Future<HostMesh> hosts() {
     return hosts(HostSpec.all());
   }
 
-  /** This number of hosts, as {@link #hosts(HostSpec)}. */
+  /** As {@link #hosts(HostSpec)}, for any {@code count} hosts. */
   public Future<HostMesh> hosts(int count) {
     return client.call(() -> attach(HostSpec.count(count)));
   }
 
-  /** The hosts of these names, as {@link #hosts(HostSpec)}; all of them if none are given. */
+  /** As {@link #hosts(HostSpec)}, for the named hosts, or for all if none is named. */
   public Future<HostMesh> hosts(String... names) {
     return hosts(names.length == 0 ? HostSpec.all() : HostSpec.of(names));
   }
 
   /**
-   * Attaches to running hosts: watches them, and never ends them.
+   * Creates a mesh of running hosts. It monitors them, and never stops them.
    *
-   * @return failed if there are fewer, saying how many there are, or none of a name
+   * @return failed if there are too few hosts, or a named one does not exist
    */
   public Future<HostMesh> hosts(HostSpec spec) {
     return client.call(() -> attach(spec));
@@ -123,11 +120,11 @@ public final class Mesh implements Shareable {
   }
 
   /**
-   * Starts procs on any running hosts, without a mesh of hosts. Their shape is that of the hosts
-   * (the dimension {@code hosts}), then that on each host. Otherwise as {@link HostMesh#spawn}.
+   * As {@link HostMesh#spawn}, on any running hosts and without a host mesh. The extent begins with
+   * the dimension {@code hosts}.
    *
-   * @param hosts how many; 0 for all that there are
-   * @return failed if there are fewer, saying how many there are
+   * @param hosts the number of hosts; 0 for all
+   * @return failed if there are too few hosts
    */
   public Future<ProcMesh> spawn(int hosts, ProcSpec spec) {
     return client.call(
@@ -138,10 +135,10 @@ public final class Mesh implements Shareable {
   }
 
   /**
-   * As {@link #spawn(int, ProcSpec)}, for applications that start several equal instances: the
-   * first one spawns, the others get the mesh that runs. It is {@link MeshSpec#resident resident}.
+   * As {@link #spawn(int, ProcSpec)}, for applications with several instances: the first caller
+   * spawns a {@link MeshSpec#resident resident} mesh, and the others find it.
    *
-   * @return failed if a mesh of that name was spawned by another specification, saying what differs
+   * @return failed if the mesh already exists with a different specification
    */
   public Future<ProcMesh> spawnOrFind(int hosts, ProcSpec spec) {
     return client.call(
@@ -154,12 +151,12 @@ public final class Mesh implements Shareable {
   }
 
   /**
-   * One verticle in the whole cluster: every instance of an application calls this at its start,
-   * and one runs. It outlives the application and its host, and starts again whenever it ends, on a
-   * proc of its own, {@code NAME-proc}.
+   * Creates or finds a cluster singleton. Every instance of an application calls this at its start,
+   * and one verticle runs, on its own proc {@code NAME-proc}. It outlives the application, is
+   * always restarted, and fails over if its host is lost.
    *
-   * <p>Two never run at once, except behind the back of a frozen machine: for what it writes there
-   * is {@link MeshContext#incarnation}.
+   * <p>Two instances never run at once, except briefly when a frozen process resumes. Protect
+   * external writes with {@link MeshContext#fencingToken}.
    *
    * <pre>{@code
    * mesh.singleton("billing", BillingVerticle.class)
@@ -170,7 +167,7 @@ public final class Mesh implements Shareable {
     return singleton(ActorSpec.of(name, type));
   }
 
-  /** As {@link #singleton(String, Class)}, with a configuration, for example. */
+  /** As {@link #singleton(String, Class)}, with a full specification. */
   public Future<ActorMesh> singleton(ActorSpec spec) {
     return singleton(spec, ProcSpec.named(spec.name + "-proc"));
   }
@@ -193,11 +190,11 @@ public final class Mesh implements Shareable {
   }
 
   /**
-   * Attaches to procs that run already: JVMs in which an application has deployed a {@code
+   * Creates a mesh of external procs: running JVMs in which an application has deployed a {@code
    * ProcAgent}.
    *
-   * @param procIds which procs, in the order of their ranks
-   * @return failed if one is not there, or the name is taken
+   * @param procIds the procs, in rank order
+   * @return failed if one does not exist, or the name is taken
    */
   public Future<ProcMesh> procs(String name, String... procIds) {
     return client.call(
@@ -212,12 +209,12 @@ public final class Mesh implements Shareable {
   }
 
   /**
-   * Ends the procs of a host, whoever owns them; meanwhile it starts none. The actors there answer
-   * first what they were asked before, as in {@link MeshHandle#stop(String, Duration)}. Afterwards
-   * the host takes procs again.
+   * Drains a host: procs with a restart policy migrate to other hosts, and the rest shut down
+   * gracefully, as in {@link MeshHandle#stop(String, Duration)}, whoever owns them. The host keeps
+   * running, but starts no procs during the drain.
    *
-   * @param deadline how long each proc may take before it gets TERM and then KILL; the host's own
-   *     {@code mesh.process.exit-timeout} if that is less
+   * @param deadline how long each proc may take before it receives SIGTERM and then SIGKILL; at
+   *     most the host's {@code mesh.process.exit-timeout}
    */
   public Future<HostStopped> drain(String host, String reason, Duration deadline) {
     Duration terminate = client.settings().get(MeshSettings.PROCESS_TERMINATE_TIMEOUT);
@@ -274,22 +271,22 @@ public final class Mesh implements Shareable {
                                 + " did not stop in time")));
   }
 
-  /** The mesh of that name, whatever its kind and its owner. */
+  /** Finds a mesh of any kind and owner by name. */
   public Future<MeshHandle<?>> find(String name) {
     return client.call(() -> record(name).map(this::handle));
   }
 
-  /** The actor mesh of that name, whoever owns it. */
+  /** Finds an actor mesh of any owner by name. */
   public Future<ActorMesh> findActors(String name) {
     return find(name, MeshKind.ACTORS, ActorMesh.class);
   }
 
-  /** The proc mesh of that name, whoever owns it. */
+  /** Finds a proc mesh of any owner by name. */
   public Future<ProcMesh> findProcs(String name) {
     return find(name, MeshKind.PROCS, ProcMesh.class);
   }
 
-  /** The host mesh of that name, whoever owns it. */
+  /** Finds a host mesh of any owner by name. */
   public Future<HostMesh> findHosts(String name) {
     return find(name, MeshKind.HOSTS, HostMesh.class);
   }
@@ -339,27 +336,27 @@ public final class Mesh implements Shareable {
     };
   }
 
-  /** All meshes of the cluster, by name, with those that ended a short while ago. */
+  /** Lists all meshes, sorted by name, including recently stopped ones. */
   public Future<List<MeshRecord>> list() {
     return client.call(() -> client.registry().meshes().list());
   }
 
-  /** All hosts of the cluster, by name. */
+  /** Lists all hosts, sorted by name. */
   public Future<List<HostRecord>> hostList() {
     return client.call(() -> client.registry().hosts().list());
   }
 
-  /** All procs of the cluster, by id. */
+  /** Lists all procs, sorted by id. */
   public Future<List<ProcRecord>> procList() {
     return client.call(() -> client.registry().procs().list());
   }
 
   /**
-   * The log of a proc, also of one whose mesh is gone. Whether there is one is known when it is
-   * read.
+   * Returns a reader for the log of a proc, also if its mesh is gone. A missing log is reported
+   * when it is read.
    *
-   * @param procId as lists and events name it
-   * @throws IllegalArgumentException if that is no id
+   * @param procId the id, as in lists and events
+   * @throws IllegalArgumentException if the id is malformed
    */
   public LogReader logs(String procId) {
     return new LogReader(client, NameRules.require("proc id", procId));
@@ -376,10 +373,10 @@ public final class Mesh implements Shareable {
   }
 
   /**
-   * The stacks of the threads of a proc, as lines for people. The host of a proc reads them also
-   * while every event loop of the proc is blocked.
+   * Takes a thread dump of a proc. Unless the proc is external, this works even while all its event
+   * loops are blocked.
    *
-   * @return failed if no such proc runs, or it does not answer
+   * @return the lines of the dump; failed if no such proc runs, or it does not answer
    */
   public Future<List<String>> threads(String procId) {
     NameRules.require("proc id", procId);
@@ -411,12 +408,12 @@ public final class Mesh implements Shareable {
   }
 
   /**
-   * Kills or freezes the process under a rank, with all that runs there, to test how that is
-   * noticed. The host of the proc must allow it: {@code mesh.host.drills}.
+   * Injects a fault: kills or freezes the process of a rank, with all its actors. Its host needs
+   * {@code mesh.host.drills}.
    *
    * @param mesh a mesh of procs or actors
    * @param duration how long a freeze lasts; ignored for a kill
-   * @return failed if no signal was sent, saying why
+   * @return failed if no signal was sent
    */
   public Future<Drill.Started> drill(String mesh, int rank, Drill.Fault fault, Duration duration) {
     return find(mesh)

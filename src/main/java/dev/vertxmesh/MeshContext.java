@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * What a verticle that runs as an actor can know of its mesh. A verticle does not need it to be an
- * actor; one that takes casts and asks gets the address of its inbox here.
+ * Gives an actor its rank, its inbox and access to its mesh. Using it is optional: any verticle can
+ * be an actor.
  *
  * <pre>{@code
  * public Future<?> start() {
@@ -38,7 +38,7 @@ public final class MeshContext {
   }
 
   /**
-   * That of the verticle whose context this is: in a verticle, {@code MeshContext.of(context)}.
+   * Returns the mesh context of a verticle: call {@code MeshContext.of(context)} in it.
    *
    * @throws IllegalArgumentException if no mesh deployed that verticle
    */
@@ -46,12 +46,12 @@ public final class MeshContext {
     return new MeshContext(context.owner(), ActorAddress.of(context).orElse(null));
   }
 
-  /** The mesh that this actor belongs to, to cast to the other ranks or to ask them. */
+  /** Returns a handle of this actor's mesh, for messages to other ranks. */
   public Future<ActorMesh> mesh() {
     return Mesh.create(vertx).findActors(meshName());
   }
 
-  /** The name of that mesh. */
+  /** The name of this actor's mesh. */
   public String meshName() {
     return place.mesh();
   }
@@ -85,15 +85,15 @@ public final class MeshContext {
     return place.incarnation();
   }
 
-  /** The event-bus address, local to this JVM, at which the actor takes casts and asks. */
+  /** The local event-bus address at which this actor receives casts and asks. */
   public String inbox() {
     return inbox;
   }
 
   /**
-   * Where a verticle adds metrics of its own: the default registry of Vert.x's Micrometer metrics.
-   * The host of a proc serves them at {@code /metrics}, with the cluster, and the mesh and the rank
-   * of the proc, if {@code mesh.proc.metrics} is true; else they go nowhere.
+   * Returns the registry for a verticle's own metrics, which is the default one of Vert.x
+   * Micrometer. If {@code mesh.proc.metrics} is true, the host serves them at {@code /metrics},
+   * labelled with the cluster and the proc's mesh and rank. Otherwise they are discarded.
    */
   public MeterRegistry metrics() {
     MeterRegistry counting = BackendRegistries.getDefaultNow();

@@ -5,8 +5,8 @@ import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
 import java.util.List;
 
 /**
- * Why a call failed: the message says what was asked, why it could not be done, and what to do. If
- * ranks failed, {@link #events()} has the causes of all of them.
+ * A failed call to a mesh. The message names the operation, the reason and, where there is one, the
+ * remedy. If ranks failed, {@link #events()} has their causes.
  */
 public final class MeshException extends RuntimeException {
 
@@ -30,8 +30,8 @@ public final class MeshException extends RuntimeException {
   }
 
   /**
-   * The failures of ranks that are the cause, one for each different reason, with all ranks that
-   * failed for it; empty if the cause is something else.
+   * Returns the rank failures behind this exception, one for each distinct cause; empty if no rank
+   * failed.
    */
   public List<MeshEvent> events() {
     return events == null ? List.of() : events;

@@ -25,11 +25,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A mesh of hosts, procs or actors, or a slice of one, and what can be done with all three kinds.
+ * The operations common to meshes of hosts, procs and actors, and to their slices.
  *
- * <p>A handle is a name and a view of ranks; it costs nothing, and need not be closed. It is safe
- * from any thread. Futures complete on the caller's context, and fail with a {@link MeshException}
- * that says why, also while no host is left in the cluster.
+ * <p>A handle is a name and a <em>view</em>: the whole mesh or a slice. It is cheap and
+ * thread-safe, and need not be closed. Futures complete on the caller's context, and fail with a
+ * {@link MeshException}, also while no host is left in the cluster.
  */
 public abstract sealed class MeshHandle<M extends MeshHandle<M>>
     permits HostMesh, ProcMesh, ActorMesh {
@@ -67,12 +67,12 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
   /** The same mesh through another view. */
   abstract M view(Region other);
 
-  /** The name of the mesh, also of a slice's. */
+  /** The name of the mesh; a slice has the name of its mesh. */
   public String name() {
     return mesh.name();
   }
 
-  /** What its ranks are. */
+  /** Whether the ranks are hosts, procs or actors. */
   public MeshKind kind() {
     return mesh.kind();
   }
@@ -98,7 +98,8 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
   }
 
   /**
-   * The ranks at the indices {@code from} to {@code to - 1} of a dimension, numbered from 0.
+   * Returns the slice at the indices {@code from} to {@code to - 1} of a dimension. Its ranks are
+   * numbered from 0.
    *
    * @throws IllegalArgumentException if there is no such dimension, or no such indices
    */
@@ -107,7 +108,7 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
   }
 
   /**
-   * The ranks at one index of a dimension, which stays, with size 1.
+   * Returns the slice at one index of a dimension, which remains with size 1.
    *
    * @throws IllegalArgumentException if there is no such dimension or index
    */
@@ -121,26 +122,23 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
   }
 
   /**
-   * Calls {@code handler} at every event of ranks of this view, on the present context, in order;
-   * first for the ends that there have been. An event names ranks of the whole mesh; {@link
-   * Region#viewRanks} gives those of a slice. An event of the whole mesh has no ranks.
+   * Calls {@code handler} for each event of this view's ranks, in order, on the current context,
+   * beginning with past failures and stops. Events have the rank numbers of the whole mesh; {@link
+   * Region#viewRanks} converts them for a slice. An event of the whole mesh has no ranks.
    *
    * <pre>{@code
    * scores.subscribe(event -> log.info("{}", event));
    * }</pre>
    *
-   * <p>The subscription ends with the mesh. It also ends, with the event CONTROLLER_LOST, when the
-   * node of the controller leaves the cluster, or the controller is silent for longer than {@code
-   * mesh.supervision.watchdog-timeout}.
+   * <p>The subscription closes when the mesh terminates. It also closes, with CONTROLLER_LOST, if
+   * the controller's node leaves and no other takes over, or if the controller is unreachable for
+   * {@code mesh.supervision.watchdog-timeout}.
    */
   public Future<Subscription> subscribe(Handler<MeshEvent> handler) {
     return client().call(() -> mesh.subscribe(region(), handler));
   }
 
-  /**
-   * As {@link #subscribe}, for failures alone, and for the loss of the controller, after which no
-   * more are reported.
-   */
+  /** As {@link #subscribe}, but only for failures and the loss of the controller. */
   public Future<Subscription> onFailure(Handler<MeshEvent> handler) {
     return subscribe(
         event -> {
@@ -168,9 +166,9 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
   }
 
   /**
-   * As {@link #stop(String, Duration)}, with the deadline of the controller's settings.
+   * As {@link #stop(String, Duration)}, with the controller's default deadline.
    *
-   * @param reason for people; subscribers and later asks get it
+   * @param reason reported to subscribers and to later asks
    */
   public Future<MeshState> stop(String reason) {
     Duration longest =
@@ -181,17 +179,14 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
   }
 
   /**
-   * Stops the ranks of this view, all of them or those of a slice. They take no new cast or ask,
-   * answer what they were asked before (for at most two thirds of the deadline), and stop. A rank
-   * that has not stopped by then is forced to: an actor is given up, a process gets TERM and then
-   * KILL. Stopping again does nothing more.
+   * Shuts down the ranks of this view gracefully. They accept no new messages, finish those in
+   * flight for at most three quarters of the deadline, and stop. At the deadline an actor is
+   * abandoned, and a process receives SIGTERM and then SIGKILL. Stopping is idempotent.
    *
-   * <p>Completes once every rank of this view has ended, or the deadline has passed, with the state
-   * of the whole mesh: {@link MeshState#left()} are the ranks that have not ended, {@link
-   * MeshState#forced()} those that were forced to.
-   *
-   * @param deadline how long it may take; a short one loses answers and interrupts work, with a
-   *     long one a rank that never answers delays the stop that long
+   * @param deadline a short one interrupts requests; with a long one, a stuck rank delays the stop
+   * @return the state of the whole mesh, once every rank has stopped or the deadline has passed.
+   *     {@link MeshState#left()} lists the ranks that have not stopped, and {@link
+   *     MeshState#forced()} those that were terminated
    */
   public Future<MeshState> stop(String reason, Duration deadline) {
     return end(Action.STOP, new StopMesh(name(), stopped(), reason, deadline, owned), deadline);
@@ -200,7 +195,7 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
   /**
    * As {@link #stop(String, Duration)}, for some ranks of this view.
    *
-   * @param ranks which; none stops nothing
+   * @param ranks the ranks to stop; an empty set stops nothing
    */
   public Future<MeshState> stop(Ranks ranks, String reason, Duration deadline) {
     return client()
@@ -214,11 +209,11 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
   }
 
   /**
-   * Ends ranks of this view at once, without answers to what they were asked. A process gets KILL,
-   * and what runs on it ends with it; an actor is given up, and undeployed if that works. Also
-   * works during a stop; not for hosts.
+   * Terminates ranks of this view without a graceful shutdown. A process receives SIGKILL, and its
+   * actors die with it. An actor is abandoned, and undeployed if possible. This also works during a
+   * stop, but not for hosts.
    *
-   * @param deadline how long to wait until the ranks are known to have ended
+   * @param deadline how long to wait for confirmation
    * @return the state of the whole mesh, as {@link #stop(String, Duration)}; failed also if there
    *     is no rank to kill, or the view has no such ranks
    */
@@ -232,18 +227,18 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
                     deadline));
   }
 
-  /** As {@link #restart(Ranks, String, Duration)}, of all ranks of this view. */
+  /** As {@link #restart(Ranks, String, Duration)}, for all ranks of this view. */
   public Future<MeshState> restart(String reason) {
     return restart(Ranks.range(0, ranks()), reason, LONGEST_RESTART);
   }
 
   /**
-   * Gives ranks of this view new lives, whether they have failed, were given up or stopped, or run:
-   * those answer first what they were asked. Asks wait in between. It costs no rank one of its
-   * restarts. A mesh that has ended is spawned again, as it was.
+   * Restarts the given ranks of this view. Running ones shut down gracefully; failed, given-up and
+   * stopped ones start again. Asks wait meanwhile, and the restart does not count against the
+   * policy's limit. A mesh that has terminated is spawned again with the same specification.
    *
    * @param deadline how long to wait until they run
-   * @return the state of the whole mesh; failed also if it has no ranks of its own to start, as a
+   * @return the state of the whole mesh; failed also if the mesh did not start its ranks, such as a
    *     mesh of hosts
    */
   public Future<MeshState> restart(Ranks ranks, String reason, Duration deadline) {
@@ -262,15 +257,15 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
   }
 
   /**
-   * Gives the ranks of the whole mesh new lives with another version, a few at a time: the next
-   * ones go when the last ones run. It costs no rank one of its restarts.
+   * Performs a rolling update of the whole mesh: replaces a few ranks at a time, and continues when
+   * they run. This does not count against the restart policy's limit.
    *
-   * <p>A proc stays until its successor runs, and its actors have moved there, which takes
-   * milliseconds; an actor starts again where it is. Asks wait in between.
+   * <p>A proc stays until its successor runs and its actors have migrated there. An actor is
+   * replaced in its proc. Asks wait meanwhile.
    *
-   * @return completed once all ranks have it; failed with the cause if one does not start by it:
-   *     that one goes on as it was, like those whose turn had not come. {@link MeshState#roll} says
-   *     how far a roll is, {@link RollOptions#back} returns those that have moved
+   * @return completed once all ranks run the new version; failed with the cause if one does not
+   *     start, which then keeps the old version, as do the remaining ranks. {@link MeshState#roll}
+   *     has the progress, and {@link RollOptions#back} requests a rollback
    */
   public Future<MeshState> roll(RollOptions change) {
     return client()
@@ -283,19 +278,21 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
   }
 
   /**
-   * Gives the whole mesh more or fewer ranks. New ranks start as at a spawn, or all of them end
-   * again; those that are too many answer first what they were asked. Handles and subscriptions go
-   * on.
+   * Scales the whole mesh along one dimension. Surplus ranks shut down gracefully. Handles and
+   * subscriptions stay valid.
    *
-   * @param label the dimension: all before it have size 1, so that every rank keeps its number
-   * @return completed with the state of the mesh once that is done; failed, with as many ranks as
-   *     before, if one does not start
+   * @param label the dimension; all before it must have size 1, so that every rank keeps its number
+   * @return the state of the scaled mesh; failed, with the previous size restored, if a new rank
+   *     does not start
    */
   public Future<MeshState> resize(String label, int size, String reason) {
     return resize(Optional.of(label), size, reason);
   }
 
-  /** As {@link #resize(String, int, String)}, along the first dimension of more than one. */
+  /**
+   * As {@link #resize(String, int, String)}, along the first dimension larger than 1. For a mesh on
+   * several hosts, that is {@code hosts}.
+   */
   public Future<MeshState> resize(int size, String reason) {
     return resize(Optional.empty(), size, reason);
   }
@@ -336,7 +333,7 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
   }
 
   /**
-   * The logs of the procs of this view, or of those under its actors: each once, in order.
+   * Returns the logs of this view's procs, or of the procs of its actors, each once and in order.
    *
    * @throws IllegalArgumentException if this is a mesh of hosts
    */
@@ -348,9 +345,9 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
   }
 
   /**
-   * The log of a rank. That of an actor is the log of its proc, and so of all actors there.
+   * Returns the log of a rank. An actor shares the log of its proc with the other actors there.
    *
-   * @param rank of this view
+   * @param rank a rank of this view
    * @throws IllegalArgumentException if the view has no such rank, or this is a mesh of hosts
    */
   public LogReader logs(int rank) {

@@ -6,22 +6,22 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How a {@link Mesh} behaves: settings by name, over those of the environment and the system
- * properties. {@code docs/settings.md} lists them.
+ * Settings for a {@link Mesh}, which override the environment and system properties. {@code
+ * docs/settings.md} lists them.
  */
 public final class MeshOptions {
 
   private final Map<String, String> settings = new TreeMap<>();
 
-  /** No setting of its own. */
+  /** Creates options that override nothing. */
   public MeshOptions() {}
 
-  /** The settings that stand in {@code json}: setting names, with texts, numbers or booleans. */
+  /** Creates options from setting names with string, number or boolean values. */
   public MeshOptions(JsonObject json) {
     json.forEach(entry -> set(entry.getKey(), String.valueOf(entry.getValue())));
   }
 
-  /** Sets one: {@code set("mesh.ask.timeout", "5s")}. A wrong one is refused by {@link Mesh}. */
+  /** Overrides one setting: {@code set("mesh.ask.timeout", "5s")}. {@link Mesh} validates it. */
   public MeshOptions set(String name, String value) {
     settings.put(name, value);
     return this;

@@ -57,9 +57,9 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
   abstract S self();
 
   /**
-   * How long ranks go on without a message from the controller, before they end by themselves; zero
-   * for ever. The setting {@code mesh.orphan-timeout} unless given. With a short lease a pause of
-   * this JVM ends healthy ranks; with a long one orphans live that long.
+   * Sets how long ranks run without a message from their controller; zero for ever. The default is
+   * {@code mesh.orphan-timeout}. With a short lease, a pause of this JVM stops healthy ranks; with
+   * a long one, orphans live that long.
    */
   public S lease(Duration duration) {
     lease = Optional.of(duration);
@@ -78,16 +78,16 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
     return self();
   }
 
-  /** How often the controller polls; {@code mesh.supervision.poll-frequency} unless given. */
+  /** Sets the controller's poll interval; {@code mesh.supervision.poll-frequency} by default. */
   public S poll(Duration frequency) {
     poll = Optional.of(frequency);
     return self();
   }
 
   /**
-   * Calls {@code handler} as the owner of the mesh, on the context that spawns: at each failure,
-   * once, when the mesh gives up restarting, and when another node stops it. Restarts themselves
-   * come to {@link MeshHandle#subscribe}. Without a handler the events are logged.
+   * Sets the owner's handler. It is called on the spawning context: once for each failure, when a
+   * rank is given up, and when another node stops the mesh. Use {@link MeshHandle#subscribe} for
+   * restarts. Without a handler the events are logged.
    *
    * <pre>{@code
    * ActorSpec.of("scores", ScoreVerticle.class)
@@ -100,10 +100,10 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
   }
 
   /**
-   * Makes the mesh independent of this JVM: its controller runs on one of the hosts, and on another
-   * one when that ends. The mesh runs until it is stopped. The mesh below must be resident as well,
-   * or this one ends with it. A resident mesh has no owner, and so no {@link #onFailure}: subscribe
-   * to it.
+   * Makes the mesh independent of this JVM: its controller runs on a host and fails over to
+   * another, and the mesh runs until it is stopped. The mesh below must be resident too, or this
+   * one stops with it. A resident mesh has no owner: subscribe to it instead of using {@link
+   * #onFailure}.
    */
   public S resident() {
     resident = true;

@@ -23,16 +23,16 @@ public final class ProcMesh extends MeshHandle<ProcMesh> {
   }
 
   /**
-   * Deploys actors on each proc of this view. Their shape is that of this view, then that on each
-   * proc.
+   * Deploys actors on each proc of this view. Their extent is that of this view, followed by {@link
+   * ActorSpec#perProc}.
    *
    * <pre>{@code
    * procs.spawn(ActorSpec.of("scores", ScoreVerticle.class).onFailure(event -> alert(event)));
    * }</pre>
    *
    * @return completed once every actor runs; failed, with every actor undeployed again, if one does
-   *     not start, if the name is taken, or if a label is in both shapes. {@link
-   *     MeshException#events()} has all causes
+   *     not start, the name is taken, or a label is in both extents. {@link MeshException#events()}
+   *     has all causes
    */
   public Future<ActorMesh> spawn(ActorSpec spec) {
     return client()
@@ -44,10 +44,10 @@ public final class ProcMesh extends MeshHandle<ProcMesh> {
   }
 
   /**
-   * As {@link #spawn}, for applications that start several equal instances: the first one spawns,
-   * the others get the mesh that runs. It is {@link MeshSpec#resident resident}.
+   * As {@link #spawn}, for applications with several instances: the first caller spawns a {@link
+   * MeshSpec#resident resident} mesh, and the others find it.
    *
-   * @return failed if a mesh of that name was spawned by another specification, saying what differs
+   * @return failed if the mesh already exists with a different specification
    */
   public Future<ActorMesh> spawnOrFind(ActorSpec spec) {
     return client()

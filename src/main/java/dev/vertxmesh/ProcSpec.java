@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which procs to start: {@code ProcSpec.named("workers").perHost(Extent.of("procs", 2))}. One on
- * each host unless given.
+ * Specifies a proc mesh: {@code ProcSpec.named("workers").perHost(Extent.of("procs", 2))}. By
+ * default there is one proc on each host.
  */
 public final class ProcSpec extends MeshSpec<ProcSpec> {
 
@@ -16,12 +16,12 @@ public final class ProcSpec extends MeshSpec<ProcSpec> {
     super(MeshKind.PROCS, name);
   }
 
-  /** A mesh of that name, which no other mesh of the cluster may have. */
+  /** Specifies a proc mesh under a name that is unique in the cluster. */
   public static ProcSpec named(String name) {
     return new ProcSpec(name);
   }
 
-  /** The procs on each host, as a shape. */
+  /** Sets the extent of the procs on each host. */
   public ProcSpec perHost(Extent shape) {
     extent = shape;
     return this;
@@ -33,27 +33,29 @@ public final class ProcSpec extends MeshSpec<ProcSpec> {
     return this;
   }
 
-  /** Names of class-path entries in the hosts' configuration, added to the hosts' class path. */
+  /**
+   * Adds the hosts' {@code mesh.host.classpath.<entry>} entries of these names to the class path.
+   */
   public ProcSpec classPath(String... entries) {
     classPath = List.of(entries);
     return this;
   }
 
-  /** The name of an entry of JVM options in the hosts' own configuration. */
+  /** Selects the hosts' {@code mesh.host.jvm-options.<entry>} entry of this name. */
   public ProcSpec jvmOptions(String entry) {
     jvmOptions = entry;
     return this;
   }
 
-  /** A setting of the procs: {@code setting("mesh.hang-timeout", "2s")}. */
+  /** Overrides a setting in the procs: {@code setting("mesh.hang-timeout", "2s")}. */
   public ProcSpec setting(String setting, String value) {
     settings.put(setting, value);
     return this;
   }
 
   /**
-   * Which procs are started again after they have ended; none unless given. A proc is started on
-   * its host, or on another one if that is gone.
+   * Sets the restart policy; by default nothing is restarted. A proc restarts on its host, or on
+   * another if that one is lost.
    */
   public ProcSpec restart(Restart policy) {
     restart = Optional.of(policy);

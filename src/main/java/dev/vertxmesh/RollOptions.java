@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a roll changes: of procs their class path and JVM options, of actors their class and
- * configuration. What is not named stays; classes are read anew.
+ * Describes a rolling update: the class path and JVM options of procs, or the class and
+ * configuration of actors. Options that are not set keep their values; class path entries are read
+ * again.
  */
 public final class RollOptions {
 
@@ -20,43 +21,43 @@ public final class RollOptions {
   private int atMost = 1;
   private String reason = "a new version";
 
-  /** Entries of the hosts' configuration, as {@link ProcSpec#classPath}. */
+  /** Sets the class path entries, as {@link ProcSpec#classPath}. */
   public RollOptions classPath(String... entries) {
     classPath = Optional.of(List.of(entries));
     return this;
   }
 
-  /** An entry of the hosts' configuration, as {@link ProcSpec#jvmOptions}. */
+  /** Sets the JVM options entry, as {@link ProcSpec#jvmOptions}. */
   public RollOptions jvmOptions(String entry) {
     jvmOptions = Optional.of(entry);
     return this;
   }
 
-  /** The class of the verticle, which the procs must have. */
+  /** Sets the verticle class, which must be on the procs' class path. */
   public RollOptions type(String className) {
     type = Optional.of(className);
     return this;
   }
 
-  /** The whole {@code config()} of the verticles. */
+  /** Replaces the whole {@code config()} of the verticles. */
   public RollOptions config(JsonObject json) {
     config = Optional.of(json);
     return this;
   }
 
-  /** Returns to the version that all ranks had before the last roll; takes no other change. */
+  /** Requests a rollback to the last good version. It cannot be combined with other changes. */
   public RollOptions back() {
     back = true;
     return this;
   }
 
-  /** How many ranks go at a time; one unless given. More is faster, and halts more work. */
+  /** Sets how many ranks are replaced at a time; 1 by default. */
   public RollOptions atMost(int ranks) {
     atMost = ranks;
     return this;
   }
 
-  /** Why, for people. */
+  /** Sets the reason that events and logs show. */
   public RollOptions reason(String text) {
     reason = text;
     return this;

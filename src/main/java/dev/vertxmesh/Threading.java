@@ -4,7 +4,7 @@ import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 
 /** The threads that actors run on. */
 public enum Threading {
-  /** An event loop, which they must not block. */
+  /** An event loop, which actors must not block. */
   EVENT_LOOP,
   /** Worker threads, one at a time: they may block. */
   WORKER,

@@ -1,17 +1,17 @@
 /**
- * Supervised meshes for clustered Vert.x: everything that an application uses. {@link
- * dev.vertxmesh.Mesh} is where it begins: it finds and spawns meshes of hosts, of procs (JVMs that
- * run actors) and of actors (verticles). The handle of a mesh sends messages to its actors,
- * subscribes to its events, reads its state and stops it. Every call returns at once; its Future
- * completes on the caller's context, and fails with a sentence that says what to do.
+ * Supervised meshes for clustered Vert.x. The entry point is {@link dev.vertxmesh.Mesh}, which
+ * deploys services, and spawns and finds meshes of hosts, procs (JVMs) and actors (verticles). A
+ * mesh's handle sends messages, subscribes to events, and scales, updates or stops the mesh. Calls
+ * do not block, and their futures complete on the caller's context.
  *
- * <h2>What is API</h2>
+ * <h2>Public API</h2>
  *
- * <p>This package, and every type that its signatures name: values in {@link dev.vertxmesh.model},
- * the records of the registry, {@link dev.vertxmesh.settings.Settings}. Also what starts nodes,
- * {@link dev.vertxmesh.node.ClientNode}, {@link dev.vertxmesh.node.ClusteredVertx}, {@link
- * dev.vertxmesh.node.HostVerticle} and {@link dev.vertxmesh.proc.ProcAgent}, and {@link
- * dev.vertxmesh.metrics.MeshMetrics}. A program that was compiled against a release runs with every
- * later one of the same major version. Enums may gain constants: give a {@code switch} a default.
+ * <p>The API consists of this package and every type in its signatures: the values in {@link
+ * dev.vertxmesh.model}, the registry records and {@link dev.vertxmesh.settings.Settings}. It also
+ * includes {@link dev.vertxmesh.node.ClientNode}, {@link dev.vertxmesh.node.ClusteredVertx}, {@link
+ * dev.vertxmesh.node.HostVerticle}, {@link dev.vertxmesh.proc.ProcAgent}, {@link
+ * dev.vertxmesh.metrics.MeshMetrics} and {@link dev.vertxmesh.testing.TestMesh}. A program that was
+ * compiled against a release runs with every later one of the same major version. Enums may gain
+ * constants: give a {@code switch} a default.
  */
 package dev.vertxmesh;

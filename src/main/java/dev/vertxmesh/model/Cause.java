@@ -8,11 +8,11 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Why something ended, and how that was detected.
+ * Why a rank failed or stopped, and how that was detected.
  *
- * @param message one sentence for people, without the name of what ended
+ * @param message a human-readable sentence, without the name of the subject
  * @param output the last lines that the process printed, oldest first; empty if none were kept
- * @param trace the trace in which an exception escaped, as in W3C's header {@code traceparent}
+ * @param trace the W3C {@code traceparent} of the trace in which an exception was thrown
  */
 public record Cause(
     DetectedBy learned,
@@ -23,9 +23,9 @@ public record Cause(
     Optional<ExitEvidence> postMortem,
     Optional<String> trace) {
 
-  /** How an end was detected. */
+  /** How a failure or stop was detected. */
   public enum DetectedBy {
-    /** An exception escaped on the context of the actor. */
+    /** An uncaught exception on the actor's context. */
     ESCAPE,
     /** The start of the actor or process failed. */
     START,
@@ -33,13 +33,13 @@ public record Cause(
     SELF,
     /** It was requested. */
     REQUEST,
-    /** The process ended. */
+    /** The process exited. */
     PROCESS_EXIT,
     /** The node left the cluster. */
     MEMBER_LEFT,
-    /** It did not answer its watchdog. */
+    /** A watchdog received no answer. */
     PING,
-    /** The lease of its mesh lapsed. */
+    /** The lease of the mesh expired. */
     LEASE,
     /** A poll found it. */
     POLL
@@ -53,7 +53,7 @@ public record Cause(
     trace = trace == null ? Optional.empty() : trace;
   }
 
-  /** One that belongs to no trace. */
+  /** Creates a cause without a trace. */
   public Cause(
       DetectedBy learned,
       String message,
@@ -88,43 +88,42 @@ public record Cause(
         Optional.empty());
   }
 
-  /** A cause that is the end of a process. */
+  /** A cause that is a process exit. */
   public static Cause exit(String message, Exit exit, List<String> output) {
     return of(DetectedBy.PROCESS_EXIT, message).exited(exit).printed(output);
   }
 
-  /** This, in that trace. */
+  /** Returns a copy with the given trace. */
   public Cause in(Optional<String> other) {
     return new Cause(learned, message, thrown, exit, output, postMortem, other);
   }
 
-  /** The same evidence under another sentence. */
+  /** Returns a copy with the given message. */
   public Cause says(String other) {
     return new Cause(learned, other, thrown, exit, output, postMortem, trace);
   }
 
-  /** This, and how the process ended. */
+  /** Returns a copy with the given process exit. */
   public Cause exited(Exit how) {
     return new Cause(learned, message, thrown, Optional.of(how), output, postMortem, trace);
   }
 
-  /** This, and the last lines that the process printed. */
+  /** Returns a copy with the last lines that the process printed. */
   public Cause printed(List<String> lines) {
     return new Cause(learned, message, thrown, exit, lines, postMortem, trace);
   }
 
-  /** This, with more about the process. */
+  /** Returns a copy with post-mortem details of the process. */
   public Cause found(ExitEvidence found) {
     return new Cause(learned, message, thrown, exit, output, Optional.of(found), trace);
   }
 
   /**
-   * An exception as evidence: enough to find the line, small enough to send.
+   * A truncated copy of an exception, small enough to send.
    *
    * @param message its message, "" if it had none, cut at 4,096 characters
-   * @param stack the first 32 frames, outermost call last; without the event loop that made it
-   * @param causes the exceptions that led to it, nearest first, at most 8, without causes
-   *     themselves
+   * @param stack the first 32 frames, outermost call last, without those of the event loop
+   * @param causes its causes, nearest first, at most 8, without causes themselves
    */
   public record ExceptionInfo(
       String type, String message, List<String> stack, List<ExceptionInfo> causes) {
@@ -141,7 +140,7 @@ public record Cause(
       causes = List.copyOf(causes);
     }
 
-    /** The evidence in {@code throwable}; also if its methods throw, or never return. */
+    /** Copies {@code throwable}, even if its methods throw or never return. */
     public static ExceptionInfo of(Throwable throwable) {
       List<ExceptionInfo> causes = new ArrayList<>();
       Throwable cause = GuardedThrowables.call(throwable, Throwable::getCause, broken -> null);
@@ -187,7 +186,9 @@ public record Cause(
           : message.substring(0, MOST_CHARACTERS);
     }
 
-    /** Class and message; the message alone of a Future of Vert.x that failed with a text. */
+    /**
+     * Returns the class and the message, or only the message if a Future was failed with a string.
+     */
     @Override
     public String toString() {
       if (message.isEmpty()) {

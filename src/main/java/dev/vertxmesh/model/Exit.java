@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * How an operating-system process ended. A code above 128 means "by signal code - 128", also if a
- * JVM runs its shutdown hooks after TERM.
+ * How an operating-system process exited. A code above 128 means signal {@code code - 128}, also if
+ * a JVM ran its shutdown hooks after SIGTERM.
  *
  * @param code the exit value as the parent saw it, 0 to 255
  */
@@ -39,7 +39,7 @@ public record Exit(int code) {
     }
   }
 
-  /** The signal that ended the process, or empty if it exited. */
+  /** The signal that terminated the process, if any. */
   public OptionalInt signal() {
     int signal = code - SIGNAL_BASE;
     return signal >= 1 && signal <= HIGHEST_SIGNAL ? OptionalInt.of(signal) : OptionalInt.empty();
@@ -50,10 +50,7 @@ public record Exit(int code) {
     return code == 0;
   }
 
-  /**
-   * The end in words: "exited cleanly", "exited with non-zero code 1" or "killed by signal 9
-   * (KILL)".
-   */
+  /** Returns "exited cleanly", "exited with non-zero code 1" or "killed by signal 9 (KILL)". */
   @Override
   public String toString() {
     if (isClean()) {
@@ -68,13 +65,13 @@ public record Exit(int code) {
   }
 
   /**
-   * What the host found out about a process after its end, by the host's clock.
+   * Post-mortem details of a process; times are by its host's clock.
    *
-   * @param crashReport the path, on that host, of the report ({@code hs_err}) that a crashing JVM
-   *     left; empty if there is none
+   * @param crashReport the path, on that host, of the {@code hs_err} report of a crashed JVM, if
+   *     any
    * @param startedAt when the operating system started it
-   * @param lastSeenAt when its host last heard from it
-   * @param endedAt when its host saw it end; empty if that is not known
+   * @param lastSeenAt when its host last received a message from it
+   * @param endedAt when its host saw it exit; empty if unknown
    */
   public record ExitEvidence(
       long pid,
@@ -86,13 +83,13 @@ public record Exit(int code) {
       Optional<Instant> lastSeenAt,
       Optional<Instant> endedAt) {
 
-    /** Whether lack of memory ended a process. */
+    /** Whether lack of memory terminated a process. */
     public enum Memory {
       /** There is no sign of it. */
       NO_SIGN,
       /** The kernel killed a process of its control group for lack of memory: probably this one. */
       PROBABLY_KILLED,
-      /** The JVM said so, and exited. */
+      /** The JVM reported that it was out of memory, and exited. */
       RAN_OUT
     }
 
@@ -109,12 +106,12 @@ public record Exit(int code) {
       return instant.truncatedTo(ChronoUnit.MILLIS);
     }
 
-    /** The process, for people: "the process (pid 4711 on host-2)". */
+    /** Describes the process: "the process (pid 4711 on host-2)". */
     public String who() {
       return "the process (pid " + pid + " on " + host + ")";
     }
 
-    /** What to add to the sentence that says how it ended: may be empty, begins with its comma. */
+    /** Returns a suffix for the description of the exit: empty, or beginning with a comma. */
     public String aside() {
       String ofMemory =
           switch (memory) {

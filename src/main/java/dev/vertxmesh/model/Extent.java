@@ -51,7 +51,8 @@ public record Extent(List<String> labels, List<Integer> sizes) {
   }
 
   /**
-   * Reads the text form: {@code label=size} terms, separated by commas; the empty text is unity.
+   * Parses comma-separated {@code label=size} terms; the empty string has one rank and no
+   * dimension.
    */
   public static Extent parse(String text) {
     List<String> labels = new ArrayList<>();
@@ -89,7 +90,7 @@ public record Extent(List<String> labels, List<Integer> sizes) {
         Stream.concat(sizes.stream(), inner.sizes.stream()).toList());
   }
 
-  /** The first dimension of more than one; the last if there is none. */
+  /** The first dimension larger than 1; the last if there is none. */
   public String largest() {
     return labels.stream()
         .filter(label -> size(label) > 1)
@@ -98,10 +99,10 @@ public record Extent(List<String> labels, List<Integer> sizes) {
   }
 
   /**
-   * With another size of one dimension, if every rank keeps its number by that.
+   * Returns a copy with another size of one dimension, in which every rank keeps its number.
    *
-   * @throws IllegalArgumentException if there is no such dimension, or one before it has several
-   *     ranks
+   * @throws IllegalArgumentException if there is no such dimension, or one before it is larger than
+   *     1
    */
   public Extent resized(String label, int size) {
     int dimension = dimension(label);
@@ -144,7 +145,7 @@ public record Extent(List<String> labels, List<Integer> sizes) {
     return List.copyOf(coordinates);
   }
 
-  /** The place of a rank, for people: {@code {hosts: 0/2, procs: 1/4}}. */
+  /** Formats the coordinates of a rank: {@code {hosts: 0/2, procs: 1/4}}. */
   public String place(int rank) {
     List<Integer> coordinates = coordinates(rank);
     return IntStream.range(0, labels.size())
@@ -177,7 +178,7 @@ public record Extent(List<String> labels, List<Integer> sizes) {
     return rank;
   }
 
-  /** The text form, as in {@code hosts=2,procs=4}; empty for unity. */
+  /** The text form, as in {@code hosts=2,procs=4}; empty without dimensions. */
   @Override
   public String toString() {
     return IntStream.range(0, labels.size())

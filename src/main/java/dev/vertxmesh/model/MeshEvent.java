@@ -5,18 +5,18 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Something that happened to ranks of a mesh. {@link #toString} is one line that tells all of it. A
- * proc or a host reports it without mesh and ranks, which the controller adds.
+ * An event of ranks of a mesh. A proc or a host reports it without mesh and ranks, which the
+ * controller adds.
  *
  * @param mesh the name of the mesh; empty in the report of a proc or a host
  * @param ranks the ranks concerned; none means the whole mesh
- * @param subject what it happened to; of a {@link Kind#STALLED} event what the ranks wait for
+ * @param subject what it happened to; for {@link Kind#STALLED}, what blocks the ranks
  * @param status the state of the ranks after it
  * @param time when it was detected, by the wall clock of the node that detected it
- * @param incarnation the life of the ranks that it is about: later ones have higher numbers; 0 if
- *     that is not known, or it is about no life
- * @param next what follows the end of the ranks; empty for other events, and from a controller of
- *     version 0.1. A host says {@link Next#MOVING} of procs that it ends for a reason of its own
+ * @param incarnation the incarnation that it concerns; 0 if unknown or not applicable
+ * @param next what follows a failure or stop; empty for other events, and from a controller of the
+ *     first release. A host reports {@link Next#MOVING} for procs that it stops on its own
+ *     initiative
  */
 public record MeshEvent(
     String mesh,
@@ -29,54 +29,56 @@ public record MeshEvent(
     long incarnation,
     Optional<Next> next) {
 
-  /** What follows an end. */
+  /** What follows a failure or stop. */
   public enum Next {
-    /** The ranks start again, where they were or on another host. */
+    /** The ranks restart, in place or on another host. */
     RESTARTING,
-    /** The ranks start again elsewhere, as planned. */
+    /** The ranks migrate as planned. */
     MOVING,
-    /** The ranks stay as they ended. */
+    /** The ranks stay down. */
     FINAL
   }
 
   public enum Kind {
-    /** It ended because of a fault. */
+    /** The subject failed. */
     FAILED,
-    /** It ended without a fault. */
+    /** The subject stopped without a failure. */
     STOPPED,
-    /** The controller will start the ranks again, because they ended. */
+    /** The controller will restart the ranks. */
     RESTARTING,
     /** The ranks run again, in a new incarnation. */
     RESTARTED,
-    /** As planned, the ranks leave their host, and go on elsewhere in a new incarnation. */
+    /** The ranks are being replaced as planned, in a drain or a rolling update. */
     MOVING,
-    /** The ranks have moved, and run. */
+    /** The ranks run again after a planned move. */
     MOVED,
-    /** The mesh has another number of ranks now: {@code ranks} are all that it has. */
+    /** The mesh was scaled: {@code ranks} are now all its ranks. */
     RESIZED,
-    /** The controller does not start the ranks again: they stay as they ended. */
+    /** The controller has given up restarting the ranks. */
     GAVE_UP,
-    /** It does not answer at present; it may still run. */
+    /** The subject is unreachable, and may still be running. */
     OUT_OF_REACH,
-    /** It answers again. */
+    /** The subject is reachable again. */
     BACK_IN_REACH,
-    /** Another actor blocks its event loop; it still runs. */
+    /** Another actor blocks the event loop of the ranks, which are still running. */
     STALLED,
-    /** Its event loop is no longer blocked. */
+    /** The event loop is no longer blocked. */
     ANSWERS_AGAIN,
-    /** An exception escaped from it; it still runs. */
+    /** An actor threw an uncaught exception, and continues. */
     THREW,
-    /** The node that watches it is itself late or cut off, and declares nothing dead meanwhile. */
+    /**
+     * The supervising node is itself stalled or partitioned, and declares nothing dead meanwhile.
+     */
     OBSERVER_DEGRADED,
-    /** The node that watches it works as usual again. */
+    /** The supervising node has recovered. */
     OBSERVER_RECOVERED,
-    /** Every rank of the mesh has ended: the last event of a mesh. */
+    /** Every rank has stopped or failed. This is the last event of a mesh. */
     ENDED,
-    /** The controller of the mesh has ended or is silent: no more events will come. */
+    /** The controller has stopped or is unreachable. No more events follow. */
     CONTROLLER_LOST,
     /** No host of the cluster is left. */
     CLUSTER_LOST,
-    /** What only a later version has a name for: no end. The message of the cause tells it. */
+    /** A kind that only a later version knows; never a failure or stop. The cause describes it. */
     OTHER
   }
 
@@ -84,7 +86,7 @@ public record MeshEvent(
     next = Objects.requireNonNullElse(next, Optional.empty());
   }
 
-  /** An event that names no incarnation, and not what comes next. */
+  /** Creates an event without incarnation and {@code next}. */
   public MeshEvent(
       String mesh,
       Ranks ranks,
@@ -115,7 +117,7 @@ public record MeshEvent(
         event.next);
   }
 
-  /** The event of an end: {@link Kind#FAILED} or {@link Kind#STOPPED}, as {@code status} says. */
+  /** Creates a {@link Kind#FAILED} or {@link Kind#STOPPED} event, according to {@code status}. */
   public static MeshEvent ended(Subject subject, Status status, Cause cause, Instant time) {
     Kind kind = status.isFailure() ? Kind.FAILED : Kind.STOPPED;
     return new MeshEvent(kind, subject, status, cause, time);
@@ -126,23 +128,23 @@ public record MeshEvent(
     return new MeshEvent(kind, subject, status, cause, time);
   }
 
-  /** The same event for other ranks. */
+  /** Returns a copy for other ranks. */
   public MeshEvent withRanks(Ranks others) {
     return new MeshEvent(mesh, others, kind, subject, status, cause, time, incarnation, next);
   }
 
-  /** The same event, about that life of its ranks. */
+  /** Returns a copy for the given incarnation. */
   public MeshEvent ofIncarnation(long life) {
     return new MeshEvent(mesh, ranks, kind, subject, status, cause, time, life, next);
   }
 
-  /** The same end, and what follows it. */
+  /** Returns a copy with the given {@code next}. */
   public MeshEvent followedBy(Next following) {
     return new MeshEvent(
         mesh, ranks, kind, subject, status, cause, time, incarnation, Optional.of(following));
   }
 
-  /** The same without the stack and the output, which make it long. */
+  /** Returns a copy without stack trace and output. */
   public MeshEvent brief() {
     return new MeshEvent(
         mesh, ranks, kind, subject, status, cause.brief(), time, incarnation, next);
@@ -175,7 +177,7 @@ public record MeshEvent(
     return kind == Kind.RESTARTED || kind == Kind.MOVED;
   }
 
-  /** Whether something was asked to end and did not, so that it was killed or given up. */
+  /** Whether the subject did not stop when asked, and was killed or abandoned. */
   public boolean isForced() {
     boolean signalled = cause.exit().filter(exit -> exit.signal().isPresent()).isPresent();
     return cause.learned() == Cause.DetectedBy.REQUEST
@@ -230,7 +232,7 @@ public record MeshEvent(
    * What an event is about.
    *
    * @param kind an actor, a proc, a host, or the controller itself
-   * @param name its name for people: "scores[3] {hosts: 1/2, procs: 1/2}" or "host beta"
+   * @param name its display name: "scores[3] {hosts: 1/2, procs: 1/2}" or "host beta"
    */
   public record Subject(Subject.Kind kind, String name) {
 

@@ -6,7 +6,7 @@ import java.util.Locale;
 public enum MeshKind {
   /** JVMs that start procs. */
   HOSTS,
-  /** Procs. */
+  /** JVMs that run actors. */
   PROCS,
   /** Verticles. */
   ACTORS;

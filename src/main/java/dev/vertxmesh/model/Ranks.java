@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * An immutable set of ranks, kept as runs of neighbours: every operation costs the number of runs,
- * not of ranks.
+ * An immutable set of ranks, stored as runs of consecutive ranks. The cost of an operation depends
+ * on the number of runs, not of ranks.
  */
 public final class Ranks {
   private static final int MOST_NAMED = 20;
@@ -28,7 +28,7 @@ public final class Ranks {
   }
 
   /**
-   * Neighbouring ranks.
+   * Consecutive ranks.
    *
    * @param start the first, at least 0
    * @param end one more than the last, more than {@code start}
@@ -69,7 +69,7 @@ public final class Ranks {
     return builder.build();
   }
 
-  /** The ranks from the first number to just below the second; none if they are equal. */
+  /** Returns the ranks of a half-open range, which may be empty. */
   public static Ranks range(int fromInclusive, int toExclusive) {
     checkRange(fromInclusive, toExclusive);
     return fromInclusive == toExclusive ? NONE : new Ranks(fromInclusive, toExclusive);
@@ -200,7 +200,9 @@ public final class Ranks {
     return Arrays.hashCode(bounds);
   }
 
-  /** For people: {@code rank 3}, {@code ranks 0-3,8}, or the first of very many. */
+  /**
+   * Formats the ranks for a message: {@code rank 3} or {@code ranks 0-3,8}, abbreviated if long.
+   */
   public String named() {
     if (runs().size() <= MOST_NAMED) {
       return (size() == 1 ? "rank " : "ranks ") + this;
@@ -228,7 +230,7 @@ public final class Ranks {
       return addRange(rank, endAfter(rank));
     }
 
-    /** Adds the ranks from the first number to just below the second; none if they are equal. */
+    /** Adds the ranks of a half-open range, which may be empty. */
     public Builder addRange(int fromInclusive, int toExclusive) {
       checkRange(fromInclusive, toExclusive);
       if (fromInclusive < toExclusive && !extendsLast(fromInclusive, toExclusive)) {

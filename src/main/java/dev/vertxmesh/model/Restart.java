@@ -6,22 +6,21 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * Which ranks of a mesh are started again after they have ended, and how often. What was asked to
- * stop is never restarted.
+ * A restart policy: which ranks are restarted, and how often. A rank that was asked to stop is
+ * never restarted.
  *
  * <pre>{@code
  * ActorSpec.of("scores", ScoreVerticle.class)
  *     .restart(Restart.onFailure().atMost(10, Duration.ofMinutes(5)));
  * }</pre>
  *
- * <p>As text: {@code on-failure 10/5m all}, or {@code always forever}; all but the first word may
- * be left out.
+ * <p>The text form is {@code on-failure 10/5m all} or {@code always forever}; only the first word
+ * is required.
  *
- * @param when after which ends
- * @param most how many restarts each rank may have within {@code window}; then it is given up, and
- *     the others are not concerned
- * @param window see {@code most}; after so long without a failure the next restart is at once again
- * @param scope which ranks are restarted when one ends
+ * @param when which terminations cause a restart
+ * @param most how many restarts each rank may have within {@code window} before it is given up
+ * @param window the period of the limit; the back-off resets after this long without a failure
+ * @param scope which ranks are restarted when one terminates
  */
 public record Restart(When when, int most, Duration window, Scope scope) {
 
@@ -29,18 +28,18 @@ public record Restart(When when, int most, Duration window, Scope scope) {
   private static final Duration WINDOW = Duration.ofMinutes(1);
 
   public enum When {
-    /** After none. */
+    /** Nothing is restarted. */
     NEVER,
     /** After a failure: of the rank itself, or of the proc or the host that runs it. */
     ON_FAILURE,
-    /** Also after a rank has ended by itself without a failure. */
+    /** Also after a rank has stopped by itself. */
     ALWAYS
   }
 
   public enum Scope {
-    /** Those that ended. */
+    /** Only the ranks that terminated (one-for-one). */
     ONE,
-    /** The whole mesh: the others are stopped first. */
+    /** The whole mesh, whose other ranks are stopped first (one-for-all). */
     ALL
   }
 
@@ -68,22 +67,22 @@ public record Restart(When when, int most, Duration window, Scope scope) {
     return new Restart(When.ON_FAILURE, MOST, WINDOW, Scope.ONE);
   }
 
-  /** As {@link #onFailure()}, and also restarts ranks that ended by themselves. */
+  /** As {@link #onFailure()}, and also restarts ranks that stopped by themselves. */
   public static Restart always() {
     return new Restart(When.ALWAYS, MOST, WINDOW, Scope.ONE);
   }
 
-  /** The same with another limit. */
+  /** Returns a copy with another limit. */
   public Restart atMost(int restarts, Duration within) {
     return new Restart(when, restarts, within, scope);
   }
 
-  /** The same without a limit: restarts go on, at least one a minute. */
+  /** Returns a copy without a limit. The back-off is at most a minute. */
   public Restart forever() {
     return atMost(Integer.MAX_VALUE, window);
   }
 
-  /** The same for the whole mesh: for ranks that work in lock-step. */
+  /** Returns a copy that restarts the whole mesh, for ranks that work in lock-step. */
   public Restart all() {
     return new Restart(when, most, window, Scope.ALL);
   }

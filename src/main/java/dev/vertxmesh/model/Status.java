@@ -5,25 +5,25 @@ import java.util.Arrays;
 import java.util.stream.Collectors;
 
 /**
- * The state of one rank, in the order in which they follow. Waiting for a status means waiting for
- * it or a later one.
+ * The state of one rank, in lifecycle order. Waiting for a status means waiting for it or a later
+ * one.
  */
 public enum Status {
   /** There is no such rank. */
   NOT_EXIST,
-  /** It was asked for, and does not run yet. */
+  /** The rank is starting. */
   INITIALIZING,
-  /** It runs. */
+  /** The rank is running. */
   RUNNING,
-  /** It was asked to stop, and has not ended. */
+  /** The rank was asked to stop, and is shutting down. */
   STOPPING,
-  /** It has ended because it was asked to, or by itself. */
+  /** The rank has stopped, on request or by itself. */
   STOPPED,
-  /** It has ended because of a fault. */
+  /** The rank has failed. */
   FAILED,
-  /** It did not answer in time, and counts as ended. */
+  /** The rank did not respond in time, and counts as failed. */
   TIMEOUT,
-  /** Its state is unknown at present. */
+  /** The state of the rank is unknown at present. */
   UNKNOWN;
 
   /** Stopping, stopped, failed or timed out. */
@@ -31,17 +31,19 @@ public enum Status {
     return this == STOPPING || isTerminated();
   }
 
-  /** Ended: stopped, failed or timed out. Final within its incarnation. */
+  /** Whether the rank has stopped, failed or timed out, which is final for its incarnation. */
   public boolean isTerminated() {
     return this == STOPPED || isFailure();
   }
 
-  /** Ended because of a fault. */
+  /** Whether the rank has failed or timed out. */
   public boolean isFailure() {
     return this == FAILED || this == TIMEOUT;
   }
 
-  /** Whether a wait for {@code least} ends here: unknown is never "later" than anything. */
+  /**
+   * Whether this status satisfies a wait for {@code least}; {@link #UNKNOWN} is not a later status.
+   */
   public boolean reaches(Status least) {
     return this != UNKNOWN && compareTo(least) >= 0;
   }

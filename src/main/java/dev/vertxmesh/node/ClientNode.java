@@ -45,7 +45,7 @@ public final class ClientNode {
     return vertx;
   }
 
-  /** Leaves the cluster; meshes that were spawned from here end. */
+  /** Leaves the cluster. The meshes that this node owns stop. */
   public Future<Void> close() {
     return ClusteredVertx.leave(vertx, END_LIMIT);
   }

@@ -8,8 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How to join a cluster. What is not given stays as the configuration file has it. Each method
- * takes one option, and returns this object.
+ * Options for joining a cluster. Those that are not set keep the values of the configuration file.
  */
 public final class ClusterOptions {
 
@@ -29,7 +28,7 @@ public final class ClusterOptions {
   int eventLoopPoolSize;
   Duration joinDeadline = Duration.ofSeconds(20);
 
-  /** The jar's loopback configuration, as a data member. */
+  /** Creates options for a data member with the bundled loopback configuration. */
   public ClusterOptions() {}
 
   /** A host: holds data, and listens where the settings say. */
@@ -76,19 +75,19 @@ public final class ClusterOptions {
     return Optional.of(text).filter(some -> !some.isEmpty());
   }
 
-  /** Hazelcast configuration, {@code .xml}, {@code .yaml} or {@code .yml}. */
+  /** Sets the Hazelcast configuration file: {@code .xml}, {@code .yaml} or {@code .yml}. */
   public ClusterOptions configFile(Path file) {
     configFile = Optional.of(file);
     return this;
   }
 
-  /** Only members with the same name form a cluster. */
+  /** Sets the cluster name. Only members with the same name form a cluster. */
   public ClusterOptions clusterName(String name) {
     clusterName = Optional.of(name);
     return this;
   }
 
-  /** Exactly this port, or 0 for that of the file. */
+  /** Sets the exact port; 0 keeps that of the file. */
   public ClusterOptions port(int number) {
     port = number;
     return this;
@@ -117,42 +116,42 @@ public final class ClusterOptions {
   }
 
   /**
-   * The keys of the cluster, a file of {@code mesh keys}: needed where other machines can reach
-   * this node. Without, {@code ~/.config/mesh/keys.p12} is used if it is there.
+   * Sets the key file for mutual TLS, as created by {@code mesh keys}. It is required if other
+   * machines can reach this node. The default is {@code ~/.config/mesh/keys.p12}, if that exists.
    */
   public ClusterOptions keys(Path file) {
     keys = Optional.of(file);
     return this;
   }
 
-  /** Whether other machines can join without keys, and then do everything in the cluster. */
+  /** Allows other machines to join without keys, which gives them full control of the cluster. */
   public ClusterOptions insecure(boolean openToAll) {
     insecure = openToAll;
     return this;
   }
 
-  /** Whether this node holds no data, as procs, the command and clients do. */
+  /** Makes this node a lite member, which holds no data. */
   public ClusterOptions lite(boolean holdsNoData) {
     lite = holdsNoData;
     return this;
   }
 
   /**
-   * Whether a node that leaves hands its data over first; false for hosts that end together, for
-   * which that would take seconds without any use.
+   * Sets whether this node migrates its data before it leaves. Turning it off saves seconds when
+   * all hosts stop together.
    */
   public ClusterOptions handsOver(boolean handsDataOver) {
     handsOver = handsDataOver;
     return this;
   }
 
-  /** Event loops; 0 for Vert.x's default, twice the cores. */
+  /** Sets the number of event loops; 0 for Vert.x's default, twice the cores. */
   public ClusterOptions eventLoopPoolSize(int loops) {
     eventLoopPoolSize = loops;
     return this;
   }
 
-  /** How long the start may take; below about 5 s a busy machine fails it. */
+  /** Sets how long joining may take. Below about 5 s it fails on a busy machine. */
   public ClusterOptions joinDeadline(Duration deadline) {
     joinDeadline = deadline;
     return this;

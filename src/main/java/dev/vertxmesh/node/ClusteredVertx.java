@@ -198,12 +198,12 @@ public final class ClusteredVertx {
   }
 
   /**
-   * Undeploys what runs on a Vertx, closes it and leaves the cluster. A node that has not left
-   * {@value #LEAVE_SECONDS} s after its verticles have ended is disconnected: the cluster then uses
-   * the backups of its data.
+   * Undeploys the verticles of a Vertx, closes it and leaves the cluster. A node that has not left
+   * {@value #LEAVE_SECONDS} s after its verticles have stopped is disconnected, and the cluster
+   * uses the backups of its data.
    *
-   * @param limit how long the verticles may take to end; 0 waits for none of them
-   * @return completed, on no context, when it has left
+   * @param limit how long the verticles may take to stop; 0 does not wait
+   * @return completed, on no context, when the node has left
    */
   public static Future<Void> leave(Vertx vertx, Duration limit) {
     return leave(vertx, limit, Duration.ofSeconds(LEAVE_SECONDS));
@@ -235,10 +235,7 @@ public final class ClusteredVertx {
     CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS).execute(task);
   }
 
-  /**
-   * Where the data members listen, as {@code host:port}, oldest first: what a host tells its procs
-   * to join.
-   */
+  /** Returns the {@code host:port} addresses of the data members, oldest first. */
   public static List<String> memberAddresses(Vertx vertx) {
     return Registry.of(vertx).membership().dataAddresses();
   }

@@ -13,13 +13,13 @@ import java.util.Optional;
 import org.slf4j.Logger;
 
 /**
- * All that a host runs, as one verticle, for a Vertx that is clustered already: that of an
- * application, or of a launcher of Vert.x. Its configuration has settings, flat or nested.
- * Undeploying it ends the procs; so does closing its Vertx, or terminating its JVM.
+ * Runs a host in a Vertx that is already clustered, such as that of an application or a Vert.x
+ * launcher. Its configuration holds settings, flat or nested. Undeploying it, closing its Vertx or
+ * terminating its JVM stops its procs.
  *
- * <p>The start fails, and leaves nothing, for a setting that is unknown or bad, for timings that
- * contradict each other, for writes over HTTP without a token, if the host's name is taken, or if
- * the Vertx is not clustered by Hazelcast. Unsafe defaults of the cluster are logged as warnings.
+ * <p>The start fails, and leaves nothing behind, if a setting is unknown or invalid, timeouts
+ * contradict each other, HTTP writes are enabled without a token, the host's name is taken, or the
+ * Vertx is not clustered by Hazelcast. Unsafe cluster defaults are logged as warnings.
  */
 public final class HostVerticle extends VerticleBase {
 

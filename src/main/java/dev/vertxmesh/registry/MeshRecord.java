@@ -12,20 +12,19 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * One mesh, as the cluster lists it.
+ * The registry entry of a mesh.
  *
  * @param name unique in the cluster
  * @param epoch the term of its controller
  * @param node where its controller runs
- * @param owner for people: the node or the address of its owner, "" if it is resident
+ * @param owner the node or the address of its owner, for display; "" if it is resident
  * @param on the mesh below, "" for none
  * @param members host names or proc ids in rank order
  * @param perMember how many ranks each member has
- * @param type the class of its actors, "" if they are none
+ * @param type the class of its actors; "" for hosts and procs
  * @param status starting, running, stopping or ended
  * @param startedAt when it was spawned, by its controller's clock
- * @param takeovers how often another host has taken over its controller; absent if none ever does,
- *     because the mesh ends with its controller
+ * @param takeovers how often its controller has failed over; absent if it cannot fail over
  * @param keyMapping how keys select ranks; modulo if absent
  */
 public record MeshRecord(
@@ -91,7 +90,7 @@ public record MeshRecord(
         Optional.empty());
   }
 
-  /** One that ends with its controller. */
+  /** Creates the record of a mesh whose controller does not fail over. */
   public MeshRecord(
       String name,
       MeshKind kind,

@@ -1,9 +1,9 @@
 package dev.vertxmesh.settings;
 
-/** What an exception does to its actor that no code of the actor catches. */
+/** What an uncaught exception does to its actor. */
 public enum EscapeAction {
-  /** It ends the actor: that has failed, and starts again if its mesh has a restart policy. */
+  /** The actor fails, and restarts if its mesh has a restart policy. */
   FAIL,
-  /** It is reported, and the actor goes on, in whatever state the exception has left it. */
+  /** The exception is reported, and the actor continues in whatever state it is. */
   REPORT
 }

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The value of every setting, and who gave it. The later source wins: default, file, environment,
- * system property, verticle configuration, command line.
+ * The value and source of every setting. The later source wins: default, file, environment, system
+ * property, verticle configuration, command line.
  */
 public final class Settings {
   /** Stands in place of a secret. */
@@ -97,8 +97,8 @@ public final class Settings {
   }
 
   /**
-   * These settings with the entries of families, as {@code mesh.host.classpath.<entry>}, that the
-   * configuration file has now. All others stay as they are. Blocks.
+   * Reloads the named entries, such as {@code mesh.host.classpath.<entry>}, from the configuration
+   * file, and keeps all other settings. This method blocks.
    *
    * @throws IllegalArgumentException as {@link #of} and {@link SettingsLayer#file(Path)}
    */
@@ -122,8 +122,8 @@ public final class Settings {
       String name, String value, String source, String defaultText, String meaning) {}
 
   /**
-   * All settings in declared order, then the entries of the families. Secrets are masked; so is
-   * what JVM options give to system properties and agents, for only their author knows what it is.
+   * Returns all settings in declared order, then the named entries. Secrets are masked, as are the
+   * values of system properties and agent arguments in JVM options.
    */
   public List<Shown> shown() {
     List<Shown> all = new ArrayList<>();
@@ -144,7 +144,7 @@ public final class Settings {
     return all;
   }
 
-  /** Who gave the value, in words: {@code default}, {@code environment MESH_ORPHAN_TIMEOUT}. */
+  /** Describes the source of a value: {@code default}, {@code environment MESH_ORPHAN_TIMEOUT}. */
   public String source(Setting<?> setting) {
     return source(setting.name());
   }
@@ -167,15 +167,15 @@ public final class Settings {
     return Collections.unmodifiableMap(texts);
   }
 
-  /** What was ignored, and what may not be meant as it is written; one sentence each. */
+  /** Returns warnings about values that were ignored or are probably mistyped. */
   public List<String> warnings() {
     return layers.stream().flatMap(SettingsLayer::warnings).toList();
   }
 
   /**
-   * Refuses timings with which healthy meshes would end.
+   * Rejects timeouts that would stop healthy meshes.
    *
-   * @throws IllegalArgumentException with the settings and numbers concerned, and what to do
+   * @throws IllegalArgumentException naming the settings concerned and a remedy
    */
   public void requireSound() {
     if (get(MeshSettings.QUORUM_TIMEOUT).compareTo(SHORTEST_QUORUM_TIMEOUT) < 0) {

@@ -82,7 +82,8 @@ public final class Subscription {
   }
 
   /**
-   * Ends it. After a call on the context that subscribed, the handler is not called again.
+   * Cancels the subscription. After a call on the subscribing context, the handler is not called
+   * again.
    *
    * @return completed once the node has removed it; never fails
    */
