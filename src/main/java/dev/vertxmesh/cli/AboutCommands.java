@@ -24,7 +24,7 @@ final class AboutCommands {
       description = "Lists the settings, their values, and their sources.",
       footer = "  ${COMMAND-FULL-NAME} --config mesh.properties")
   static final class ConfigCommand extends MeshCommand.NodeCommand {
-    @Option(names = "--json", description = "Prints JSON, for programs.")
+    @Option(names = "--json", description = "Prints JSON.")
     private boolean json;
 
     @Override
@@ -50,7 +50,7 @@ final class AboutCommands {
           "Prints the versions of this command, Vert.x, Hazelcast and Java, and the build id.",
       footer = "  ${COMMAND-FULL-NAME} --json")
   static final class VersionCommand extends MeshCommand implements IVersionProvider {
-    @Option(names = "--json", description = "Prints JSON, for programs.")
+    @Option(names = "--json", description = "Prints JSON.")
     private boolean json;
 
     @Override
@@ -82,7 +82,7 @@ final class AboutCommands {
 
   @Command(
       name = "completion",
-      description = "Prints a script by which bash or zsh completes commands and their options.",
+      description = "Prints a completion script for bash or zsh.",
       footer = {
         "  source <(${COMMAND-FULL-NAME} bash)",
         "  ${COMMAND-FULL-NAME} zsh > ~/.mesh-completion; echo '. ~/.mesh-completion' >> ~/.zshrc"

@@ -13,10 +13,10 @@ import picocli.CommandLine.Option;
 /** A command that asks a running host. */
 abstract class ClientCommand extends MeshCommand {
 
-  @Option(names = "--cluster", description = "Which cluster, if this machine has hosts of several.")
+  @Option(names = "--cluster", description = "The cluster, if this machine has hosts of several.")
   private String cluster;
 
-  @Option(names = "--api", description = "The URL of a host elsewhere: https://10.0.0.1:7080.")
+  @Option(names = "--api", description = "The URL of a remote host, such as https://10.0.0.1:7080.")
   private String api;
 
   @Option(
@@ -26,10 +26,10 @@ abstract class ClientCommand extends MeshCommand {
 
   @Option(
       names = "--certificate",
-      description = "A PEM file with the certificate of that host, if no authority has signed it.")
+      description = "A PEM file with that host's certificate, if it is self-signed.")
   private Path certificate;
 
-  @Option(names = "--json", description = "Prints JSON, for programs.")
+  @Option(names = "--json", description = "Prints JSON.")
   boolean json;
 
   /** The host that is asked; each call finds it anew. */

@@ -32,9 +32,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "demo",
     description = {
-      "Shows a mesh at work: four procs with eight verticles that estimate pi.",
-      "Then it kills a proc, and shows how soon that is reported, and how soon it is back."
-    },
+"Runs a demonstration: four procs with eight verticles that estimate pi.",
+"It then kills a proc, and shows how soon that is reported and how soon the proc is back."
+},
     footer = "  ${COMMAND-FULL-NAME} --once")
 final class DemoCommand extends MeshCommand.NodeCommand {
   private static final String JVM_OPTIONS = "demo";
@@ -44,7 +44,7 @@ final class DemoCommand extends MeshCommand.NodeCommand {
   private static final Duration RESTART_LIMIT = Duration.ofSeconds(60);
   private static final int EXIT_SECONDS = 5;
 
-  @Option(names = "--once", description = "Ends after the kill, with a summary.")
+  @Option(names = "--once", description = "Exits after the kill, with a summary.")
   private boolean once;
 
   private final CompletableFuture<Long> failureNanos = new CompletableFuture<>();

@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 /** {@code mesh describe}: one mesh in sections; a section without content is left out. */
 @Command(
     name = "describe",
-    description = "Shows how a mesh is: the status of its ranks, and what has happened to them.",
+    description = "Shows the status of a mesh or service, its events, and the cause of each failure.",
     footer = "  ${COMMAND-FULL-NAME} scores")
 final class DescribeCommand extends ClientCommand {
 

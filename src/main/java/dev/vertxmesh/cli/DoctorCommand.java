@@ -31,7 +31,7 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
   /** Its control socket and its event bus, and what its start takes. */
   private static final int FILES_OF_PROC = 5;
 
-  @Option(names = "--json", description = "Prints JSON, for programs.")
+  @Option(names = "--json", description = "Prints JSON.")
   private boolean json;
 
   @Override

@@ -23,10 +23,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "drill",
     description = {
-      "Kills or freezes the proc of a rank, and measures when subscribers get the event.",
-      "Refused by hosts without mesh.host.drills=true. The exit code is 6 if it took longer than",
-      "`explain` says, and 7 if no event came within twice that."
-    },
+"Injects a fault: kills or freezes the proc of a rank, and measures the detection time.",
+"The host needs mesh.host.drills=true. The exit code is 6 if detection took longer than",
+"`explain` states, and 7 if no event arrived within twice that time."
+},
     footer = {
       "  ${COMMAND-FULL-NAME} kill scores/3",
       "  ${COMMAND-FULL-NAME} freeze scores/3 --for 20s"
@@ -55,10 +55,10 @@ final class DrillCommand extends ClientCommand {
       index = "1",
       paramLabel = "<mesh>/<rank>",
       completionCandidates = MeshNames.class,
-      description = "Whose proc it is.")
+      description = "The rank whose proc is affected.")
   private String target;
 
-  @Option(names = "--for", description = "How long a freeze lasts. Default: until it is noticed.")
+  @Option(names = "--for", description = "How long a freeze lasts. Default: until it is detected.")
   private Duration time;
 
   @Override

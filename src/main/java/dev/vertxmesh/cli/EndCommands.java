@@ -19,16 +19,16 @@ final class EndCommands {
   private EndCommands() {}
 
   private abstract static class EndCommand extends ClientCommand {
-    @Option(names = "--reason", defaultValue = "by the mesh command", description = "Why.")
+    @Option(names = "--reason", defaultValue = "by the mesh command", description = "The reason, for events and logs.")
     private String reason;
 
     @Option(
         names = "--deadline",
         defaultValue = "10s",
         description = {
-          "How long to wait. A proc that is to stop gets TERM after mesh.process.exit-timeout",
-          "at the latest."
-        })
+"How long to wait. A stopping proc receives SIGTERM after mesh.process.exit-timeout",
+"at the latest."
+})
     Duration deadline;
 
     JsonObject withTerms(JsonObject body) {
@@ -68,11 +68,10 @@ final class EndCommands {
   @Command(
       name = "stop",
       description = {
-        "Stops a mesh or some of its ranks, and waits until they have ended.",
-        "Ranks that are stopping take no more messages, answer those that they have, for two",
-        "thirds of the deadline at most, and then stop. Actors that have not stopped by the",
-        "deadline are given up; procs get TERM, then KILL."
-      },
+"Shuts down a mesh or some of its ranks gracefully, and waits until they have stopped.",
+"They accept no new messages, and finish those in flight for at most three quarters of",
+"the deadline. At the deadline actors are abandoned; procs get SIGTERM, then SIGKILL."
+},
       footer = {
         "  ${COMMAND-FULL-NAME} scores --reason \"new model\" --deadline 30s",
         "  ${COMMAND-FULL-NAME} scores/0-3,8"
@@ -82,7 +81,7 @@ final class EndCommands {
     @Parameters(
         paramLabel = "<mesh>[/<ranks>]",
         completionCandidates = MeshNames.class,
-        description = "A mesh, or some of its ranks. What runs on procs ends with them.")
+        description = "A mesh, or some of its ranks. Actors stop with their procs.")
     private String target;
 
     @Override
@@ -123,10 +122,10 @@ final class EndCommands {
       name = "restart",
       defaultValueProvider = RestartDefaults.class,
       description = {
-        "Gives ranks new lives, and waits until they run: those that failed, were given up or",
-        "stopped, and those that run, which first answer what they were asked. A mesh that has",
-        "ended is spawned again, as it was."
-      },
+"Restarts a mesh or some of its ranks, and waits until they run.",
+"Running ranks shut down gracefully; failed, given-up and stopped ones start again.",
+"A mesh that has terminated is spawned again with the same specification."
+},
       footer = {
         "  ${COMMAND-FULL-NAME} scores --reason \"new model\"",
         "  ${COMMAND-FULL-NAME} scores/3"
@@ -155,9 +154,9 @@ final class EndCommands {
   @Command(
       name = "kill",
       description = {
-        "Ends ranks at once: nothing is answered first.",
-        "A proc gets signal 9; its actors end with it. Killed ranks count as stopped, not failed."
-      },
+"Terminates ranks at once, without a graceful shutdown.",
+"A proc gets SIGKILL, and its actors die with it. Killed ranks count as stopped."
+},
       footer = {"  ${COMMAND-FULL-NAME} pool/1", "  ${COMMAND-FULL-NAME} scores --yes"})
   static final class KillCommand extends EndCommand {
 
@@ -167,7 +166,7 @@ final class EndCommands {
         description = "A mesh, some of its ranks, or the id of a proc.")
     private String target;
 
-    @Option(names = "--yes", description = "Needed when it concerns more than one rank.")
+    @Option(names = "--yes", description = "Required to kill more than one rank.")
     private boolean yes;
 
     @Override

@@ -5,15 +5,15 @@ import java.util.Map;
 
 /** How a verb ended, for scripts. The numbers are a contract; {@code --help} lists them. */
 enum ExitCode {
-  OK(0, "it was done"),
-  FAILED(1, "it was begun and failed, or something that was watched has failed"),
-  USAGE(2, "the command line, a setting or a file that it names is wrong"),
+  OK(0, "success"),
+  FAILED(1, "the operation failed, or a watched mesh has failed"),
+  USAGE(2, "invalid command line, setting or input file"),
   UNAVAILABLE(3, "no host of the cluster answers"),
-  NOT_FOUND(4, "what was named does not exist"),
-  CONFLICT(5, "a name or a port is taken, or what was named is not in the state for that"),
-  NOTICED_LATE(6, "a drill: the fault was noticed later than the bound"),
-  UNNOTICED(7, "a drill: the fault was not noticed within twice the bound"),
-  INTERRUPTED(130, "it was interrupted before it was done");
+  NOT_FOUND(4, "the named mesh, host or proc does not exist"),
+  CONFLICT(5, "conflict: a name or a port is taken, or the target is in the wrong state"),
+  NOTICED_LATE(6, "drill: the fault was detected later than the bound"),
+  UNNOTICED(7, "drill: the fault was not detected within twice the bound"),
+  INTERRUPTED(130, "interrupted");
 
   private final int number;
   private final String meaning;

@@ -21,15 +21,15 @@ import picocli.CommandLine.Option;
 @Command(
     name = "explain",
     description = {
-      "Shows how long it takes at most to detect a fault and to fail over, by the present settings.",
-      "If settings contradict each other, no host starts with them, and the exit code is 2."
-    },
+"Shows the worst-case detection and failover times for the current settings.",
+"The exit code is 2 if settings contradict each other; no host starts with those."
+},
     footer = "  ${COMMAND-FULL-NAME} --set mesh.hang-timeout=5s")
 final class ExplainCommand extends MeshCommand.NodeCommand {
   /** What messages and their handling may take on machines and networks that keep up. */
   private static final Duration TRAVEL = Duration.ofSeconds(1);
 
-  @Option(names = "--json", description = "Prints JSON, for programs.")
+  @Option(names = "--json", description = "Prints JSON.")
   private boolean json;
 
   /**

@@ -22,7 +22,7 @@ final class FollowCommands {
   private abstract static class FollowCommand extends ClientCommand {
     @Option(
         names = {"-f", "--follow"},
-        description = "Also prints what follows, until the end of the mesh or Ctrl-C.")
+        description = "Keeps printing until the mesh stops or Ctrl-C.")
     boolean follow;
 
     final List<CompletableFuture<Void>> streams = new ArrayList<>();
@@ -50,7 +50,7 @@ final class FollowCommands {
 
   @Command(
       name = "events",
-      description = "Lists what has happened to a mesh; with --json one object a line.",
+      description = "Lists the events of a mesh; with --json, one object per line.",
       footer = "  ${COMMAND-FULL-NAME} scores --follow")
   static final class EventsCommand extends FollowCommand {
 
@@ -87,9 +87,9 @@ final class FollowCommands {
   @Command(
       name = "logs",
       description = {
-        "Prints what procs have written to stdout and stderr, also after their end.",
-        "The log of an actor is that of its proc. With --json: one object a line."
-      },
+"Prints the stdout and stderr of procs, also after they have exited.",
+"The log of an actor is that of its proc. With --json: one object per line."
+},
       footer = {
         "  ${COMMAND-FULL-NAME} scores/2 --lines 50",
         "  ${COMMAND-FULL-NAME} pool/0 --previous"
@@ -116,13 +116,13 @@ final class FollowCommands {
         description = "The name of a mesh, one rank of it, or the id of a proc.")
     private String target;
 
-    @Option(names = "--previous", description = "Prints the older part of a log at its limit.")
+    @Option(names = "--previous", description = "Prints the older copy of a rotated log.")
     private boolean previous;
 
     @Option(
         names = "--lines",
         defaultValue = "100",
-        description = "How many of the last lines; only those in the last 256 KiB are shown.")
+        description = "The number of lines, from at most the last 256 KiB.")
     private int lines;
 
     @Option(names = "--stream", description = "Only ${COMPLETION-CANDIDATES}. Default: both.")

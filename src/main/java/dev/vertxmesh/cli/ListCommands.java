@@ -48,7 +48,7 @@ final class ListCommands {
 
   private abstract static class ListCommand extends ClientCommand {
 
-    @Option(names = "--names", description = "Prints the names alone, one a line, for scripts.")
+    @Option(names = "--names", description = "Prints only the names, one per line.")
     private boolean names;
 
     /** What the table shows of a row beside its fields. */
@@ -138,7 +138,7 @@ final class ListCommands {
   @Command(
       name = "procs",
       description = {
-        "Lists the procs of a cluster: the JVMs that run actors, and what they use.",
+        "Lists the procs of a cluster: the JVMs that run actors, with their resource usage.",
         "100% is one processor."
       },
       footer = "  ${COMMAND-FULL-NAME} --json")

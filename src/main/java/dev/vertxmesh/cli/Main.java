@@ -37,7 +37,7 @@ public final class Main {
                   + " drain rebalance drill config explain doctor completion version")
               .split(" "));
 
-  @Option(names = "--debug", scope = INHERIT, description = "Shows the stack of an error.")
+  @Option(names = "--debug", scope = INHERIT, description = "Shows the stack trace of an error.")
   private boolean debug;
 
   private Main() {}

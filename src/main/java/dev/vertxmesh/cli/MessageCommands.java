@@ -31,10 +31,10 @@ final class MessageCommands {
 
     @Parameters(
         index = "1",
-        description = "JSON, or else text; @FILE takes it from a file, - from stdin.")
+        description = "JSON or text; @FILE reads it from a file, - from stdin.")
     private String message;
 
-    @Option(names = "--text", description = "Sends the message as text, as it is.")
+    @Option(names = "--text", description = "Sends the message as text, without parsing it.")
     private boolean plain;
 
     @Option(
@@ -91,8 +91,8 @@ final class MessageCommands {
   @Command(
       name = "ask",
       description = {
-        "Sends a message to actors and prints what they reply, equal answers together.",
-        "If a rank has ended or does not reply, stderr says why, and the exit code is 1."
+        "Sends a request to actors, and prints their replies, grouping equal ones.",
+        "If a rank is down or does not reply, stderr has the reason, and the exit code is 1."
       },
       footer = {
         "  ${COMMAND-FULL-NAME} scores '{\"text\": \"hello\"}'",
@@ -100,7 +100,7 @@ final class MessageCommands {
       })
   static final class AskCommand extends MessageCommand {
 
-    @Option(names = "--timeout", defaultValue = "10s", description = "How long they may take.")
+    @Option(names = "--timeout", defaultValue = "10s", description = "How long to wait for replies.")
     private Duration timeout;
 
     @Override

@@ -18,10 +18,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "roll",
     description = {
-      "Gives a mesh a new version, a few ranks at a time, while it goes on working. Procs take",
-      "their actors along. Without an option, their classes are read anew from the same entries.",
-      "A rank that does not start ends the roll, and goes on as it was."
-    },
+"Performs a rolling update of a mesh, or a rollback.",
+"Actors migrate with their procs. Without options, the class path entries are read again.",
+"A rank that does not start halts the update, and keeps its old version."
+},
     footer = {
       "  ${COMMAND-FULL-NAME} pool --classpath v2",
       "  ${COMMAND-FULL-NAME} pool --jar target/scores.jar",
@@ -41,16 +41,16 @@ final class RollCommand extends ClientCommand {
   @Option(
       names = {"-cp", "--classpath"},
       split = ",",
-      description = "For procs: names of class paths of the hosts.")
+      description = "For procs: class path entries of the hosts.")
   private List<String> classPath;
 
   @Option(
       names = "--jar",
       description =
-          "For procs: a jar of yours, which its hosts get. Its classes override those of class paths.")
+          "For procs: a jar to upload. Its classes override those of class path entries.")
   private Path jar;
 
-  @Option(names = "--jvm-options", description = "For procs: the name of JVM options.")
+  @Option(names = "--jvm-options", description = "For procs: a JVM options entry of the hosts.")
   private String jvmOptions;
 
   @Option(names = "--type", description = "For actors: the class of the verticle.")
@@ -59,7 +59,7 @@ final class RollCommand extends ClientCommand {
   @Option(names = "--conf", description = "For actors: their config(), or its file.")
   private String conf;
 
-  @Option(names = "--at-most", defaultValue = "1", description = "How many go at a time.")
+  @Option(names = "--at-most", defaultValue = "1", description = "How many ranks are replaced at a time.")
   private int atMost;
 
   @Option(
@@ -78,7 +78,7 @@ final class RollCommand extends ClientCommand {
       description = "How long each updated rank must stay healthy.")
   private Duration minHealthy;
 
-  @Option(names = "--reason", defaultValue = "by the mesh command", description = "Why.")
+  @Option(names = "--reason", defaultValue = "by the mesh command", description = "The reason, for events and logs.")
   private String reason;
 
   @Override

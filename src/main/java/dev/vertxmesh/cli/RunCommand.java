@@ -44,8 +44,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "run",
     description = {
-      "Runs verticles of yours, supervised, on this machine.",
-      "Until Ctrl-C, or until all of them have ended; the exit code then says whether any failed.",
+      "Runs a jar or a verticle under supervision, in the foreground.",
+      "It runs until Ctrl-C or until all verticles have stopped, and exits 1 if any failed.",
       "Given a jar, it starts a host, deploys the jar as `mesh deploy` does, and prints its log."
     },
     footer = {
@@ -64,7 +64,7 @@ final class RunCommand extends MeshCommand.NodeCommand {
   @Option(
       names = {"-cp", "--classpath"},
       defaultValue = "",
-      description = "Jars and directories with the class and what it needs, as java takes them.")
+      description = "The class path of the verticle, as for java -cp.")
   private String classPath;
 
   @Option(
@@ -73,13 +73,13 @@ final class RunCommand extends MeshCommand.NodeCommand {
       description = "The name of the mesh; a service is named after its jar.")
   private String name;
 
-  @Option(names = "--procs", defaultValue = "1", description = "How many procs.")
+  @Option(names = "--procs", defaultValue = "1", description = "The number of procs.")
   private int procs;
 
-  @Option(names = "--actors", defaultValue = "1", description = "How many verticles in each proc.")
+  @Option(names = "--actors", defaultValue = "1", description = "The number of verticles in each proc.")
   private int actors;
 
-  @Option(names = "--conf", defaultValue = "{}", description = "Their config(), or its file.")
+  @Option(names = "--conf", defaultValue = "{}", description = "The verticles' config(), as JSON or a file.")
   private String conf;
 
   @Mixin private SpawnCommand.RestartOptions restart;

@@ -10,10 +10,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "scale",
     description = {
-      "Gives a mesh more or fewer ranks; every rank keeps its number. A size alone is that of the",
-      "first dimension of more than one, as of procs in hosts=1,procs=3,actors=4. Actors get more",
-      "procs once the mesh of their procs has them."
-    },
+"Scales a service or a mesh; every rank keeps its number.",
+"Without a dimension, the size applies to the first one larger than 1: to procs in",
+"hosts=1,procs=3, but to hosts in hosts=2,procs=3. Scale procs up before their actors."
+},
     footer = {"  ${COMMAND-FULL-NAME} pool 12", "  ${COMMAND-FULL-NAME} scores procs=12"})
 final class ScaleCommand extends ClientCommand {
   private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -31,7 +31,7 @@ final class ScaleCommand extends ClientCommand {
       description = "The new size of a dimension.")
   private String size;
 
-  @Option(names = "--reason", defaultValue = "by the mesh command", description = "Why.")
+  @Option(names = "--reason", defaultValue = "by the mesh command", description = "The reason, for events and logs.")
   private String reason;
 
   @Override

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
     name = "spawn",
     synopsisSubcommandLabel = "actors|procs",
     subcommands = {SpawnCommand.ActorsCommand.class, SpawnCommand.ProcsCommand.class},
-    description = "Spawns a mesh that runs until it is stopped, or its host or procs end.",
+    description = "Spawns a resident mesh, which runs until it is stopped or no host is left.",
     footer = {
       "  ${COMMAND-FULL-NAME} procs pool --hosts 2 --procs 2",
       "  ${COMMAND-FULL-NAME} actors scores com.acme.ScoreVerticle --on pool --actors 4"
@@ -34,14 +34,14 @@ final class SpawnCommand {
     @Option(
         names = "--restart",
         defaultValue = "never",
-        description = "Starts them again: never, on-failure or always.")
+        description = "The restart policy: never, on-failure or always.")
     private String when;
 
     @Option(
         names = "--restarts",
         paramLabel = "<most/time>",
         defaultValue = "5/1m",
-        description = "How many restarts there may be in which time.")
+        description = "The restart limit of each rank: a number per duration.")
     private String limit;
 
     Restart policy() {
@@ -61,7 +61,7 @@ final class SpawnCommand {
     @Parameters(index = "0", description = "The name of the new mesh.")
     private String name;
 
-    @Option(names = "--lease", description = "How long they run without their controller.")
+    @Option(names = "--lease", description = "How long ranks run without contact to their controller.")
     private Duration lease;
 
     @Option(
@@ -77,7 +77,7 @@ final class SpawnCommand {
         description = "How long each updated rank must stay healthy in a rolling update.")
     private Duration minHealthy;
 
-    @Option(names = "--persistent", description = "Restores it after a restart of all hosts.")
+    @Option(names = "--persistent", description = "Restores the mesh after a restart of all hosts.")
     private boolean persistent;
 
     @Mixin private RestartOptions restart;
@@ -131,10 +131,10 @@ final class SpawnCommand {
     @Option(names = "--on", required = true, description = "The mesh of procs that runs them.")
     private String on;
 
-    @Option(names = "--actors", defaultValue = "1", description = "How many on each proc.")
+    @Option(names = "--actors", defaultValue = "1", description = "The number of actors on each proc.")
     private int actors;
 
-    @Option(names = "--conf", defaultValue = "{}", description = "Their config(), or its file.")
+    @Option(names = "--conf", defaultValue = "{}", description = "The verticles' config(), as JSON or a file.")
     private String conf;
 
     @Option(names = "--worker", description = "Runs them on Vert.x worker threads.")
@@ -146,13 +146,13 @@ final class SpawnCommand {
     @Option(
         names = "--on-escape",
         paramLabel = "<action>",
-        description = "What an uncaught exception does: fail ends its actor, report does not.")
+        description = "What an uncaught exception does: fail the actor, or only report it.")
     private EscapeAction onEscape;
 
     @Option(
         names = "--inbox",
         paramLabel = "<messages>",
-        description = "How many messages may wait for each; more are refused as busy.")
+        description = "The maximum queue depth of each actor; further messages are refused.")
     private Integer inbox;
 
     @Option(
@@ -201,24 +201,24 @@ final class SpawnCommand {
       })
   static final class ProcsCommand extends SpawnsMesh {
 
-    @Option(names = "--hosts", defaultValue = "0", description = "On how many hosts; 0 for all.")
+    @Option(names = "--hosts", defaultValue = "0", description = "The number of hosts; 0 for all.")
     private int hosts;
 
-    @Option(names = "--procs", defaultValue = "1", description = "How many on each host.")
+    @Option(names = "--procs", defaultValue = "1", description = "The number of procs on each host.")
     private int procs;
 
     @Option(
         names = "--replicas",
-        description = "How many in total, spread over the hosts; instead of --procs.")
+        description = "The total number of procs, spread over the hosts; instead of --procs.")
     private Integer replicas;
 
     @Option(
         names = {"-cp", "--classpath"},
         split = ",",
-        description = "Names of class paths, added to that of the host.")
+        description = "Class path entries, added to the host's class path.")
     private final List<String> classPath = new ArrayList<>();
 
-    @Option(names = "--jvm-options", defaultValue = "", description = "The name of JVM options.")
+    @Option(names = "--jvm-options", defaultValue = "", description = "A JVM options entry of the hosts.")
     private String jvmOptions;
 
     @Option(
@@ -226,7 +226,7 @@ final class SpawnCommand {
         description = "Kills them on a host without quorum, to replace them after about 20 s.")
     private boolean fastFailover;
 
-    @Option(names = "--proc-setting", paramLabel = "<key=value>", description = "For the procs.")
+    @Option(names = "--proc-setting", paramLabel = "<key=value>", description = "Overrides a setting in the procs.")
     private final Map<String, String> settings = new LinkedHashMap<>();
 
     @Override

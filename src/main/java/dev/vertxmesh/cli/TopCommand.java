@@ -14,16 +14,16 @@ import picocli.CommandLine.Option;
 @Command(
     name = "top",
     description = {
-      "Shows hosts, procs, meshes and the latest events, anew each second, until Ctrl-C.",
-      "The dashboard, whose address a host prints when it starts, shows more."
-    },
+"Shows hosts, procs, meshes and the latest events, refreshed every second.",
+"The dashboard shows more; a host prints its address when it starts."
+},
     footer = {"  ${COMMAND-FULL-NAME}", "  ${COMMAND-FULL-NAME} --once"})
 final class TopCommand extends ClientCommand {
   private static final String WHAT = "looking at the cluster";
   private static final int MAX_MESHES = 100;
   private static final int MAX_EVENTS = 50;
 
-  @Option(names = "--once", description = "Prints it once, as without a terminal.")
+  @Option(names = "--once", description = "Prints once and exits, as it does without a terminal.")
   private boolean once;
 
   private record Size(int rows, int columns) {

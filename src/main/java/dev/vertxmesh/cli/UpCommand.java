@@ -15,9 +15,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "up",
     description = {
-      "Makes this machine a host of a cluster, until Ctrl-C.",
-      "The first host starts the cluster, the next join it."
-    },
+"Starts a host on this machine, and runs it until Ctrl-C.",
+"The first host forms the cluster, and later ones join it."
+},
     footer = "  ${COMMAND-FULL-NAME} --host alpha --set mesh.host.max-procs=8")
 final class UpCommand extends MeshCommand.NodeCommand {
   private static final Duration STOP_LIMIT = Duration.ofSeconds(95);

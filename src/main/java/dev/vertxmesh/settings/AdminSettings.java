@@ -21,7 +21,7 @@ public final class AdminSettings {
       declare("mesh.admin.enabled", bool(), "true")
           .means(
               "Whether this host serves the HTTP API on a port.",
-              "true: who has the token reads all that the cluster shows.");
+              "true: anyone with the token can read the cluster's state and logs.");
 
   public static final Setting<String> INTERFACE =
       declare("mesh.admin.interface", word("an address of this machine", "10.0.0.1"), "127.0.0.1")
@@ -39,37 +39,37 @@ public final class AdminSettings {
       declare("mesh.admin.url", url("a web address", "https://ops.example/mesh/"), "")
           .means(
               "Where a reverse proxy publishes the HTTP API.",
-              "Nothing: a proxy has to drop its path, and to send an address as the Host header.");
+              "Nothing: a proxy must strip its path, and send an address as the Host header.");
 
   public static final Setting<String> KEYS =
       declare("mesh.admin.keys", path("a file of `mesh keys`", "/etc/mesh/api.p12"), "")
           .means(
-              "Key and certificate with which the HTTP API speaks TLS.",
+              "Key and certificate for TLS of the HTTP API.",
               "Nothing: no TLS, and other machines get health and metrics only.");
 
   public static final Setting<Boolean> WRITES =
       declare("mesh.admin.writes", bool(), "false")
           .means(
-              "Whether the HTTP API may change something; this needs a token.",
-              "true: who has the token may stop every mesh.");
+              "Whether the HTTP API accepts changes; this needs a token.",
+              "true: anyone with the token can stop every mesh.");
 
   public static final Setting<String> TOKEN =
       declare("mesh.admin.token", secret("a long random text", "$(openssl rand -hex 32)"), "")
           .means(
-              "What clients must send as `Authorization: Bearer`; it is never shown.",
+              "The token that clients send as `Authorization: Bearer`; it is never shown.",
               "Nothing: only the host's user reads. Short: it can be guessed. Above 8kB: clients"
                   + " cannot send it.");
 
   public static final Setting<Integer> CONCURRENCY =
       declare("mesh.admin.concurrency", integer(1, 10_000), "8")
           .means(
-              "How many HTTP requests that read are served at once; others get 503.",
+              "Maximum concurrent HTTP read requests; others get 503.",
               "Low: a few open pages block each other. High: clients can load the cluster.");
 
   public static final Setting<Duration> TIMEOUT =
       declare("mesh.admin.timeout", duration(), "10s")
           .means(
-              "Time to answer an HTTP request that reads.",
+              "Timeout of an HTTP read request.",
               "Short: a busy cluster answers 504. Long: a hung controller blocks other requests.");
 
   private AdminSettings() {}

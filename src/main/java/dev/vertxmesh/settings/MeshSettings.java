@@ -54,30 +54,30 @@ public final class MeshSettings {
     ERROR
   }
 
-  // How failures are detected
+  // Failure detection
   public static final Setting<Duration> SUPERVISION_POLL_FREQUENCY =
       declare("mesh.supervision.poll-frequency", duration(), "10s")
           .means(
-              "Time between two polls of a controller; each renews leases and is a heartbeat.",
+              "Poll interval of a controller; each poll renews leases and is a heartbeat.",
               "Short: more messages. Long: lost reports are noticed late.");
 
   public static final Setting<Duration> SUPERVISION_WATCHDOG_TIMEOUT =
       declare("mesh.supervision.watchdog-timeout", duration(), "2m")
           .means(
-              "After this silence a subscriber reports the controller as lost.",
+              "Time without a heartbeat after which a subscriber reports the controller as lost.",
               "Short: a slow controller is reported as lost. Long: a dead one is reported late.");
 
   public static final Setting<Duration> ORPHAN_TIMEOUT =
       declare("mesh.orphan-timeout", durationOrOff(), "60s")
           .means(
-              "Lease of actors and procs: they end if their controller is silent for so long.",
-              "Short: a pause of the network ends healthy actors. Long or off: orphans run on.");
+              "Lease of actors and procs: they stop if their controller is unreachable this long.",
+              "Short: a network outage stops healthy actors. Long or off: orphans run on.");
 
   public static final Setting<Boolean> LEASE_GRACE =
       declare("mesh.lease-grace", bool(), "true")
           .means(
-              "Whether a lease that lapsed while its proc was frozen holds for a quarter more.",
-              "Procs that are restarted elsewhere have it off: else two of one rank could run.");
+              "Whether a lease that expired while its proc was frozen is extended by a quarter.",
+              "Off for procs that can fail over, or a rank could run twice.");
 
   public static final Setting<Duration> ACTOR_STATE_MAX_IDLE =
       declare("mesh.supervision.actor-state-max-idle", duration(), "30s")
@@ -94,13 +94,13 @@ public final class MeshSettings {
   public static final Setting<Duration> OBSERVER_LATE_LIMIT =
       declare("mesh.observer.late-limit", duration(), "1s")
           .means(
-              "If a JVM's own timers are later than this, it distrusts the silence of others.",
+              "Timer delay above which a JVM considers itself stalled, and suspends detection.",
               "Short: each garbage collection delays reports. Long: a frozen JVM blames others.");
 
   public static final Setting<Duration> OBSERVER_HOLD =
       declare("mesh.observer.hold", duration(), "5s")
           .means(
-              "How long silence is no failure for such a JVM.",
+              "How long a stalled JVM suspends failure detection.",
               "Short: it reports a failure before it has read what arrived. Long: real failures"
                   + " wait.");
 
@@ -108,26 +108,26 @@ public final class MeshSettings {
   public static final Setting<Duration> ACTOR_SPAWN_MAX_IDLE =
       declare("mesh.actor.spawn-max-idle", duration(), "30s")
           .means(
-              "A spawn of actors fails after so long without progress.",
+              "A spawn of actors fails after this long without progress.",
               "Short: slow starts fail. Long: a spawn on a hung proc fails late.");
 
   public static final Setting<Duration> ACTOR_STOP_TIMEOUT =
       declare("mesh.actor.stop-timeout", duration(), "10s")
           .means(
-              "Time an actor has to stop.",
-              "Short: work is cut off. Long: a stuck actor delays the stop of its mesh.");
+              "Default deadline for the graceful shutdown of an actor.",
+              "Short: requests are interrupted. Long: a stuck actor delays the stop of its mesh.");
 
   public static final Setting<Duration> PROC_SPAWN_MAX_IDLE =
       declare("mesh.proc.spawn-max-idle", duration(), "30s")
           .means(
-              "A spawn of procs fails if one of them is not up so long after its launch.",
+              "A spawn of procs fails if one of them is not ready this long after its launch.",
               "Short: spawns on a busy host fail. Long: a spawn whose JVM hangs fails late.");
 
   public static final Setting<Duration> PROC_STOP_MAX_IDLE =
       declare("mesh.proc.stop-max-idle", duration(), "30s")
           .means(
-              "Time that a stop of procs has if it names no deadline.",
-              "Short: procs that are still stopping are reported as left. Long: it ends late.");
+              "Default deadline for stopping procs.",
+              "Short: procs that are still stopping are reported as left. Long: slow stops.");
 
   public static final Setting<Duration> HOST_SPAWN_READY_TIMEOUT =
       declare("mesh.host.spawn-ready-timeout", durationOrOff(), "30s")
@@ -138,44 +138,44 @@ public final class MeshSettings {
   public static final Setting<Duration> PROCESS_EXIT_TIMEOUT =
       declare("mesh.process.exit-timeout", duration(), "10s")
           .means(
-              "Time a proc has to exit by itself before it gets TERM.",
-              "Short: actors are cut off. Long: a stuck proc delays a stop.");
+              "Time a proc has to exit by itself before it receives SIGTERM.",
+              "Short: actors are interrupted. Long: a stuck proc delays a stop.");
 
   public static final Setting<Duration> PROCESS_TERMINATE_TIMEOUT =
       declare("mesh.process.terminate-timeout", duration(), "10s")
           .means(
-              "Time between TERM and KILL.",
-              "Short: shutdown hooks are cut off. Long: a stuck proc delays a stop.");
+              "Time between SIGTERM and SIGKILL.",
+              "Short: shutdown hooks are interrupted. Long: a stuck proc delays a stop.");
 
   public static final Setting<Integer> TERMINATE_CONCURRENCY =
       declare("mesh.terminate-concurrency", integer(1, 256), "16")
           .means(
-              "How many procs a host ends at once.",
+              "How many procs a host stops concurrently.",
               "Low: a large host stops slowly. High: procs slow each other until they are killed.");
 
   public static final Setting<Duration> CLEANUP_TIMEOUT =
       declare("mesh.cleanup-timeout", duration(), "30s")
           .means(
-              "Time a controller has to stop its mesh when its owner ends.",
-              "Short: the rest runs until its lease ends. Long: the owner's JVM exits late.");
+              "Time a controller has to stop its mesh when its owner exits.",
+              "Short: the rest runs until its lease expires. Long: the owner's JVM exits late.");
 
   // Events
   public static final Setting<Duration> ENDED_RETENTION =
       declare("mesh.ended.retention", duration(), "1m")
           .means(
-              "How long an ended mesh can still be asked how it ended.",
+              "How long the final state of a terminated mesh is kept.",
               "Short: late subscribers find no mesh. Long: it takes memory.");
 
   public static final Setting<Integer> ENDED_LIMIT =
       declare("mesh.ended.limit", integer(0, 100_000), "100")
           .means(
-              "How many ended meshes a node keeps; the oldest is dropped first.",
+              "How many terminated meshes a node keeps; the oldest is dropped first.",
               "Low: as a short retention. High: many short meshes take memory.");
 
   public static final Setting<Integer> EVIDENCE_MAX =
       declare("mesh.evidence.max", integer(0, 100_000), "1000")
           .means(
-              "For how many ended ranks a mesh keeps the cause.",
+              "How many causes of failures and stops a mesh keeps.",
               "Low: after many failures the first causes are lost. High: it takes memory.");
 
   public static final Setting<Duration> EVIDENCE_RETENTION =
@@ -199,20 +199,20 @@ public final class MeshSettings {
   public static final Setting<Integer> NOTICE_LOG_LIMIT =
       declare("mesh.notice.log-limit", integer(1, 1_000_000), "1000")
           .means(
-              "How many events a mesh keeps, to send them again to who missed them.",
+              "How many events a mesh keeps for replay to subscribers that missed them.",
               "Low: a slow subscriber misses some for good. High: it takes memory.");
 
   public static final Setting<Duration> OWNER_RETRY_DELAY =
       declare("mesh.owner.retry-delay", duration(), "1s")
           .means(
               "Pause before an unacknowledged failure is sent to the owner again.",
-              "Short: a busy owner is flooded. Long: it hears late.");
+              "Short: a busy owner is flooded. Long: it is notified late.");
 
   public static final Setting<Integer> OWNER_RETRIES =
       declare("mesh.owner.retries", integer(0, 100_000), "30")
           .means(
-              "How many times it is sent again.",
-              "Low: an owner that is away briefly never hears. High: a dead one costs messages.");
+              "How often an unacknowledged notice is resent to the owner.",
+              "Low: a briefly unreachable owner misses it. High: a dead one costs messages.");
 
   public static final Setting<Duration> ASK_TIMEOUT =
       declare("mesh.ask.timeout", duration(), "30s")
@@ -224,31 +224,31 @@ public final class MeshSettings {
       declare("mesh.registry.reconcile-interval", duration(), "30s")
           .means(
               "How often a host or proc checks that the cluster still lists it.",
-              "Short: more reads. Long: after a network split it stays unreachable for longer.");
+              "Short: more reads. Long: after a partition it stays unreachable for longer.");
 
   // Failures of actors
   public static final Setting<Duration> HANG_TIMEOUT =
       declare("mesh.hang-timeout", durationOrOff(), "10s")
           .means(
-              "An event loop that is blocked, or a proc that is frozen, for so long has failed.",
+              "Time after which a blocked event loop or a frozen proc counts as failed.",
               "Short: a long garbage collection is a failure. Long or off: it is noticed late.");
 
   public static final Setting<HangAction> HANG_ACTION =
       declare("mesh.hang-action", oneOf(HangAction.class), "report")
           .means(
-              "What a proc does if an event loop is blocked, or it takes no new actors any more.",
-              "report: it goes on as it is. end-proc: it ends, with all its actors.");
+              "What a proc does after a blocked event loop or a fatal error (mesh.poison).",
+              "report: it keeps running. end-proc: it exits, with all its actors.");
 
   public static final Setting<EscapeAction> ON_ESCAPE =
       declare("mesh.on-escape", oneOf(EscapeAction.class), "fail")
           .means(
               "What an uncaught exception does to its actor.",
-              "fail: it ends the actor. report: the actor goes on in whatever state it is.");
+              "fail: the actor fails. report: the actor continues in whatever state it is.");
 
   public static final Setting<FatalErrorPolicy> POISON =
       declare("mesh.poison", oneOf(FatalErrorPolicy.class), "fatal-error")
           .means(
-              "After which failure of an actor its proc takes no new actors.",
+              "Which actor failures make a proc refuse new actors.",
               "fatal-error: OutOfMemoryError and InternalError. any-failure: every failure.");
 
   // Limits of spawns and messages
@@ -273,7 +273,7 @@ public final class MeshSettings {
   public static final Setting<Long> MESSAGE_LIMIT =
       declare("mesh.message.limit", bytes(), "8MB")
           .means(
-              "Size of a request to a host, proc or controller; casts and asks may be larger.",
+              "Maximum size of a request to an agent or controller, except casts and asks.",
               "Small: spawns with a large config() are refused. Large: few requests fill memory.");
 
   public static final Setting<Integer> NOTICE_SUBSCRIBER_LIMIT =
@@ -310,7 +310,7 @@ public final class MeshSettings {
   public static final Setting<Integer> HOST_TAIL_LINES =
       declare("mesh.host.tail-lines", integer(0, 10_000), "20")
           .means(
-              "How many last lines of its output the report of a proc's end has.",
+              "How many lines of output are included when a proc's exit is reported.",
               "Low: the cause is in the log only. High: large events.");
 
   public static final Setting<Long> HOST_LOG_LIMIT =
@@ -322,7 +322,7 @@ public final class MeshSettings {
   public static final Setting<Integer> HOST_LOG_RETENTION =
       declare("mesh.host.log-retention", integer(0, 100_000), "100")
           .means(
-              "For how many ended procs the logs are kept.",
+              "How many logs of exited procs are kept.",
               "Low: the log of a dead proc is lost. High: they fill the disk.");
 
   public static final Setting<String> HOST_JAVA =
@@ -338,19 +338,19 @@ public final class MeshSettings {
   public static final Setting<Duration> HOST_ARCHIVE_IDLE =
       declare("mesh.host.archive-idle", durationOrOff(), "10s")
           .means(
-              "After so long without a start a host archives classes: procs start in half the time.",
+              "Idle time before a host creates a class archive, which halves proc start times.",
               "Short: it takes CPU between starts. Off: no archives, which take 50 to 100 MB each.");
 
   public static final Setting<Optional<Long>> HOST_JAR_LIMIT =
       declare("mesh.host.jar-limit", bytesIfGiven(), "")
           .means(
-              "Size of a jar that this host takes from `mesh roll --jar`, or from another host.",
+              "Maximum size of a jar from `mesh deploy`, `mesh roll --jar` or another host.",
               "Nothing: 100MB on a loopback cluster, off elsewhere. Large: it keeps ten of them.");
 
   public static final Setting<Boolean> HOST_DRILLS =
       declare("mesh.host.drills", bool(), "false")
           .means(
-              "Whether this host kills or freezes a proc on request, to try how that is noticed.",
+              "Whether this host allows fault injection: killing or freezing a proc on request.",
               "true: every member of the cluster can do that to any proc here.");
 
   public static final Setting<Duration> LIFELINE_CLOSE_GRACE =
@@ -362,14 +362,14 @@ public final class MeshSettings {
   public static final Setting<String> PROC_NAME =
       declare("mesh.proc.name", word("a name", "billing-1"), "")
           .means(
-              "Name of an application's JVM that runs actors, unique in its cluster.",
+              "Name of an external proc, unique in its cluster.",
               "Nothing: a new one at each start.");
 
   public static final Setting<Boolean> PROC_METRICS =
       declare("mesh.proc.metrics", bool(), "false")
           .means(
-              "Whether procs count what they do; their host serves it at /metrics.",
-              "true: each proc has some 150 series more, and starts a little later.");
+              "Whether procs record metrics, which their host serves at /metrics.",
+              "true: each proc has about 150 more series, and starts a little later.");
 
   // The cluster
   public static final Setting<String> CLUSTER_CONFIG =
@@ -379,7 +379,7 @@ public final class MeshSettings {
   public static final Setting<String> CLUSTER_NAME =
       declare("mesh.cluster.name", text("a name", "production"), "")
           .means(
-              "Name of the cluster; only nodes with the same name meet.",
+              "Name of the cluster; only nodes with the same name join it.",
               "Nothing: that of the file, by default vertx-mesh- and the user's name.");
 
   public static final Setting<Integer> CLUSTER_PORT =
@@ -403,7 +403,7 @@ public final class MeshSettings {
       declare("mesh.cluster.join-timeout", duration(), "60s")
           .means(
               "Time a node has to join.",
-              "Short: none joins over a slow network. Long: it is late to say why it cannot.");
+              "Short: none joins over a slow network. Long: errors are reported late.");
 
   public static final Setting<String> CLUSTER_INTERFACE =
       declare("mesh.cluster.interface", word("an address of this machine", "10.0.0.1"), "")
@@ -414,19 +414,19 @@ public final class MeshSettings {
   public static final Setting<String> CLUSTER_KEYS =
       declare("mesh.cluster.keys", path("a file of `mesh keys`", "/etc/mesh/keys.p12"), "")
           .means(
-              "Keys by which the nodes of a cluster know each other.",
+              "Key file for mutual TLS between the nodes.",
               "Nothing: ~/.config/mesh/keys.p12; a cluster on loopback needs none.");
 
   public static final Setting<Boolean> CLUSTER_INSECURE =
       declare("mesh.cluster.insecure", bool(), "false")
           .means(
-              "Whether a node without keys may listen to other machines.",
+              "Whether a node without keys may accept connections from other machines.",
               "true: whoever reaches its ports can run programs on all machines of the cluster.");
 
   public static final Setting<Duration> QUORUM_TIMEOUT =
       declare("mesh.quorum.timeout", duration(), "15s")
           .means(
-              "A host that no majority has confirmed for so long kills its fast-failover procs.",
+              "Time without a majority after which a host loses quorum and kills fast-failover procs.",
               "Short: a pause restarts singletons. Long: they and controllers fail over late.");
 
   public static final Setting<Integer> QUORUM_INITIAL_HOSTS =
@@ -435,37 +435,36 @@ public final class MeshSettings {
               "How many hosts without a stored voter list it takes to form a new cluster.",
               "1: a partitioned host with an empty disk forms its own. High: no quorum until then.");
 
-  // Traces
+  // Tracing
   public static final Setting<Boolean> TRACING =
       declare("mesh.tracing", bool(), "false")
           .means(
-              "Whether this node reports traces by OpenTelemetry, and its procs as well.",
+              "Whether this node and its procs export OpenTelemetry traces.",
               "true: needs vertx-opentelemetry on the class path; OTEL_… says where they go.");
 
   // Logs
   public static final Setting<LogFormat> LOG_FORMAT =
       declare("mesh.log.format", oneOf(LogFormat.class), "text")
-          .means("How hosts and procs write their logs.", "text: for people. json: for tools.");
+          .means("Log format of hosts and procs.", "text: for people. json: for tools.");
 
   public static final Setting<LogLevel> LOG_LEVEL =
       declare("mesh.log.level", oneOf(LogLevel.class), "info")
           .means(
-              "What vertx-mesh itself logs, at least.",
+              "Log level of vertx-mesh itself.",
               "trace, debug: logs are rotated sooner. error: failed ranks are not logged.");
 
-  // Families: you choose the last part of the name
+  // Named entries
   public static final PrefixSetting HOST_CLASSPATH =
       new PrefixSetting(
           "mesh.host.classpath.",
-          "A class path that spawns may add by its entry to that of the host. Read, with its links"
-              + " and wildcards, when a proc starts.",
+          "A named class path that spawns may add to the host's. Links and wildcards are" + " resolved when a proc starts.",
           "No entry: procs have the class path of the host alone.",
           PrefixSetting::classPath);
 
   public static final PrefixSetting HOST_JVM_OPTIONS =
       new PrefixSetting(
           "mesh.host.jvm-options.",
-          "JVM options, separated by blanks, that spawns may choose by their entry.",
+          "Named JVM options, separated by spaces, that spawns may select.",
           "No entry: the heap of each proc may grow to a quarter of the machine's memory.",
           PrefixSetting::jvmOptions);
 

@@ -27,11 +27,11 @@ final class CliReferenceTest {
       """
       # The mesh command
 
-      Made from what the commands declare; `mesh COMMAND --help` says the same. `mesh` stands for `launcher/mesh`. Answers go to stdout, all else to stderr;
-      with `--json` stdout is JSON alone. Colours appear on a terminal only, and not if `NO_COLOR` is set.
+      This page has the same content as `mesh COMMAND --help`. `mesh` is `launcher/mesh` in a checkout. Results go to stdout, and everything else to stderr;
+      with `--json` stdout contains only JSON. Colours appear on a terminal only, and not if `NO_COLOR` is set.
 
       `up`, `run` and `demo` start nodes; `keys`, `config`, `explain`, `doctor`, `completion` and `version` need none.
-      The others ask a host: one of this user on this machine, through its Unix-domain socket, or that at `--api`.
+      The others call a host: a local one of the same user, through its Unix-domain socket, or the one at `--api`.
       """;
 
   @Test

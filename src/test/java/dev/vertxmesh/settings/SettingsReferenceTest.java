@@ -34,11 +34,11 @@ class SettingsReferenceTest {
       5. the configuration of a verticle
       6. the command line: `--set mesh.orphan-timeout=30s`
 
-      An unknown name is an error that says which name is nearest. In the environment it is a warning, and so is a system property that is like no setting.
+      An unknown name is an error that suggests the closest one. It is only a warning in the environment, or for a system property that resembles no setting.
       An empty variable sets nothing.
 
       Durations are written as `250ms`, `10s`, `1m 30s` or `1h`, sizes as `512B`, `64kB`, `10MB` or `1GB`. Paths may begin with `~` or `${HOME}`.
-      Quotes around a value and a comment after it are left out, except in `mesh.cluster.name` and `mesh.admin.token`: these are taken as they are written, with a warning.
+      Quotes around a value and a comment after it are removed, except in `mesh.cluster.name` and `mesh.admin.token`: these are taken literally, with a warning.
       """;
 
   @Test
@@ -84,7 +84,7 @@ class SettingsReferenceTest {
   private static void heading(StringBuilder page, String group) {
     if (page.indexOf("\n## " + group + "\n") < 0) {
       page.append("\n## ").append(group).append("\n\n");
-      row(page, List.of("setting", "value", "default", "what it does", "too little, too much"));
+      row(page, List.of("setting", "value", "default", "meaning", "trade-offs"));
       row(page, List.of("---", "---", "---", "---", "---"));
     }
   }
