@@ -13,14 +13,14 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} ranks of {{ $labels.mesh }} are missing"
-          action: "Run `mesh describe {{ $labels.mesh }}`: it names them, why they ended, and what a restart waits for."
+          action: "Run `mesh describe {{ $labels.mesh }}`: it names them, why they are down, and what a restart waits for."
       - alert: MeshRanksGivenUp
         expr: max by (cluster, mesh) (vertx_mesh_ranks_given_up) > 0
         labels:
           severity: critical
         annotations:
           summary: "{{ $value }} ranks of {{ $labels.mesh }} are not restarted any more"
-          action: "Read the first and the last cause in `mesh events {{ $labels.mesh }}`, mend it, and spawn the mesh again."
+          action: "Read the first and the last cause in `mesh events {{ $labels.mesh }}`, fix it, and run `mesh restart`."
       # What is gone has no series any more. These two look back for six hours, and end when the mesh is there again.
       - alert: MeshHasNoRankLeft
         expr: >-
@@ -34,7 +34,7 @@ groups:
           severity: critical
         annotations:
           summary: "None of the {{ $value }} ranks of {{ $labels.mesh }} is left, and some have failed"
-          action: "Read the first cause in `mesh events {{ $labels.mesh }}`, or in the log of its controller's node; mend it, and spawn the mesh again."
+          action: "Read the first cause in `mesh events {{ $labels.mesh }}`, or in the log of its controller's node; fix it, and spawn the mesh again."
       - alert: MeshVanished
         expr: >-
           last_over_time((
@@ -47,7 +47,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.mesh }}, of {{ $value }} ranks, is gone, and nobody has stopped it"
-          action: "All hosts were lost that could have gone on with it: read their logs, and spawn the mesh again."
+          action: "All hosts that could have taken it over were lost: read their logs, and spawn the mesh again."
       - alert: MeshHostGone
         expr: up == 0 and on (cluster, job, instance) last_over_time(vertx_mesh_host_procs_most[1d])
         for: 1m
@@ -55,15 +55,15 @@ groups:
           severity: critical
         annotations:
           summary: "Host {{ $labels.instance }} does not answer"
-          action: "Start it again, or look at the network to it. If it was stopped for good, take it from the targets of Prometheus."
+          action: "Start it again, or check the network. If it was retired, remove it from the targets of Prometheus."
       - alert: MeshHostsTooFew
         expr: vertx_mesh_host_majority == 0
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "Host {{ $labels.host }} sees too few others: it restarts nothing, and takes over nothing"
-          action: "Mend the network, or start the others again. `mesh hosts` names those that are silent; `mesh hosts forget` says that one is dead."
+          summary: "Host {{ $labels.host }} has no quorum: it cannot restart or fail over anything"
+          action: "Repair the network, or restart the other hosts. `mesh hosts` lists the unreachable ones; `mesh hosts forget` declares one dead."
       # increase() alone does not see what a series began with.
       - alert: MeshRanksFailed
         expr: >-
@@ -74,7 +74,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} ranks of {{ $labels.mesh }} have failed: {{ $labels.cause }}"
-          action: "Run `mesh describe {{ $labels.mesh }}`: it names each cause, with the exception or the end of the process."
+          action: "Run `mesh describe {{ $labels.mesh }}`: it names each cause, with the exception or the process exit."
       - alert: MeshRanksOutOfReach
         expr: vertx_mesh_ranks_out_of_reach > 0
         for: 1m
@@ -82,14 +82,14 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} ranks of {{ $labels.mesh }} are unreachable"
-          action: "Look at `mesh hosts` and `mesh procs` for who does not answer, and at the network to it; after mesh.orphan-timeout those ranks end by themselves."
+          action: "Check `mesh hosts`, `mesh procs` and the network; after mesh.orphan-timeout those ranks stop by themselves."
       - alert: MeshLeaseNotRenewed
         expr: vertx_mesh_lease_age_seconds > 40
         labels:
           severity: critical
         annotations:
           summary: "A lease of {{ $labels.mesh }} was last renewed {{ $value | humanizeDuration }} ago"
-          action: "At mesh.orphan-timeout (60 s by default) its agent ends what it runs: look whether the controller's node and that agent reach each other."
+          action: "At mesh.orphan-timeout (60 s by default) its agent stops its ranks: check whether the controller's node and that agent reach each other."
       - alert: MeshControllerStalls
         expr: increase(vertx_mesh_controller_stalls_total[5m]) > 0
         labels:
@@ -110,15 +110,15 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "The owner of {{ $labels.mesh }} has not heard of {{ $value }} notices"
-          action: "Look at the owner's process; once it is back let it ask for the state of its mesh, for these notices are not told again."
+          summary: "The owner of {{ $labels.mesh }} has not acknowledged {{ $value }} notices"
+          action: "Check the owner's process. Once it is back, it should read the state of its mesh, because these notices are not repeated."
       - alert: MeshRegistryCorrected
         expr: round(increase(vertx_mesh_registry_corrections_total[15m])) > 0
         labels:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} had to correct {{ $value }} entries of the registry"
-          action: "The cluster was split, or lost data: compare `mesh hosts` on both sides, and keep two hosts at least."
+          action: "The cluster was partitioned, or lost data: compare `mesh hosts` on both sides, and keep two hosts at least."
       # An application without a host or a mesh has nothing to check there.
       - alert: MeshHostRegistryUnanswered
         expr: increase(vertx_mesh_registry_reconciliations_total[5m]) == 0 and on (cluster, job, instance) vertx_mesh_host_procs_most
@@ -127,7 +127,7 @@ groups:
           severity: critical
         annotations:
           summary: "The registry does not answer {{ $labels.instance }}"
-          action: "Ask {{ $labels.instance }} for /health/ready, which says what Hazelcast lacks; if its cluster is gone, start the host anew."
+          action: "Ask {{ $labels.instance }} for /health/ready, which says what Hazelcast lacks; if its cluster is gone, restart the host."
       - alert: MeshHostFull
         expr: >-
           sum by (cluster, job, instance, host) (vertx_mesh_host_procs{status=~"initializing|running|stopping"})
@@ -145,12 +145,12 @@ groups:
           severity: warning
         annotations:
           summary: "Proc {{ $labels.mesh }}[{{ $labels.rank }}] on {{ $labels.host }} uses {{ $value | humanize1024 }}B, twice as much as an hour ago"
-          action: "Look for a leak in its actors; a smaller -Xmx in mesh.host.jvm-options makes it end by an error of its own rather than by the kernel."
+          action: "Look for a leak in its actors; a smaller -Xmx in mesh.host.jvm-options makes it fail with an OutOfMemoryError before the kernel kills it."
       # It was counted at the start of the host: told for an hour.
       - alert: MeshHostLeftovers
         expr: vertx_mesh_host_leftovers_ended_total > 0 and on (cluster, job, instance) time() - process_start_time_seconds < 3600
         labels:
           severity: info
         annotations:
-          summary: "Host {{ $labels.host }} ended {{ $value }} procs of an earlier life"
-          action: "Find out why that life was killed, and why its procs stood still: the machine may have been suspended, or out of memory."
+          summary: "Host {{ $labels.host }} terminated {{ $value }} procs of an earlier run"
+          action: "Find out why the host was killed, and why its procs were frozen: the machine may have been suspended, or out of memory."

@@ -205,7 +205,7 @@ test("a server that stops and starts again: the page says that it lost touch, an
   listening.abort();
   await host.stop();
   await visible("#touch-banner.lost");
-  assert.match(await text("#touch-banner"), /Lost touch with the cluster at/);
+  assert.match(await text("#touch-banner"), /Lost the connection to the cluster at/);
   host = await startHost();
   await visible("#touch.live, #touch.returned");
   await visible('article[data-mesh="pi"] [data-status="failed"]:has-text("450")');

@@ -242,7 +242,7 @@ test("a page that nobody sees holds no stream, and knows all when it is seen aga
 test("a server that falls silent: says since when, greys what may be wrong, and recovers", async () => {
   server.mute = true;
   await visible("#touch-banner.lost");
-  assert.match(await text("#touch-banner"), /Lost touch with the cluster at (\d{4}-\d\d-\d\d )?\d\d:\d\d:\d\d/);
+  assert.match(await text("#touch-banner"), /Lost the connection to the cluster at (\d{4}-\d\d-\d\d )?\d\d:\d\d:\d\d/);
   assert.match(await page.locator("main").evaluate((main) => getComputedStyle(main).filter), /grayscale/);
   server.mute = false;
   await visible("#touch-banner.returned");

@@ -127,7 +127,7 @@ tests:
           - exp_labels: {severity: warning, mesh: pi, cause: ping}
             exp_annotations:
               summary: "2 ranks of pi have failed: ping"
-              action: "Run `mesh describe pi`: it names each cause, with the exception or the end of the process."
+              action: "Run `mesh describe pi`: it names each cause, with the exception or the process exit."
 
   - name: Ranks are unreachable, and then answer again. Their lease is not renewed meanwhile.
     interval: 15s

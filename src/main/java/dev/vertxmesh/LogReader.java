@@ -198,7 +198,8 @@ public final class LogReader {
             .findFirst()
             .orElseGet(() -> ErrorCode.NOT_FOUND.because("no host of the cluster has it"));
     return new MeshException(
-        "no host has a log of proc '%s': it ended long ago, its host has left, or there was none of that id; asked %s hosts: %s"
+        ("no host has a log of proc '%s': it exited long ago, its host has left, or it never"
+                + " existed; asked %s hosts: %s")
             .formatted(proc, asked.size(), reason.getMessage()),
         reason);
   }

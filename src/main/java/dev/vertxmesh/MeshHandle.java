@@ -401,7 +401,7 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
         ? new MeshException(
             "mesh '"
                 + name()
-                + "' has no controller: it ended some time ago, or the JVM of its owner is gone",
+                + "' has no controller: it stopped some time ago, or the JVM of its owner is gone",
             failure.getCause())
         : failure;
   }

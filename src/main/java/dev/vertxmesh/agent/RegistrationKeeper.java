@@ -93,7 +93,7 @@ public final class RegistrationKeeper {
 
   private void onMembershipChange(MembershipChange change) {
     if (change.addressesForgotten()) {
-      LOG.info("{} makes itself known again", who);
+      LOG.info("{} registers its address again", who);
       reopen();
     }
     if (change.entriesForgotten()) {

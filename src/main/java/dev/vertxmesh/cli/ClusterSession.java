@@ -76,7 +76,7 @@ final class ClusterSession {
       if (!parts.matches()) {
         // What has a user's name may have a password.
         String shown = url.contains("@") ? "--api" : "'" + url + "'";
-        throw CliException.usage(shown + " is no URL of an API, as http://127.0.0.1:7080.");
+        throw CliException.usage(shown + " is not an API URL, such as http://127.0.0.1:7080.");
       }
       boolean tls = !parts.group(1).isEmpty();
       int port = parts.group(3) == null ? tls ? 443 : 80 : Integer.parseInt(parts.group(3));
@@ -231,7 +231,8 @@ final class ClusterSession {
       return await.get(what, deadline.plus(MARGIN), post(path, body));
     } catch (CliException failed) {
       throw failed.exitCode() == ExitCode.INTERRUPTED
-          ? new CliException(failed.exitCode(), failed.getMessage() + " The host goes on with it.")
+          ? new CliException(
+              failed.exitCode(), failed.getMessage() + " The host continues the operation.")
           : failed;
     }
   }
@@ -389,7 +390,7 @@ final class ClusterSession {
     try {
       return Json.object(text);
     } catch (DecodeException strange) {
-      throw new IOException("this is no JSON object: " + text, strange);
+      throw new IOException("this is not a JSON object: " + text, strange);
     }
   }
 

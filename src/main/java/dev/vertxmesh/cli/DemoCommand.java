@@ -32,9 +32,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "demo",
     description = {
-"Runs a demonstration: four procs with eight verticles that estimate pi.",
-"It then kills a proc, and shows how soon that is reported and how soon the proc is back."
-},
+      "Runs a demonstration: four procs with eight verticles that estimate pi.",
+      "It then kills a proc, and shows how soon that is reported and how soon the proc is back."
+    },
     footer = "  ${COMMAND-FULL-NAME} --once")
 final class DemoCommand extends MeshCommand.NodeCommand {
   private static final String JVM_OPTIONS = "demo";
@@ -64,7 +64,7 @@ final class DemoCommand extends MeshCommand.NodeCommand {
       kill(procs.get(1), actors);
       estimate(actors, 1);
       if (!once) {
-        console.line(console.paint(Colour.BOLD, "The mesh goes on; Ctrl-C ends it."));
+        console.line(console.paint(Colour.BOLD, "The mesh keeps running; Ctrl-C stops it."));
         console.line("In another terminal:  " + host.describe("pi"));
         estimate(actors, Integer.MAX_VALUE);
       }

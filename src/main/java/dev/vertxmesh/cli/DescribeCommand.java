@@ -14,7 +14,8 @@ import picocli.CommandLine.Parameters;
 /** {@code mesh describe}: one mesh in sections; a section without content is left out. */
 @Command(
     name = "describe",
-    description = "Shows the status of a mesh or service, its events, and the cause of each failure.",
+    description =
+        "Shows the status of a mesh or service, its events, and the cause of each failure.",
     footer = "  ${COMMAND-FULL-NAME} scores")
 final class DescribeCommand extends ClientCommand {
 
@@ -59,13 +60,13 @@ final class DescribeCommand extends ClientCommand {
         "ports requests/s errors/s addresses");
     printDesired(mesh);
     section("Ranks", Json.rows(mesh, "ranks"), "ranks count status");
-    section("Where they are", places, "agent ranks host pid lease-left version");
+    section("Placement", places, "agent ranks host pid lease-left version");
     List<JsonObject> waiting = Json.rows(mesh, "waiting");
     waiting.forEach(row -> row.put("began-last", row.getLong("idle-ms") / 1000 + "s ago"));
-    section("Messages that wait", waiting, "rank messages began-last");
+    section("Queue depth", waiting, "rank messages began-last");
     section("Events", events, "time ranks event subject learned cause");
     events.forEach(this::printEvidence);
-    section("Settings of the host, but for defaults", settings, "name value source");
+    section("Non-default settings of the host", settings, "name value source");
     return ExitCode.OK;
   }
 

@@ -82,7 +82,8 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
       return "no other program listens where members are looked for";
     }
     throw new IllegalStateException(
-        "not a member, and holds up each start: %s. End that program, or set %s to addresses with ports."
+        ("not a member, and holds up each start: %s. Stop that program, or set %s to"
+                + " addresses with ports.")
             .formatted(String.join(", ", silent), MeshSettings.CLUSTER_MEMBERS));
   }
 
@@ -99,7 +100,9 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
       return "a process may open " + most + " files";
     }
     throw new IllegalStateException(
-        "a process may open %s files, and a host with %s procs needs %s: too many open files would end starts. Raise the limit (`ulimit -n`, LimitNOFILE of systemd), or lower %s."
+        ("a process may open %s files, and a host with %s procs needs %s: starts would fail"
+                + " with too many open files. Raise the limit (`ulimit -n`, LimitNOFILE of systemd),"
+                + " or lower %s.")
             .formatted(most, procs, needed, MeshSettings.HOST_MAX_PROCS));
   }
 

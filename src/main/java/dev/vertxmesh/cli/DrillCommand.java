@@ -23,10 +23,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "drill",
     description = {
-"Injects a fault: kills or freezes the proc of a rank, and measures the detection time.",
-"The host needs mesh.host.drills=true. The exit code is 6 if detection took longer than",
-"`explain` states, and 7 if no event arrived within twice that time."
-},
+      "Injects a fault: kills or freezes the proc of a rank, and measures the detection time.",
+      "The host needs mesh.host.drills=true. The exit code is 6 if detection took longer than",
+      "`explain` states, and 7 if no event arrived within twice that time."
+    },
     footer = {
       "  ${COMMAND-FULL-NAME} kill scores/3",
       "  ${COMMAND-FULL-NAME} freeze scores/3 --for 20s"
@@ -70,7 +70,7 @@ final class DrillCommand extends ClientCommand {
     Bound bound =
         fault == Fault.KILL ? ExplainCommand.ofProc(settings) : ExplainCommand.ofLoop(settings);
     if (bound.within().isZero()) {
-      throw CliException.usage("a freeze is never noticed: " + bound.formula() + ".");
+      throw CliException.usage("a freeze is never detected: " + bound.formula() + ".");
     }
     String events = what.path() + "/events";
     List<JsonObject> earlier = Json.rows(session.get("asking " + what, events), "events");
@@ -95,7 +95,7 @@ final class DrillCommand extends ClientCommand {
             .thenApply(event -> Duration.ofNanos(System.nanoTime() - start))
             .completeOnTimeout(patience, patience.toMillis(), TimeUnit.MILLISECONDS);
     String path = what.path() + "/drill";
-    JsonObject drill = session.post("ordering the " + fault, Duration.ZERO, path, order);
+    JsonObject drill = session.post("requesting the " + fault, Duration.ZERO, path, order);
     String proc = drill.getString("proc") + ", pid " + drill.getLong("pid");
     String due = DurationText.spoken(bound.within());
     console.remark(fault + " " + proc + "; the event is due within " + due + ".");

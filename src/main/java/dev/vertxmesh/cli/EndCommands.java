@@ -19,16 +19,19 @@ final class EndCommands {
   private EndCommands() {}
 
   private abstract static class EndCommand extends ClientCommand {
-    @Option(names = "--reason", defaultValue = "by the mesh command", description = "The reason, for events and logs.")
+    @Option(
+        names = "--reason",
+        defaultValue = "by the mesh command",
+        description = "The reason, for events and logs.")
     private String reason;
 
     @Option(
         names = "--deadline",
         defaultValue = "10s",
         description = {
-"How long to wait. A stopping proc receives SIGTERM after mesh.process.exit-timeout",
-"at the latest."
-})
+          "How long to wait. A stopping proc receives SIGTERM after mesh.process.exit-timeout",
+          "at the latest."
+        })
     Duration deadline;
 
     JsonObject withTerms(JsonObject body) {
@@ -37,7 +40,7 @@ final class EndCommands {
 
     /** Has ranks ended, and fails if any of them is left. */
     JsonObject end(ClusterSession session, Target what, String operation) {
-      return order(session, "ending ", what, operation, "left", "had not ended");
+      return order(session, "stopping ", what, operation, "left", "had not stopped");
     }
 
     /** Gives an order, and fails if its answer names ranks that are late. */
@@ -68,10 +71,10 @@ final class EndCommands {
   @Command(
       name = "stop",
       description = {
-"Shuts down a mesh or some of its ranks gracefully, and waits until they have stopped.",
-"They accept no new messages, and finish those in flight for at most three quarters of",
-"the deadline. At the deadline actors are abandoned; procs get SIGTERM, then SIGKILL."
-},
+        "Shuts down a mesh or some of its ranks gracefully, and waits until they have stopped.",
+        "They accept no new messages, and finish those in flight for at most three quarters of",
+        "the deadline. At the deadline actors are abandoned; procs get SIGTERM, then SIGKILL."
+      },
       footer = {
         "  ${COMMAND-FULL-NAME} scores --reason \"new model\" --deadline 30s",
         "  ${COMMAND-FULL-NAME} scores/0-3,8"
@@ -100,11 +103,12 @@ final class EndCommands {
       } else {
         console.line("Stopped " + what + ".");
         if (!forced.isEmpty()) {
-          console.line("Ended by force: " + Target.named(forced) + ".");
+          console.line("Terminated by force: " + Target.named(forced) + ".");
         }
         meshes.forEach(
             mesh ->
-                console.line("With it: what ran there of mesh " + mesh.getString("mesh") + "."));
+                console.line(
+                    "Also stopped: the ranks there of mesh " + mesh.getString("mesh") + "."));
       }
       return ExitCode.OK;
     }
@@ -122,10 +126,10 @@ final class EndCommands {
       name = "restart",
       defaultValueProvider = RestartDefaults.class,
       description = {
-"Restarts a mesh or some of its ranks, and waits until they run.",
-"Running ranks shut down gracefully; failed, given-up and stopped ones start again.",
-"A mesh that has terminated is spawned again with the same specification."
-},
+        "Restarts a mesh or some of its ranks, and waits until they run.",
+        "Running ranks shut down gracefully; failed, given-up and stopped ones start again.",
+        "A mesh that has terminated is spawned again with the same specification."
+      },
       footer = {
         "  ${COMMAND-FULL-NAME} scores --reason \"new model\"",
         "  ${COMMAND-FULL-NAME} scores/3"
@@ -154,9 +158,9 @@ final class EndCommands {
   @Command(
       name = "kill",
       description = {
-"Terminates ranks at once, without a graceful shutdown.",
-"A proc gets SIGKILL, and its actors die with it. Killed ranks count as stopped."
-},
+        "Terminates ranks at once, without a graceful shutdown.",
+        "A proc gets SIGKILL, and its actors die with it. Killed ranks count as stopped."
+      },
       footer = {"  ${COMMAND-FULL-NAME} pool/1", "  ${COMMAND-FULL-NAME} scores --yes"})
   static final class KillCommand extends EndCommand {
 
@@ -176,18 +180,19 @@ final class EndCommands {
       int count = what.ranks().size();
       if (count > 1 && !yes) {
         throw CliException.usage(
-            "that kills " + count + ": " + what + ". Say --yes if you mean them all.");
+            "that kills " + count + ": " + what + ". Add --yes to kill them all.");
       }
       JsonObject result =
           count == 0 ? new JsonObject().put("ranks", "") : end(session, what, "kill");
       if (json) {
         console.json(result);
       } else {
-        console.line(count == 0 ? "Nothing to kill: they had ended." : "Killed " + what + ".");
+        console.line(
+            count == 0 ? "Nothing to kill: the ranks are not running." : "Killed " + what + ".");
         printProcs(result);
         for (JsonObject along : Json.rows(result, "along")) {
           String ranks = Target.named(along.getString("ranks"));
-          console.line("With it: " + ranks + " of mesh " + along.getString("mesh"));
+          console.line("Also killed: " + ranks + " of mesh " + along.getString("mesh"));
         }
       }
       return ExitCode.OK;
@@ -240,7 +245,7 @@ final class EndCommands {
     @Override
     ExitCode run() {
       if (all != hosts.isEmpty()) {
-        throw CliException.usage("name some hosts, or say --all.");
+        throw CliException.usage("name some hosts, or pass --all.");
       }
       ClusterSession session = session();
       hosts.forEach(host -> session.get("looking for " + host, ClusterSession.path("hosts", host)));
@@ -261,7 +266,7 @@ final class EndCommands {
         left += host.getInteger("left");
         if (!json) {
           int ended = host.getJsonArray("procs").size() - host.getInteger("left");
-          console.line("Host " + host.getString("host") + ": procs that ended: " + ended);
+          console.line("Host " + host.getString("host") + ": procs stopped: " + ended);
           printProcs(host);
         }
       }

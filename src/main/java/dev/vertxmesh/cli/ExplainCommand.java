@@ -21,9 +21,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "explain",
     description = {
-"Shows the worst-case detection and failover times for the current settings.",
-"The exit code is 2 if settings contradict each other; no host starts with those."
-},
+      "Shows the worst-case detection and failover times for the current settings.",
+      "The exit code is 2 if settings contradict each other; no host starts with those."
+    },
     footer = "  ${COMMAND-FULL-NAME} --set mesh.hang-timeout=5s")
 final class ExplainCommand extends MeshCommand.NodeCommand {
   /** What messages and their handling may take on machines and networks that keep up. */
@@ -110,7 +110,8 @@ final class ExplainCommand extends MeshCommand.NodeCommand {
         "a host is lost",
         Duration.ofSeconds(silence + heartbeat),
         "hazelcast.max.no.heartbeat.seconds = " + silence + " + a heartbeat of " + heartbeat + "s",
-        "The cluster removes the silent member; if only its JVM is killed, it does so at once.");
+        "The cluster removes the unreachable member; if only its JVM is killed, it does so"
+            + " at once.");
   }
 
   /** A lost host is fenced once it has left the cluster and its quorum has expired. */

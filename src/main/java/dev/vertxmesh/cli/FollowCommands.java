@@ -33,7 +33,7 @@ final class FollowCommands {
      * @param more asked each second, may add streams; whether more may come
      */
     ExitCode untilEnd(String what, BooleanSupplier more) {
-      console.remark("Following " + what + "; Ctrl-C ends it.");
+      console.remark("Following " + what + "; Ctrl-C stops it.");
       CompletableFuture<?> end;
       do {
         end =
@@ -87,9 +87,9 @@ final class FollowCommands {
   @Command(
       name = "logs",
       description = {
-"Prints the stdout and stderr of procs, also after they have exited.",
-"The log of an actor is that of its proc. With --json: one object per line."
-},
+        "Prints the stdout and stderr of procs, also after they have exited.",
+        "The log of an actor is that of its proc. With --json: one object per line."
+      },
       footer = {
         "  ${COMMAND-FULL-NAME} scores/2 --lines 50",
         "  ${COMMAND-FULL-NAME} pool/0 --previous"

@@ -62,7 +62,7 @@ final class Json {
       }
       throw new DecodeException(text.isBlank() ? "it is empty" : "it is another value");
     } catch (DecodeException malformed) {
-      throw CliException.usage("--conf is no JSON object: " + malformed.getMessage());
+      throw CliException.usage("--conf is not a JSON object: " + malformed.getMessage());
     }
   }
 

@@ -11,9 +11,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "keys",
     description = {
-"Creates the keys for mutual TLS, which a cluster on several machines needs.",
-"All nodes use the same file; anyone who can read it can join."
-},
+      "Creates the keys for mutual TLS, which a cluster on several machines needs.",
+      "All nodes use the same file; anyone who can read it can join."
+    },
     footer = "  ${COMMAND-FULL-NAME} keys.p12")
 final class KeysCommand extends MeshCommand {
 

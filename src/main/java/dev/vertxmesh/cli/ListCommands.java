@@ -103,17 +103,17 @@ final class ListCommands {
       }
       String none = "No host is registered; they may be starting.";
       ExitCode code = list("hosts", none, "host machine pid procs max-procs started version");
-      JsonObject cluster = session().get("looking for silent hosts", "cluster");
+      JsonObject cluster = session().get("looking for unreachable hosts", "cluster");
       // Hosts of the first version do not tell.
       List<?> silent = cluster.getJsonArray("silent", new JsonArray()).getList();
       if (!silent.isEmpty()) {
         console.remark(
-            "Silent: %s. The hosts above %s."
+            "Unreachable: %s. The hosts above %s."
                 .formatted(
                     silent.stream().map(String::valueOf).collect(Collectors.joining(", ")),
                     cluster.getBoolean("majority")
-                        ? "go on with what was controlled there"
-                        : "are too few to take over, or to restart anything"));
+                        ? "have quorum, and take over their meshes"
+                        : "have no quorum, and cannot fail over or restart anything"));
       }
       return code;
     }
@@ -127,7 +127,7 @@ final class ListCommands {
 
     private void forget() {
       if (words.size() != 2 || !words.get(0).equals("forget")) {
-        throw CliException.usage("say `forget HOST`, or nothing.");
+        throw CliException.usage("expected `forget HOST`, or no arguments.");
       }
       String path = ClusterSession.path("hosts", words.get(1), "forget");
       JsonObject reason = new JsonObject().put("reason", "by the mesh command");

@@ -162,7 +162,7 @@ public final class Main {
           .findFirst()
           .ifPresent(nearest -> console.remark("Did you mean `" + name + " " + nearest + "`?"));
     }
-    console.remark("`" + name + " --help` shows what it takes.");
+    console.remark("`" + name + " --help` shows its usage.");
     return ExitCode.USAGE.number();
   }
 

@@ -69,7 +69,8 @@ final class MessageCommands {
         return text.isEmpty() ? text : Json.decode(text);
       } catch (DecodeException noJson) {
         if (text.startsWith("{") || text.startsWith("[")) {
-          throw CliException.usage("this is no JSON; --text sends it so: " + noJson.getMessage());
+          throw CliException.usage(
+              "this is not JSON; --text sends it as text: " + noJson.getMessage());
         }
         return text;
       }
@@ -100,7 +101,10 @@ final class MessageCommands {
       })
   static final class AskCommand extends MessageCommand {
 
-    @Option(names = "--timeout", defaultValue = "10s", description = "How long to wait for replies.")
+    @Option(
+        names = "--timeout",
+        defaultValue = "10s",
+        description = "How long to wait for replies.")
     private Duration timeout;
 
     @Override

@@ -106,7 +106,7 @@ final class OwnHost implements AutoCloseable {
     ending = true;
     try {
       command.await.finish(
-          "ending what runs on this host", END_LIMIT, node.stop("its command ends"));
+          "stopping the procs of this host", END_LIMIT, node.stop("its command exits"));
     } finally {
       delete(directory);
     }

@@ -18,10 +18,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "roll",
     description = {
-"Performs a rolling update of a mesh, or a rollback.",
-"Actors migrate with their procs. Without options, the class path entries are read again.",
-"A rank that does not start halts the update, and keeps its old version."
-},
+      "Performs a rolling update of a mesh, or a rollback.",
+      "Actors migrate with their procs. Without options, the class path entries are read again.",
+      "A rank that does not start halts the update, and keeps its old version."
+    },
     footer = {
       "  ${COMMAND-FULL-NAME} pool --classpath v2",
       "  ${COMMAND-FULL-NAME} pool --jar target/scores.jar",
@@ -46,8 +46,7 @@ final class RollCommand extends ClientCommand {
 
   @Option(
       names = "--jar",
-      description =
-          "For procs: a jar to upload. Its classes override those of class path entries.")
+      description = "For procs: a jar to upload. Its classes override those of class path entries.")
   private Path jar;
 
   @Option(names = "--jvm-options", description = "For procs: a JVM options entry of the hosts.")
@@ -59,7 +58,10 @@ final class RollCommand extends ClientCommand {
   @Option(names = "--conf", description = "For actors: their config(), or its file.")
   private String conf;
 
-  @Option(names = "--at-most", defaultValue = "1", description = "How many ranks are replaced at a time.")
+  @Option(
+      names = "--at-most",
+      defaultValue = "1",
+      description = "How many ranks are replaced at a time.")
   private int atMost;
 
   @Option(
@@ -78,7 +80,10 @@ final class RollCommand extends ClientCommand {
       description = "How long each updated rank must stay healthy.")
   private Duration minHealthy;
 
-  @Option(names = "--reason", defaultValue = "by the mesh command", description = "The reason, for events and logs.")
+  @Option(
+      names = "--reason",
+      defaultValue = "by the mesh command",
+      description = "The reason, for events and logs.")
   private String reason;
 
   @Override
@@ -134,10 +139,10 @@ final class RollCommand extends ClientCommand {
 
   private void requireJar() {
     if (back) {
-      throw CliException.usage("--back returns to the jar of before: leave out --jar.");
+      throw CliException.usage("--back returns to the previous jar: leave out --jar.");
     }
     if (!Files.isRegularFile(jar)) {
-      throw CliException.usage("--jar " + jar + " is no file. Build the jar first.");
+      throw CliException.usage("--jar " + jar + " is not a file. Build the jar first.");
     }
   }
 

@@ -76,10 +76,16 @@ final class RunCommand extends MeshCommand.NodeCommand {
   @Option(names = "--procs", defaultValue = "1", description = "The number of procs.")
   private int procs;
 
-  @Option(names = "--actors", defaultValue = "1", description = "The number of verticles in each proc.")
+  @Option(
+      names = "--actors",
+      defaultValue = "1",
+      description = "The number of verticles in each proc.")
   private int actors;
 
-  @Option(names = "--conf", defaultValue = "{}", description = "The verticles' config(), as JSON or a file.")
+  @Option(
+      names = "--conf",
+      defaultValue = "{}",
+      description = "The verticles' config(), as JSON or a file.")
   private String conf;
 
   @Mixin private SpawnCommand.RestartOptions restart;
@@ -183,14 +189,14 @@ final class RunCommand extends MeshCommand.NodeCommand {
       console.line(console.paint(Console.Colour.GREEN, up));
       console.line("More hosts:  " + host.join());
       console.line("Look at it:  " + host.describe(name));
-      console.line("Ctrl-C ends it.");
+      console.line("Ctrl-C stops it.");
       await.untilEnd(ended);
     }
     if (lost || !failed.get().isEmpty()) {
       String who = lost ? "it was lost." : failed.get().size() + " failed.";
       throw new CliException(ExitCode.FAILED, "mesh " + name + ": " + who);
     }
-    console.line("Mesh " + name + " has ended; nothing failed.");
+    console.line("Mesh " + name + " has stopped; nothing failed.");
     return ExitCode.OK;
   }
 

@@ -10,10 +10,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "scale",
     description = {
-"Scales a service or a mesh; every rank keeps its number.",
-"Without a dimension, the size applies to the first one larger than 1: to procs in",
-"hosts=1,procs=3, but to hosts in hosts=2,procs=3. Scale procs up before their actors."
-},
+      "Scales a service or a mesh; every rank keeps its number.",
+      "Without a dimension, the size applies to the first one larger than 1: to procs in",
+      "hosts=1,procs=3, but to hosts in hosts=2,procs=3. Scale procs up before their actors."
+    },
     footer = {"  ${COMMAND-FULL-NAME} pool 12", "  ${COMMAND-FULL-NAME} scores procs=12"})
 final class ScaleCommand extends ClientCommand {
   private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -31,7 +31,10 @@ final class ScaleCommand extends ClientCommand {
       description = "The new size of a dimension.")
   private String size;
 
-  @Option(names = "--reason", defaultValue = "by the mesh command", description = "The reason, for events and logs.")
+  @Option(
+      names = "--reason",
+      defaultValue = "by the mesh command",
+      description = "The reason, for events and logs.")
   private String reason;
 
   @Override
@@ -39,7 +42,7 @@ final class ScaleCommand extends ClientCommand {
     String[] parts = size.split("=", -1);
     String number = parts[parts.length - 1];
     if (parts.length > 2 || !number.matches("0|[1-9][0-9]{0,8}")) {
-      throw CliException.usage("'" + size + "' is no size: write it as 12, or as procs=12.");
+      throw CliException.usage("'" + size + "' is not a size: write it as 12, or as procs=12.");
     }
     JsonObject order = new JsonObject().put("reason", reason).put("size", Integer.parseInt(number));
     if (parts.length == 2) {

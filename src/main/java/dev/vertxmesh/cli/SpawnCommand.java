@@ -61,7 +61,9 @@ final class SpawnCommand {
     @Parameters(index = "0", description = "The name of the new mesh.")
     private String name;
 
-    @Option(names = "--lease", description = "How long ranks run without contact to their controller.")
+    @Option(
+        names = "--lease",
+        description = "How long ranks run without contact to their controller.")
     private Duration lease;
 
     @Option(
@@ -111,7 +113,7 @@ final class SpawnCommand {
       String text = up.formatted(name, mesh.getLong("ranks"), kind, mesh.getString("extent"));
       console.line(console.paint(Console.Colour.GREEN, text));
       console.line("Look at it:  " + hint(" describe " + name));
-      console.line("End it:      " + hint(" stop " + name));
+      console.line("Stop it:     " + hint(" stop " + name));
       return ExitCode.OK;
     }
   }
@@ -131,10 +133,16 @@ final class SpawnCommand {
     @Option(names = "--on", required = true, description = "The mesh of procs that runs them.")
     private String on;
 
-    @Option(names = "--actors", defaultValue = "1", description = "The number of actors on each proc.")
+    @Option(
+        names = "--actors",
+        defaultValue = "1",
+        description = "The number of actors on each proc.")
     private int actors;
 
-    @Option(names = "--conf", defaultValue = "{}", description = "The verticles' config(), as JSON or a file.")
+    @Option(
+        names = "--conf",
+        defaultValue = "{}",
+        description = "The verticles' config(), as JSON or a file.")
     private String conf;
 
     @Option(names = "--worker", description = "Runs them on Vert.x worker threads.")
@@ -204,7 +212,10 @@ final class SpawnCommand {
     @Option(names = "--hosts", defaultValue = "0", description = "The number of hosts; 0 for all.")
     private int hosts;
 
-    @Option(names = "--procs", defaultValue = "1", description = "The number of procs on each host.")
+    @Option(
+        names = "--procs",
+        defaultValue = "1",
+        description = "The number of procs on each host.")
     private int procs;
 
     @Option(
@@ -218,7 +229,10 @@ final class SpawnCommand {
         description = "Class path entries, added to the host's class path.")
     private final List<String> classPath = new ArrayList<>();
 
-    @Option(names = "--jvm-options", defaultValue = "", description = "A JVM options entry of the hosts.")
+    @Option(
+        names = "--jvm-options",
+        defaultValue = "",
+        description = "A JVM options entry of the hosts.")
     private String jvmOptions;
 
     @Option(
@@ -226,7 +240,10 @@ final class SpawnCommand {
         description = "Kills them on a host without quorum, to replace them after about 20 s.")
     private boolean fastFailover;
 
-    @Option(names = "--proc-setting", paramLabel = "<key=value>", description = "Overrides a setting in the procs.")
+    @Option(
+        names = "--proc-setting",
+        paramLabel = "<key=value>",
+        description = "Overrides a setting in the procs.")
     private final Map<String, String> settings = new LinkedHashMap<>();
 
     @Override

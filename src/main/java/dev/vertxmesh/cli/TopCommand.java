@@ -14,9 +14,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "top",
     description = {
-"Shows hosts, procs, meshes and the latest events, refreshed every second.",
-"The dashboard shows more; a host prints its address when it starts."
-},
+      "Shows hosts, procs, meshes and the latest events, refreshed every second.",
+      "The dashboard shows more; a host prints its address when it starts."
+    },
     footer = {"  ${COMMAND-FULL-NAME}", "  ${COMMAND-FULL-NAME} --once"})
 final class TopCommand extends ClientCommand {
   private static final String WHAT = "looking at the cluster";
@@ -65,7 +65,7 @@ final class TopCommand extends ClientCommand {
         picture = take();
         problem = "";
       } catch (CliException lost) {
-        problem = "This is how it was: " + lost.getMessage();
+        problem = "Last known state: " + lost.getMessage();
       }
     } while (!await.pause() && !console.isClosed());
   }

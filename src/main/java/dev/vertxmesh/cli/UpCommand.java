@@ -15,9 +15,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "up",
     description = {
-"Starts a host on this machine, and runs it until Ctrl-C.",
-"The first host forms the cluster, and later ones join it."
-},
+      "Starts a host on this machine, and runs it until Ctrl-C.",
+      "The first host forms the cluster, and later ones join it."
+    },
     footer = "  ${COMMAND-FULL-NAME} --host alpha --set mesh.host.max-procs=8")
 final class UpCommand extends MeshCommand.NodeCommand {
   private static final Duration STOP_LIMIT = Duration.ofSeconds(95);
@@ -41,8 +41,8 @@ final class UpCommand extends MeshCommand.NodeCommand {
     introduce(node);
     CompletableFuture<Void> lost = node.lost().toCompletionStage().toCompletableFuture();
     await.untilEnd(lost);
-    console.remark("Stopping: procs end first.");
-    await.finish("stopping host " + node.name(), STOP_LIMIT, node.stop("its host was ended"));
+    console.remark("Stopping: procs shut down first.");
+    await.finish("stopping host " + node.name(), STOP_LIMIT, node.stop("its host was stopped"));
     console.line("Host " + node.name() + " has stopped.");
     return lost.isDone() ? ExitCode.FAILED : ExitCode.OK;
   }

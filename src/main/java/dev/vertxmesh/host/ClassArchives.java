@@ -214,7 +214,7 @@ final class ClassArchives {
                               .compose(
                                   exit -> vertx.executeBlocking(() -> keep(part, key, exit), false))
                               .onFailure(failed -> giveUp(part)))
-                  .onSuccess(file -> LOG.info("procs start faster from now on, by {}", file))
+                  .onSuccess(file -> LOG.info("procs now start from the class archive {}", file))
                   .onFailure(why -> LOG.info("procs start without an archive: {}", why.toString()))
                   .onComplete(done -> makeNext());
             });

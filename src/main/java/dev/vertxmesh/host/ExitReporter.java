@@ -115,8 +115,8 @@ final class ExitReporter {
   private static Cause asked(LaunchedProc proc, EndedBy by, Exit exit, ExitEvidence found) {
     String how =
         switch (by) {
-          case TERM -> "ended by TERM";
-          case KILL -> "ended by KILL";
+          case TERM -> "terminated by TERM";
+          case KILL -> "terminated by KILL";
           case ITSELF -> exit.signal().isPresent() ? exit.toString() : "exit code " + exit.code();
         };
     String reason = proc.stopReason().orElseThrow();
@@ -136,7 +136,7 @@ final class ExitReporter {
     String printed =
         last.isEmpty() ? "; it wrote nothing" : "; its last output: " + String.join(" | ", last);
     String message =
-        "%s ended before it was ready: %s%s%s%s"
+        "%s exited before it was ready: %s%s%s%s"
             .formatted(proc.plan().place(), exit, found.aside(), printed, remains.advice());
     procs.failed(
         proc, Cause.of(DetectedBy.START, message).exited(exit).printed(output).found(found));

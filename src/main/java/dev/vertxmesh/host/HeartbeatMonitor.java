@@ -97,7 +97,7 @@ final class HeartbeatMonitor {
               .map(MeshEvent::cause)
               .findFirst()
               .orElseGet(() -> Cause.of(DetectedBy.PING, hang.message()));
-      String how = "; the process is ended, as mesh.hang-action = end-proc says";
+      String how = "; the process is terminated, because mesh.hang-action = end-proc";
       giveUp(proc, cause.says(hang.message() + how));
     }
   }

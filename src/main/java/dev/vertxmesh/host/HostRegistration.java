@@ -74,7 +74,7 @@ final class HostRegistration {
         .close()
         .onFailure(
             failure ->
-                LOG.warn("host {} did not leave the registry in order", record.name(), failure));
+                LOG.warn("host {} did not leave the registry cleanly", record.name(), failure));
     return directory
         .remove(record)
         .onFailure(

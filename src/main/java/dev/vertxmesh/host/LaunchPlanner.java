@@ -79,10 +79,7 @@ final class LaunchPlanner {
     try {
       options = options.withRenewedEntries();
     } catch (IllegalArgumentException unreadable) {
-      LOG.warn(
-          "host {} goes on with the entries that it knows: {}",
-          options.name(),
-          unreadable.getMessage());
+      LOG.warn("host {} keeps its previous entries: {}", options.name(), unreadable.getMessage());
     }
   }
 

@@ -61,7 +61,7 @@ final class ProcDiagnostics {
     questions.put(number, question);
     RuntimeException silent =
         ErrorCode.UNAVAILABLE.because(
-            "proc '%s' (pid %s) does not answer on its control socket: it is frozen, or ends"
+            "proc '%s' (pid %s) does not answer on its control socket: it is frozen or exiting"
                 .formatted(process.name(), process.pid()));
     process.send(ThreadDumpPart.ask(number)).onFailure(question.answer()::tryFail);
     return Deadlines.within(vertx, DUMP_LIMIT, "a thread dump", question.answer().future())
@@ -117,7 +117,7 @@ final class ProcDiagnostics {
 
   private RuntimeException notRunning(String proc) {
     return ErrorCode.NOT_FOUND.because(
-        "host " + procs.host() + " runs no proc '" + proc + "', or it is ending");
+        "host " + procs.host() + " runs no proc '" + proc + "', or it is exiting");
   }
 
   private void cancelThaw(LaunchedProcess process) {

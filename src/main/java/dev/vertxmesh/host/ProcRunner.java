@@ -96,7 +96,7 @@ final class ProcRunner implements ProcLauncher {
   public void start(LaunchedProc proc) {
     starts
         .run(() -> proc.beginLaunch() ? launch(proc) : Future.<Void>succeededFuture())
-        .onFailure(failure -> LOG.error("the launch of {} went wrong", proc.id(), failure));
+        .onFailure(failure -> LOG.error("the launch of {} failed", proc.id(), failure));
   }
 
   /** Completes when the proc is ready, or never will be. */
@@ -122,7 +122,7 @@ final class ProcRunner implements ProcLauncher {
             text ->
                 process
                     .send(new ControlMessage(Verb.CLUSTER, text))
-                    .onFailure(gone -> LOG.debug("{} does not hear {}", proc.id(), text)));
+                    .onFailure(gone -> LOG.debug("{} did not receive {}", proc.id(), text)));
     process.onMessage(message -> hear(proc, node, message));
     process
         .ended()

@@ -264,7 +264,7 @@ final class UploadedJars implements JarCache {
   void requirePermission() {
     if (limit == 0) {
       throw ErrorCode.FORBIDDEN.because(
-          "host %s takes no jars: set %s = 100MB there to allow it"
+          "host %s accepts no jars: set %s = 100MB there to allow it"
               .formatted(options.name(), MeshSettings.HOST_JAR_LIMIT));
     }
   }
@@ -290,7 +290,8 @@ final class UploadedJars implements JarCache {
       LOG.debug("{} has {} files", jar, zip.size());
     } catch (ZipException broken) {
       throw ErrorCode.BAD_REQUEST.because(
-          "%s is no jar, or not whole (%s): build it again".formatted(file, broken.getMessage()));
+          "%s is not a jar, or is truncated (%s): build it again"
+              .formatted(file, broken.getMessage()));
     }
     String name = InternalNames.uploadedJar(file, hash(List.of(jar)));
     Path folder = options.jars().resolve(name);
@@ -389,7 +390,7 @@ final class UploadedJars implements JarCache {
             nowhere ->
                 Future.failedFuture(
                     ErrorCode.NOT_FOUND.because(
-                        "no host has %s any more: send it again by `mesh roll --jar`"
+                        "no host has %s any more: upload it again with `mesh deploy` or `mesh roll --jar`"
                             .formatted(name))));
   }
 

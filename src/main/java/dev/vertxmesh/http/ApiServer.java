@@ -136,7 +136,7 @@ public class ApiServer extends VerticleBase {
 
   private static Future<String> refuseJar(
       String file, long size, Instant modified, Supplier<ReadStream<Buffer>> content) {
-    throw Kind.FORBIDDEN.because("this node is no host, and keeps no jars: send it to a host");
+    throw Kind.FORBIDDEN.because("this node is not a host, and stores no jars: send it to a host");
   }
 
   /**
@@ -150,8 +150,8 @@ public class ApiServer extends VerticleBase {
     }
     if (settings.get(AdminSettings.TOKEN).isEmpty()) {
       throw new IllegalArgumentException(
-          ("%s = true needs a token: set %s (as MESH_ADMIN_TOKEN in the environment, so that it is"
-                  + " in no list of processes), or leave writes off")
+          ("%s = true needs a token: set %s (as MESH_ADMIN_TOKEN in the environment, to keep it"
+                  + " out of the process list), or leave writes off")
               .formatted(AdminSettings.WRITES, AdminSettings.TOKEN));
     }
     String address = settings.get(AdminSettings.INTERFACE);

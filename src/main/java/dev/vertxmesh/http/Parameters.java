@@ -75,7 +75,7 @@ final class Parameters {
     } catch (DecodeException malformed) {
       reason = malformed.getMessage();
     }
-    throw Kind.BAD_REQUEST.because("the body is no JSON object: " + reason);
+    throw Kind.BAD_REQUEST.because("the body is not a JSON object: " + reason);
   }
 
   /** Any value, also null; the field must be there. */
@@ -95,7 +95,7 @@ final class Parameters {
     if (value == null || value instanceof String) {
       return Optional.ofNullable((String) value);
     }
-    throw bad(name, "is no text");
+    throw bad(name, "is not a string");
   }
 
   boolean flag(String name) {
@@ -151,7 +151,7 @@ final class Parameters {
     try {
       return text.isEmpty() ? Ranks.none() : Ranks.parse(text);
     } catch (IllegalArgumentException unfit) {
-      throw bad(name, "are no ranks: " + unfit.getMessage());
+      throw bad(name, "are not valid ranks: " + unfit.getMessage());
     }
   }
 
@@ -160,7 +160,7 @@ final class Parameters {
     try {
       return text(name).map(Instant::parse).orElseGet(Instant::now);
     } catch (DateTimeParseException unfit) {
-      throw bad(name, "is no time: write it as 2026-01-02T03:04:05Z");
+      throw bad(name, "is not a timestamp: write it as 2026-01-02T03:04:05Z");
     }
   }
 
@@ -170,10 +170,10 @@ final class Parameters {
     try {
       duration = text.map(DurationText::parse).orElse(otherwise);
     } catch (IllegalArgumentException unfit) {
-      throw bad(name, "is no duration: " + unfit.getMessage());
+      throw bad(name, "is not a duration: " + unfit.getMessage());
     }
     if (duration.compareTo(MAX_DURATION) > 0) {
-      throw bad(name, "is too long: the most is an hour");
+      throw bad(name, "is too long: the maximum is an hour");
     }
     return duration;
   }

@@ -525,7 +525,7 @@ final class WriteRoutes {
     String host = request.pathParam("host");
     String reason =
         Parameters.ofBody(request, "reason").text("reason").orElse("forgotten over HTTP");
-    request.put(ORDER, "end of host %s (%s)".formatted(host, reason));
+    request.put(ORDER, "forget host %s (%s)".formatted(host, reason));
     return cluster.forget(host, reason).map(done -> new JsonObject().put("host", host));
   }
 

@@ -108,7 +108,7 @@ public record Extent(List<String> labels, List<Integer> sizes) {
     int dimension = dimension(label);
     if (sizes.subList(0, dimension).stream().anyMatch(before -> before > 1)) {
       throw new IllegalArgumentException(
-          "another size of %s in '%s' would give ranks other numbers; %s can have one"
+          "scaling %s in '%s' would renumber the ranks; scale %s instead"
               .formatted(label, this, largest()));
     }
     List<Integer> changed = new ArrayList<>(sizes);

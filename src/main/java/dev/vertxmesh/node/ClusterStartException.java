@@ -105,8 +105,8 @@ public final class ClusterStartException extends RuntimeException {
     if (!silent.isEmpty()) {
       advice =
           (": what listens at %s does not answer as a member does, and every join waits for it."
-                  + " End it (`ss -ltnp` names it), or name members with their ports, so that it"
-                  + " is not asked.")
+                  + " Stop it (`ss -ltnp` names it), or name members with their ports, so that it is not"
+                  + " asked.")
               .formatted(silent);
     } else if (!slowest.isEmpty()) {
       advice = ": " + slowest + ". Name members by address, or " + LONGER + ".";
@@ -137,7 +137,7 @@ public final class ClusterStartException extends RuntimeException {
             : "Port " + first + " is";
     return new ClusterStartException(
         Reason.PORT_IN_USE,
-        ports + " already in use: give another port, or end what listens there.",
+        ports + " already in use: give another port, or stop the process that listens there.",
         cause);
   }
 

@@ -169,9 +169,9 @@ public final class ClusteredVertx {
     Path usual = KeyFile.usual();
     if (!Files.exists(usual)) {
       throw new IllegalArgumentException(
-          ("Other machines can reach this node, and it has no keys. Make a file of keys by `mesh"
-                  + " keys`, and copy it to each machine, as %s or where %s says. In a network of"
-                  + " its own %s = true does without.")
+          ("Other machines can reach this node, and it has no keys. Make a file of keys by"
+                  + " `mesh keys`, and copy it to each machine, as %s or where %s says. On an isolated"
+                  + " network, %s = true turns this check off.")
               .formatted(usual, MeshSettings.CLUSTER_KEYS, MeshSettings.CLUSTER_INSECURE));
     }
     return Optional.of(KeyFile.read(usual));
@@ -213,8 +213,8 @@ public final class ClusteredVertx {
     HazelcastInstance instance = Registry.hazelcast(vertx);
     Promise<Void> left = Promise.promise();
     List<Future<Void>> ends = vertx.deploymentIDs().stream().map(vertx::undeploy).toList();
-    Deadlines.within(vertx, limit, "ending verticles", Future.join(ends))
-        .onFailure(cause -> LOG.warn("Not every verticle has ended in order", cause))
+    Deadlines.within(vertx, limit, "stopping verticles", Future.join(ends))
+        .onFailure(cause -> LOG.warn("Not every verticle has stopped gracefully", cause))
         .onComplete(
             ended -> {
               vertx.close().onSuccess(left::tryComplete).onFailure(left::tryFail);
@@ -226,7 +226,8 @@ public final class ClusteredVertx {
   /** Completes first: ending Hazelcast waits for a shutdown that is under way. */
   private static void cutOff(HazelcastInstance instance, Promise<Void> left) {
     if (left.tryComplete()) {
-      LOG.warn("Leaving the cluster in order takes too long: disconnecting {}", instance.getName());
+      LOG.warn(
+          "Leaving the cluster gracefully takes too long: disconnecting {}", instance.getName());
       instance.getLifecycleService().terminate();
     }
   }
@@ -440,7 +441,7 @@ public final class ClusteredVertx {
                 end(getHazelcastInstance().getLifecycleService());
                 return null;
               })
-          .onFailure(cause -> LOG.warn("Hazelcast did not shut down in order", cause))
+          .onFailure(cause -> LOG.warn("Hazelcast did not shut down gracefully", cause))
           .onComplete(shutDown -> super.leave((left, inactive) -> promise.succeed()));
     }
 

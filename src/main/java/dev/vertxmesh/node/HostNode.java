@@ -59,7 +59,8 @@ public final class HostNode {
   /** A host that is no member any more would go on without being found. */
   private void onLifecycle(LifecycleEvent event) {
     if (event.getState() == LifecycleState.SHUTDOWN && !leaving) {
-      String message = "host %s ends: its Hazelcast was shut down by another".formatted(name());
+      String message =
+          "host %s stops: its Hazelcast instance was shut down externally".formatted(name());
       LOG.error(message);
       lost.tryFail(new IllegalStateException(message));
     }
@@ -107,7 +108,9 @@ public final class HostNode {
     Duration needed = Duration.ofSeconds(lost).plus(poll).plus(TAKEOVER);
     if (!lease.isZero() && lease.compareTo(needed) < 0 && !HazelcastConfigs.isLocal(config)) {
       throw new IllegalArgumentException(
-          "%s = %s is too short for this cluster: it notices after %s s that a host has lost its power (%s), and the next poll may come %s later (%s). Healthy ranks would end meanwhile: raise the first to %s s at least, or lower the others."
+          ("%s = %s is too short for this cluster: it notices after %s s that a host has lost"
+                  + " its power (%s), and the next poll may come %s later (%s). Healthy ranks would stop"
+                  + " meanwhile: raise the first to %s s at least, or lower the others.")
               .formatted(
                   MeshSettings.ORPHAN_TIMEOUT,
                   settings.text(MeshSettings.ORPHAN_TIMEOUT),
@@ -224,7 +227,7 @@ public final class HostNode {
         .transform(
             silent ->
                 Deadlines.within(
-                    vertx, CLOSE_LIMIT, "ending procs", vertx.undeploy(agentDeployment)))
+                    vertx, CLOSE_LIMIT, "stopping procs", vertx.undeploy(agentDeployment)))
         .onFailure(failure -> LOG.warn("host {}: its agent did not stop", name(), failure))
         .transform(stopped -> ClusteredVertx.leave(vertx, REST_LIMIT));
   }

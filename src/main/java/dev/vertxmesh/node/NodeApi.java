@@ -163,7 +163,7 @@ final class NodeApi {
                 Deadlines.within(
                     vertx,
                     STOP_LIMIT,
-                    "ending the HTTP API",
+                    "stopping the HTTP API",
                     vertx.undeploy(running.deploymentID())))
         .orElseGet(Future::succeededFuture);
   }
@@ -224,7 +224,7 @@ final class NodeApi {
   private static Optional<String> ended(HazelcastInstance hazelcast) {
     return hazelcast.getLifecycleService().isRunning()
         ? Optional.empty()
-        : Optional.of("Hazelcast has ended in this process");
+        : Optional.of("Hazelcast has stopped in this process");
   }
 
   /** The state of the cluster as this node knows it, without a request. */

@@ -85,7 +85,8 @@ final class EscapeReporter {
               new StateReport(spawn.mesh(), agent.proc(), Optional.of(spawn.epoch()), true, events),
               agent.settings().get(MeshSettings.NOTICE_TIMEOUT))
           .onFailure(
-              failure -> LOG.warn("{} was not told of exceptions", spawn.controller(), failure));
+              failure ->
+                  LOG.warn("{} was not notified of exceptions", spawn.controller(), failure));
     }
   }
 

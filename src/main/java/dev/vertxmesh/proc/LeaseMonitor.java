@@ -70,7 +70,7 @@ final class LeaseMonitor {
   static Cause lapsed(Lease lease) {
     return Cause.of(
         DetectedBy.LEASE,
-        "lease lapsed: no message from controller %s for %s ms"
+        "lease expired: no message from controller %s for %s ms"
             .formatted(lease.holder(), lease.length().toMillis()));
   }
 
@@ -80,7 +80,7 @@ final class LeaseMonitor {
         .ifPresent(
             lease ->
                 LOG.info(
-                    "lease of {} on proc {}: held by epoch {} → none: the mesh has ended here",
+                    "lease of {} on proc {}: held by epoch {} → none: the mesh has stopped here",
                     mesh,
                     agent.proc(),
                     lease.epoch()));
@@ -110,8 +110,8 @@ final class LeaseMonitor {
     if (late.compareTo(limit) > 0 && agent.settings().get(MeshSettings.LEASE_GRACE)) {
       for (Lease lease : leases.excuse(now)) {
         LOG.warn(
-            "proc {}: observer degraded: its own timer was {} ms late; the lease of {}, which has"
-                + " lapsed, holds for {} ms more",
+            "proc {}: observer degraded: its own timer was {} ms late; the lease of {}, which"
+                + " has expired, is extended by {} ms more",
             agent.proc(),
             late.toMillis(),
             lease.mesh(),

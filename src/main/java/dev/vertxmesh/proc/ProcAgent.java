@@ -370,7 +370,7 @@ public final class ProcAgent extends AgentVerticle {
   private void onLapse(Lease lease) {
     Cause cause = LeaseMonitor.lapsed(lease);
     LOG.warn(
-        "lease of {} on proc {}: held by epoch {} → lapsed: {}",
+        "lease of {} on proc {}: held by epoch {} → expired: {}",
         lease.mesh(),
         proc(),
         lease.epoch(),

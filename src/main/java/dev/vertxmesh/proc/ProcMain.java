@@ -163,12 +163,12 @@ public final class ProcMain {
           ControlSocket.fromEnvironment(environment, beat(), this::onMessage, this::onHostGone);
     } catch (IOException nobody) {
       LOG.error(
-          "this proc ends with its process group: its host has gone, {}", nobody.getMessage());
+          "this proc exits with its process group: its host has gone, {}", nobody.getMessage());
       jvm.endGroup();
       return false;
     }
     if (lifeline.isEmpty()) {
-      LOG.error("this proc ends: no host launched it, and so none speaks for it in the cluster");
+      LOG.error("this proc exits: no host launched it, so none can attach it to the cluster");
       jvm.exit(1);
     }
     return lifeline.isPresent();
@@ -242,7 +242,7 @@ public final class ProcMain {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    LOG.error("this proc ends with its process group: its host has gone");
+    LOG.error("this proc exits with its process group: its host has gone");
     jvm.endGroup();
   }
 
@@ -269,7 +269,7 @@ public final class ProcMain {
             () -> {
               say(Verb.LAST_WORDS, lastWords);
               lifeline.ifPresent(line -> line.flush(LAST_WORDS_LIMIT));
-              LOG.info("this proc ends: {}", lastWords);
+              LOG.info("this proc exits: {}", lastWords);
               end.run();
             },
             "mesh-leaving");

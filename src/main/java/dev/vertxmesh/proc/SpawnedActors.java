@@ -301,7 +301,7 @@ final class SpawnedActors {
     endpoints.of(rank).onFailure();
     String name = name(Ranks.of(rank));
     LOG.warn(
-        "{}: an exception escaped; the actor goes on, because on-escape = report", name, failure);
+        "{}: uncaught exception; the actor continues, because on-escape = report", name, failure);
     onAgent(
         () -> {
           group.onThrown(name, failure);
@@ -325,7 +325,7 @@ final class SpawnedActors {
     Status before = states.status(rank);
     group.onThrown(subject.name(), failure);
     if (before.isTerminated()) {
-      LOG.debug("{} has ended, and then failed: {}", subject.name(), cause.message());
+      LOG.debug("{} failed after it had stopped: {}", subject.name(), cause.message());
       return;
     }
     end(failed, MeshEvent.ended(subject, Status.FAILED, cause, Instant.now()));

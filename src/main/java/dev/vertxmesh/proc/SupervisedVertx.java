@@ -93,7 +93,7 @@ final class SupervisedVertx {
     Exception refused =
         new UnsupportedOperationException(
             "an actor must not close its Vertx, which all actors of its proc use:"
-                + " vertx.undeploy(deploymentID()) ends the actor alone");
+                + " vertx.undeploy(deploymentID()) stops only the actor");
     ContextInternal caller = ContextInternal.current();
     if (caller != null) {
       caller.reportException(refused);

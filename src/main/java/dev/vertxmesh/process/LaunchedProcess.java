@@ -350,7 +350,7 @@ public final class LaunchedProcess {
   private void exited(ProcessExit left) {
     String output = lastOutput(left.lastLines(LINES_IN_ERRORS));
     String message =
-        "'%s' (pid %s) ended before it was ready: %s%s"
+        "'%s' (pid %s) exited before it was ready: %s%s"
             .formatted(name(), pid(), left.exit(), output);
     connection.ready().tryFail(new LaunchException(message));
     remains.complete(left);
@@ -515,7 +515,8 @@ public final class LaunchedProcess {
     if (leadsGroup) {
       outside.removeAll(ProcessGroup.members(pid()));
       if (!outside.isEmpty()) {
-        LOG.info("Ending programs that '{}' started in sessions of their own: {}", name(), outside);
+        LOG.info(
+            "Terminating programs that '{}' started in sessions of their own: {}", name(), outside);
       }
     }
     boolean sent = leadsGroup && ProcessGroup.signal(pid(), signal);

@@ -178,7 +178,7 @@ final class JsonModule {
     long milliseconds = in.getLongValue();
     if (milliseconds < 0) {
       throw new IllegalArgumentException(
-          milliseconds + " is no duration: the least is 0 milliseconds");
+          milliseconds + " is not a duration: the least is 0 milliseconds");
     }
     if (milliseconds > LONGEST.toMillis()) {
       throw new IllegalArgumentException(

@@ -106,7 +106,7 @@ public final class ProcMessages {
 
       /** As many messages wait for these ranks as may. */
       public static Refused busy(String mesh, Ranks ranks, int inbox) {
-        String why = "busy: " + inbox + " messages wait already";
+        String why = "busy: " + inbox + " messages are already queued";
         return new Refused(ranks, ErrorCode.UNAVAILABLE.code(), are(mesh, ranks) + why);
       }
 

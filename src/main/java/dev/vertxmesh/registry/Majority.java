@@ -80,7 +80,7 @@ public final class Majority implements Quorum, Shareable {
         return "";
       }
       String names = silent.stream().map(Voter::name).collect(Collectors.joining(", "));
-      return "%s of %s hosts are silent (%s)"
+      return "%s of %s hosts are unreachable (%s)"
           .formatted(silent.size(), present.size() + silent.size(), names);
     }
   }

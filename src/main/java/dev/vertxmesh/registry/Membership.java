@@ -334,7 +334,7 @@ public final class Membership implements Members {
                       .<String, Object>getMap(AttachedNodes.PLACES)
                       .addEntryListener(onRemoved, false),
               false)
-          .onFailure(failure -> LOG.warn("the ends of procs may be heard of late", failure));
+          .onFailure(failure -> LOG.warn("proc exits may be reported late", failure));
       return this;
     }
 

@@ -457,7 +457,8 @@ public final class MeshSettings {
   public static final PrefixSetting HOST_CLASSPATH =
       new PrefixSetting(
           "mesh.host.classpath.",
-          "A named class path that spawns may add to the host's. Links and wildcards are" + " resolved when a proc starts.",
+          "A named class path that spawns may add to the host's. Links and wildcards are"
+              + " resolved when a proc starts.",
           "No entry: procs have the class path of the host alone.",
           PrefixSetting::classPath);
 

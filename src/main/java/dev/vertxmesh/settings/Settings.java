@@ -189,7 +189,8 @@ public final class Settings {
     Duration lease = get(MeshSettings.ORPHAN_TIMEOUT);
     if (!lease.isZero() && lease.compareTo(polls) < 0) {
       throw new IllegalArgumentException(
-          "%s is less than %s times %s: leases would lapse between two renewals, and healthy actors end. Raise the first, lower the second, or turn the first off with 0."
+          ("%s is less than %s times %s: leases would expire between two renewals, and healthy"
+                  + " actors stop. Raise the first, lower the second, or turn the first off with 0.")
               .formatted(
                   written(MeshSettings.ORPHAN_TIMEOUT),
                   POLLS_PER_LEASE,

@@ -141,7 +141,7 @@ final class EventSequencer {
         present.events().stream().map(MeshEvent::time).max(Instant::compareTo).orElseThrow();
     forget(back);
     Subject subject = new Subject(Subject.Kind.CONTROLLER, "controller of " + mesh);
-    Cause cause = Cause.of(DetectedBy.POLL, "this node was cut off meanwhile");
+    Cause cause = Cause.of(DetectedBy.POLL, "this node was unreachable meanwhile");
     return Optional.of(
         new MeshEvent(mesh, back, Kind.RESTARTED, subject, Status.RUNNING, cause, time));
   }

@@ -166,8 +166,8 @@ final class MeshSubscription {
             ? ErrorCode.NOT_FOUND.because(
                 "mesh '"
                     + mesh
-                    + "' has no controller: it was never spawned, or ended some time ago."
-                    + " Check its name, or spawn it")
+                    + "' has no controller: it was never spawned, or stopped some time ago. Check its"
+                    + " name, or spawn it")
             : cause;
     List<Subscription> refused = List.copyOf(subscribing);
     subscribing.clear();
@@ -360,7 +360,8 @@ final class MeshSubscription {
           LOG, "subscriber of " + mesh, health, health.timer(now.minus(due), now));
       if (silent.compareTo(timeout) >= 0 && health.mayJudge(now)) {
         controllerLost(
-            DetectedBy.PING, "silent for " + silent.toMillis() + " ms: its JVM has probably ended");
+            DetectedBy.PING,
+            "unreachable for " + silent.toMillis() + " ms: its JVM has probably exited");
       } else if (silent.compareTo(quarter()) >= 0) {
         onSilence();
       }

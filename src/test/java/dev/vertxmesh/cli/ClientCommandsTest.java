@@ -242,17 +242,17 @@ final class ClientCommandsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "pool,   target/missing.jar, '',     target/missing.jar is no file. Build the jar first.",
-    "pool,   pom.xml,            --back, --back returns to the jar of before",
+    "pool,   target/missing.jar, '',     target/missing.jar is not a file. Build the jar first.",
+    "pool,   pom.xml,            --back, --back returns to the previous jar",
     "scores, pom.xml,            '',     'scores consists of actors, and a jar is for procs: roll workers'",
-    "pool,   pom.xml,            '',     takes no jars"
+    "pool,   pom.xml,            '',     accepts no jars"
   })
   @DisplayName("a jar that cannot be rolled to rolls nothing, and says what to do")
   void noJar(String mesh, String jar, String more, String words) {
     api.answer("meshes/pool", "{\"mesh\": \"pool\", \"kind\": \"procs\"}")
         .answer(
             "jars/pom.xml",
-            "{\"error\": {\"code\": \"forbidden\", \"message\": \"it takes no jars\"}}");
+            "{\"error\": {\"code\": \"forbidden\", \"message\": \"it accepts no jars\"}}");
     List<String> command = new ArrayList<>(List.of("roll", mesh, "--jar", jar));
     if (!more.isEmpty()) {
       command.add(more);
@@ -341,7 +341,7 @@ final class ClientCommandsTest {
       assertThat(Main.run(console, await, "spawn", "procs", "pool", api)).isEqualTo(130);
     }
     assertThat(stderr.toString())
-        .contains("interrupted while spawning mesh pool. The host goes on with it.");
+        .contains("interrupted while spawning mesh pool. The host continues the operation.");
   }
 
   @Test
@@ -374,10 +374,10 @@ final class ClientCommandsTest {
     api.answer("meshes/scores/stop", "{\"left\": \"\", \"forced\": \"1\"}");
     assertThat(api.run("stop", "scores/0-1", "--reason", "r")).isZero();
     assertThat(api.stdout())
-        .isEqualTo("Stopped ranks 0-1 of mesh scores.\nEnded by force: rank 1.\n");
+        .isEqualTo("Stopped ranks 0-1 of mesh scores.\nTerminated by force: rank 1.\n");
     api.answer("meshes/scores/stop", "{\"left\": \"1\", \"forced\": \"\"}");
     assertThat(api.run("stop", "scores")).isEqualTo(1);
-    assertThat(api.stderr()).contains("rank 1 of mesh scores had not ended after 10000 ms");
+    assertThat(api.stderr()).contains("rank 1 of mesh scores had not stopped after 10000 ms");
     assertThat(api.requests.get(0))
         .isEqualTo(
             "meshes/scores/stop {\"ranks\":\"0-1\",\"reason\":\"r\",\"deadline\":\"10000ms\"}");
@@ -389,7 +389,7 @@ final class ClientCommandsTest {
     api.answer("meshes/workers/stop", "{\"left\": \"\", \"forced\": \"\"}");
     assertThat(api.run("stop", "workers")).isZero();
     assertThat(api.stdout())
-        .isEqualTo("Stopped mesh workers.\nWith it: what ran there of mesh scores.\n");
+        .isEqualTo("Stopped mesh workers.\nAlso stopped: the ranks there of mesh scores.\n");
   }
 
   @Test
@@ -405,7 +405,7 @@ final class ClientCommandsTest {
         .isEqualTo(
             """
             Killed rank 0 of mesh scores.
-            Nothing to kill: they had ended.
+            Nothing to kill: the ranks are not running.
             Killed rank 1 of mesh workers.
             """);
     JsonObject both =
@@ -425,7 +425,7 @@ final class ClientCommandsTest {
     assertThat(api.run("drain", "alpha", "beta")).isEqualTo(4);
     assertThat(api.requests).isEmpty();
     assertThat(api.run("drain", "--all")).isZero();
-    assertThat(api.stdout()).contains("Host alpha: procs that ended: 0");
+    assertThat(api.stdout()).contains("Host alpha: procs stopped: 0");
   }
 
   @ParameterizedTest
@@ -447,7 +447,7 @@ final class ClientCommandsTest {
           spawn procs m --procs 0      | 2 | --procs is 0
           spawn actors m T --on p --conf x | 2 | cannot read file x
           spawn                        | 2 | Missing required subcommand
-          drain                        | 2 | name some hosts, or say --all
+          drain                        | 2 | name some hosts, or pass --all
           drill kill scores            | 2 | name one rank, as in scores/0
           """)
   @DisplayName("bad input is refused with a reason, and changes nothing")
@@ -464,7 +464,7 @@ final class ClientCommandsTest {
     Path file = Files.writeString(directory.resolve("list.json"), "[1]");
     assertThat(api.run("spawn", "actors", "m", "T", "--on", "p", "--conf", file.toString()))
         .isEqualTo(2);
-    assertThat(api.stderr()).contains("--conf is no JSON object");
+    assertThat(api.stderr()).contains("--conf is not a JSON object");
   }
 
   @ParameterizedTest

@@ -60,7 +60,7 @@ final class ClusterSessionTest {
         "ftp://a"
       })
   void otherTextsAreRefused(String url) {
-    assertThatThrownBy(() -> Server.parse(url)).hasMessageContaining("is no URL of an API");
+    assertThatThrownBy(() -> Server.parse(url)).hasMessageContaining("is not an API URL");
   }
 
   @Test

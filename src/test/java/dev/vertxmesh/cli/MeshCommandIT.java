@@ -165,7 +165,7 @@ final class MeshCommandIT {
     try (MeshProcess events = start("events", "pi", "--follow")) {
       events.awaitAnswer("KILL");
       assertThat(mesh("kill", "pi/0").succeeds().stdout()).contains("Killed rank 0 of mesh pi.");
-      assertThat(mesh("drain", "alpha").succeeds().stdout()).contains("procs that ended: 1");
+      assertThat(mesh("drain", "alpha").succeeds().stdout()).contains("procs stopped: 1");
       assertThat(events.exitCode()).as(events::remarks).isZero();
       assertThat(events.answers()).contains("has ended");
     }
@@ -181,7 +181,7 @@ final class MeshCommandIT {
         MeshProcess failing =
             MeshProcess.start(
                 folder, "run", "-cp", jar, UserJar.TYPE, "--conf", "{\"fails\": true}")) {
-      run.awaitAnswer("Ctrl-C ends it.").terminate();
+      run.awaitAnswer("Ctrl-C stops it.").terminate();
       assertThat(run.exitCode()).as(() -> run.answers() + run.remarks()).isZero();
       assertThat(failing.exitCode()).as(() -> failing.answers() + failing.remarks()).isEqualTo(1);
       assertThat(failing.answers()).contains("java.lang.IllegalStateException: no model");

@@ -282,7 +282,8 @@ class ExitReporterTest {
     Cause cause = cause(host.awaitStatus(0, Status.TIMEOUT));
     assertThat(cause.learned()).isEqualTo(Cause.DetectedBy.PING);
     assertThat(cause.message())
-        .isEqualTo("loop-1 is blocked; the process is ended, as mesh.hang-action = end-proc says");
+        .isEqualTo(
+            "loop-1 is blocked; the process is terminated, because mesh.hang-action = end-proc");
     assertThat(host.reports).contains(hang(true).report());
     await().atMost(HostFixture.LIMIT).until(() -> !ProcessGroup.isAlive(pid));
   }
@@ -352,7 +353,7 @@ class ExitReporterTest {
 
     host.stop(FIRST, Duration.ofHours(1));
 
-    assertThat(cause(host.awaitStatus(0, Status.STOPPED)).message()).endsWith("ended by TERM");
+    assertThat(cause(host.awaitStatus(0, Status.STOPPED)).message()).endsWith("terminated by TERM");
   }
 
   @Test
@@ -368,7 +369,7 @@ class ExitReporterTest {
     host.stop(FIRST, Duration.ofMillis(100));
 
     Cause cause = cause(host.awaitStatus(0, Status.STOPPED));
-    assertThat(cause.message()).endsWith("ended by KILL");
+    assertThat(cause.message()).endsWith("terminated by KILL");
     assertThat(cause.exit().orElseThrow().signal()).hasValue(9);
   }
 

@@ -355,7 +355,7 @@ class HostAgentTest {
     host.undeploy();
 
     assertThat(host.told(1).orElseThrow().event().orElseThrow().cause().message())
-        .contains("its host is stopping", "ended by TERM");
+        .contains("its host is stopping", "terminated by TERM");
     assertThat(host.told(0).orElseThrow().status()).isEqualTo(Status.STOPPED);
     assertThat(host.directory.hosts).isEmpty();
   }
@@ -370,7 +370,7 @@ class HostAgentTest {
     host.undeploy();
 
     assertThat(host.told(0).orElseThrow().event().orElseThrow().cause().message())
-        .contains("ended by KILL");
+        .contains("terminated by KILL");
   }
 
   @Test
@@ -381,7 +381,7 @@ class HostAgentTest {
     StopRanks order = new StopRanks(MESH, 1, FIRST, "enough", Duration.ZERO);
     get(host.ask(Action.KILL_PROCS, order, Ack.class));
     assertThat(host.awaitStatus(0, Status.STOPPED).event().orElseThrow().cause().message())
-        .contains("enough", "ended by KILL");
+        .contains("enough", "terminated by KILL");
   }
 
   @Test

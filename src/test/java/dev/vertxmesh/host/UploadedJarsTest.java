@@ -110,7 +110,7 @@ class UploadedJarsTest {
     byte[] bytes = Files.readAllBytes(jar);
     Files.write(jar, Arrays.copyOf(bytes, 4000));
     assertThatThrownBy(() -> HostFixture.get(upload(jar)))
-        .hasMessageContainingAll("scores.jar is no jar, or not whole", "build it again");
+        .hasMessageContainingAll("scores.jar is not a jar, or is truncated", "build it again");
     Awaitility.await().until(() -> kept(HostFixture.HOST).isEmpty());
   }
 
@@ -129,7 +129,7 @@ class UploadedJarsTest {
     host.undeploy();
     host.start("mesh.host.jar-limit", "0");
     assertThatThrownBy(() -> host.agent.addJar("scores.jar", 1, BUILT, content))
-        .hasMessageContainingAll("takes no jars", "mesh.host.jar-limit = 100MB");
+        .hasMessageContainingAll("accepts no jars", "mesh.host.jar-limit = 100MB");
     assertThat(asked).isFalse();
   }
 

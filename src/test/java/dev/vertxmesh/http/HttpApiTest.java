@@ -347,14 +347,14 @@ final class HttpApiTest {
       delimiter = '|',
       textBlock =
           """
-          {oops                     | no JSON object
-          []                        | no JSON object
-          "stop"                    | no JSON object
-          null                      | no JSON object
-          {"ranks": 3}              | 'ranks' is no text
-          {"ranks": "three"}        | are no ranks
-          {"reason": {}}            | 'reason' is no text
-          {"deadline": "10"}        | is no duration
+          {oops                     | not a JSON object
+          []                        | not a JSON object
+          "stop"                    | not a JSON object
+          null                      | not a JSON object
+          {"ranks": 3}              | 'ranks' is not a string
+          {"ranks": "three"}        | are not valid ranks
+          {"reason": {}}            | 'reason' is not a string
+          {"deadline": "10"}        | is not a duration
           {"deadline": "2h"}        | at most
           {"rank": "1"}             | 'rank' is not known
           """)
@@ -363,7 +363,7 @@ final class HttpApiTest {
     Answer answer = api.post("meshes/scores/stop", body);
     assertThat(answer.status()).as(answer.body().toString()).isEqualTo(400);
     assertThat(answer.error().getString("message"))
-        .contains(words.equals("at most") ? "the most is an hour" : words);
+        .contains(words.equals("at most") ? "the maximum is an hour" : words);
     assertThat(api.cluster.orders).isEmpty();
   }
 
@@ -391,7 +391,7 @@ final class HttpApiTest {
 
     assertThat(api.post("jars/scores.jar", "", "x").status()).isEqualTo(401);
     Answer noTime = api.post("jars/scores.jar?modified=today", "x");
-    assertThat(noTime.error().getString("message")).contains("'modified' is no time");
+    assertThat(noTime.error().getString("message")).contains("'modified' is not a timestamp");
     again(false);
     assertThat(api.post("jars/scores.jar", "x").status()).isEqualTo(403);
     assertThat(api.cluster.orders).isEmpty();
@@ -493,7 +493,7 @@ final class HttpApiTest {
           meshes/scores/ask    | {"body": 1, "ranks": "30000000000"} | 400 | 30000000000 is too large
           meshes/scores/ask    | {"body": 1, "ranks": "2"}           | 400 | has the ranks 0-1, not 2
           meshes/scores/ask    | {"body": 1, "ranks": "1", "key": "a"} | 400 | either 'key' or 'ranks'
-          meshes/scores/cast   | {"body": 1, "key": 7}               | 400 | 'key' is no text
+          meshes/scores/cast   | {"body": 1, "key": 7}               | 400 | 'key' is not a string
           meshes/workers/cast  | {"body": 1}                         | 400 | only actors take messages
           meshes/scrores/cast  | {"body": 1}                         | 404 | scores
           meshes/scrores/kill  | {}                                  | 404 | scores

@@ -73,7 +73,7 @@ class StderrLoggingTest {
     Process proc = builder.redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
     try (BufferedReader stderr = proc.errorReader()) {
       assertThat(stderr.readLine())
-          .contains("ERROR dev.vertxmesh.proc.ProcMain - this proc ends: no host launched it");
+          .contains("ERROR dev.vertxmesh.proc.ProcMain - this proc exits: no host launched it");
     } finally {
       proc.destroyForcibly();
     }

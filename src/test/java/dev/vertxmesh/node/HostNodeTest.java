@@ -46,8 +46,8 @@ class HostNodeTest {
     Registry.hazelcast(host.vertx()).getLifecycleService().terminate();
 
     assertThatThrownBy(() -> TestCluster.await(host.lost()))
-        .hasMessageContaining("host alpha ends: its Hazelcast was shut down");
-    assertThat(live(host)).contains("Hazelcast has ended in this process");
+        .hasMessageContaining("host alpha stops: its Hazelcast instance was shut down");
+    assertThat(live(host)).contains("Hazelcast has stopped in this process");
     TestCluster.await(host.stop("it has lost its cluster"));
   }
 

@@ -26,7 +26,9 @@ class InboxesTest {
   private static final Ranks OTHER = Ranks.of(3);
   private static final Refused BUSY =
       new Refused(
-          FIRST, ErrorCode.UNAVAILABLE.code(), "rank 2 of scores is busy: 3 messages wait already");
+          FIRST,
+          ErrorCode.UNAVAILABLE.code(),
+          "rank 2 of scores is busy: 3 messages are already queued");
 
   private final ProcBench bench = ProcBench.foreign();
 

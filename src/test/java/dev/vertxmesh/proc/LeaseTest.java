@@ -53,7 +53,7 @@ class LeaseTest {
     Cause cause = state.event().get().cause();
     assertThat(cause.learned()).isEqualTo(DetectedBy.LEASE);
     assertThat(cause.message())
-        .isEqualTo("lease lapsed: no message from controller mesh.controller.scores for 2000 ms");
+        .isEqualTo("lease expired: no message from controller mesh.controller.scores for 2000 ms");
   }
 
   @Test
@@ -123,7 +123,7 @@ class LeaseTest {
     ResourceState state = bench.state(1);
     assertThat(state.status()).isEqualTo(Status.STOPPED);
     assertThat(state.event().get().cause().message())
-        .isEqualTo("lease lapsed: no message from controller mesh.controller.workers for 2000 ms");
+        .isEqualTo("lease expired: no message from controller mesh.controller.workers for 2000 ms");
   }
 
   @Test

@@ -148,7 +148,7 @@ class ProcMainTest {
       assertThat(ends).isEmpty();
       assertThat(log.lines())
           .last()
-          .isEqualTo("ERROR this proc ends with its process group: its host has gone");
+          .isEqualTo("ERROR this proc exits with its process group: its host has gone");
     }
   }
 
@@ -157,13 +157,13 @@ class ProcMainTest {
   void leaseLapses() throws Exception {
     lease = Duration.ofMillis(200);
     String reason =
-        "lease lapsed: no message from controller mesh.controller.workers for 200 ms;"
+        "lease expired: no message from controller mesh.controller.workers for 200 ms;"
             + " all actors have stopped";
     try (LogLines log = LogLines.of(ProcMain.class)) {
       begin(() -> Future.succeededFuture(vertx));
       assertThat(next(Verb.LAST_WORDS)).isEqualTo(reason);
       assertThat(end()).isEqualTo("exit 1");
-      assertThat(log.lines()).last().isEqualTo("INFO this proc ends: " + reason);
+      assertThat(log.lines()).last().isEqualTo("INFO this proc exits: " + reason);
     }
   }
 

@@ -88,7 +88,7 @@ class MessageErrorsTest {
         Arguments.of(
             StopRanks.class,
             stopWith("deadline-ms", "-5"),
-            "field 'deadline-ms': -5 is no duration: the least is 0 milliseconds"),
+            "field 'deadline-ms': -5 is not a duration: the least is 0 milliseconds"),
         Arguments.of(
             StopRanks.class,
             stopWith("deadline-ms", "31536000001"),

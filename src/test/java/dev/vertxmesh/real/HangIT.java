@@ -157,7 +157,7 @@ class HangIT {
       assertThat(failure.status()).isEqualTo(Status.TIMEOUT);
       assertThat(failure.cause().message())
           .contains("is blocked for more than 2000 ms by " + actors.name() + "[1]")
-          .contains("the process is ended, as mesh.hang-action = end-proc says");
+          .contains("the process is terminated, because mesh.hang-action = end-proc");
     }
     eventually(() -> assertThat(ProcessList.of(MESH, ended.name())).isEmpty());
   }

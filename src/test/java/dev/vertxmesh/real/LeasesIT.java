@@ -65,7 +65,7 @@ class LeasesIT {
     ResourceState state = agent(proc).state(mesh, rank);
     Cause cause = state.event().orElseThrow().cause();
     assertThat(cause.learned()).isEqualTo(Cause.DetectedBy.LEASE);
-    assertThat(cause.message()).contains("lease lapsed: no message from controller");
+    assertThat(cause.message()).contains("lease expired: no message from controller");
   }
 
   @Test
@@ -111,7 +111,7 @@ class LeasesIT {
       ProcessList.awaitGone(own.get(proc).pid());
       assertThat(await(MESH.logs(own.get(proc).id()).tail(LogStream.OUT, 1)).get(0))
           .as("the last line of its log")
-          .contains("lease lapsed: no message from controller");
+          .contains("lease expired: no message from controller");
     }
     awaitForgotten("own", "own-actors", "own-hosts", "orphans", "unborn");
     assertThat(await(PROCS.states()).values()).containsOnly(Status.RUNNING);

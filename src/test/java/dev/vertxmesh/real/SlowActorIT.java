@@ -83,7 +83,7 @@ class SlowActorIT {
     ActorMesh neighbours = await(others.spawn(ActorSpec.of("neighbours-2", Obedient.class)));
     ActorMesh limited = await(others.spawn(slow("limited").inbox(5)));
     assertThat(fill(limited, later).missed().get(0).problem())
-        .isEqualTo("rank 0 of limited is busy: 5 messages wait already");
+        .isEqualTo("rank 0 of limited is busy: 5 messages are already queued");
     assertThat(await(neighbours.ask("who")).values()).allMatch(Answer::succeeded);
     assertThat(later.of(Kind.FAILED)).isEmpty();
     await(others.stop("the test is over"));

@@ -38,7 +38,8 @@ class MajorityTest {
     assertThat(judge(three, OLDEST, SECOND, THIRD).holds()).isTrue();
     assertThat(judge(three, SECOND, THIRD).holds()).isTrue();
     assertThat(judge(three, OLDEST).holds()).isFalse();
-    assertThat(judge(three, OLDEST).reason()).isEqualTo("2 of 3 hosts are silent (beta, gamma)");
+    assertThat(judge(three, OLDEST).reason())
+        .isEqualTo("2 of 3 hosts are unreachable (beta, gamma)");
   }
 
   @Test

@@ -18,9 +18,9 @@ export class Announcer {
   /** How the page is in touch. */
   touched({ phase }) {
     if (phase === "lost") {
-      this.#say("Lost touch with the cluster. What is shown may be out of date.");
+      this.#say("Lost the connection to the cluster. The data may be stale.");
     } else if (phase === "returned") {
-      this.#say("In touch with the cluster again.");
+      this.#say("Reconnected to the cluster.");
     }
   }
 

@@ -44,7 +44,7 @@ function rankView(page) {
       ["host", rank?.host && link("host", rank.host)],
     ])}
     ${event ? evidence(event, now) : nothing}
-    ${rank && !event ? html`<p class="quiet">Nothing has happened to it.</p>` : nothing}
+    ${rank && !event ? html`<p class="quiet">No events.</p>` : nothing}
     ${rank?.proc ? html`${log(page, rank.proc)}${threads(page, rank.proc)}` : nothing}
     ${commands([`mesh logs ${route.mesh}/${route.rank} --follow`, `mesh describe ${route.mesh}`])}
   `;
@@ -58,10 +58,10 @@ function procView(page) {
     mesh.places.filter(({ agent }) => agent === route.proc).map(({ ranks }) => ({ mesh, ranks })));
   return html`
     <h2>${route.proc}</h2>
-    <p class="badge"><span class="kind">proc</span>${proc ? nothing : html`<b>not in the cluster (any more)</b>`}</p>
+    <p class="badge"><span class="kind">proc</span>${proc ? nothing : html`<b>not found in the cluster</b>`}</p>
     ${facts([
       ["rank", proc?.mesh && rankLink(proc.mesh, proc.rank)],
-      ["life", proc && proc.incarnation > 1 ? `its ${proc.incarnation}th: it was relaunched` : undefined],
+      ["incarnation", proc && proc.incarnation > 1 ? `${proc.incarnation} (restarted)` : undefined],
       ["host", proc?.host && link("host", proc.host)],
       ["pid", proc && String(proc.pid)],
       ["cpu", usage && html`${usage["cpu-percent"].at(-1)} % <span aria-hidden="true">${curve(usage["cpu-percent"], 100)}</span>`],
@@ -81,7 +81,7 @@ function hostView({ state, route, now }) {
   const procs = [...state.procs.values()].filter((proc) => proc.host === route.host);
   return html`
     <h2>${route.host}</h2>
-    <p class="badge"><span class="kind">host</span>${host ? nothing : html`<b>not in the cluster (any more)</b>`}</p>
+    <p class="badge"><span class="kind">host</span>${host ? nothing : html`<b>not found in the cluster</b>`}</p>
     ${facts([
       ["machine", host?.machine],
       ["version", host?.version],
@@ -105,7 +105,7 @@ function meshView({ state, route, theme, now }) {
   const events = state.events.filter((event) => event.mesh === route.mesh).slice(0, MOST_EVENTS);
   return html`
     <h2>${route.mesh}</h2>
-    <p class="badge"><span class="kind">${mesh?.kind ?? "mesh"}</span>${mesh ? mesh.status : html`<b>not in the cluster (any more)</b>`}</p>
+    <p class="badge"><span class="kind">${mesh?.kind ?? "mesh"}</span>${mesh ? mesh.status : html`<b>not found in the cluster</b>`}</p>
     ${mesh?.message ? html`<p class="quiet">${mesh.message}</p>` : nothing}
     ${mesh ? facts([
       ["ranks", counts(mesh.looks).map(({ name, label }) => html`<span class="ranks"><status-swatch status=${name} theme=${theme}></status-swatch> ${label} <span class="runs">${formatRanks(mesh.looks.get(name))}</span></span>`)],
@@ -114,20 +114,20 @@ function meshView({ state, route, theme, now }) {
       ["blocked", mesh.desired?.waiting.map(({ ranks, reason }) => `${ranks}: ${reason}`).join("; ")],
       ["actor", mesh.service?.verticle ?? mesh.actor],
       ["on", mesh.on && link("mesh", mesh.on)],
-      ["owner", mesh.owner || "nobody: it stays until it is stopped"],
+      ["owner", mesh.owner || "none (resident)"],
       ["up", `${duration(now - Date.parse(mesh.started))}, since ${clock(mesh.started, now)}`],
       ["versions", [...versionsOf(state, mesh)].map(([version, ranks]) => html`<span class="ranks">${version} <span class="runs">${formatRanks(ranks)}</span></span>`)],
       ["roll", mesh.roll?.message],
       ["restarts", mesh.restart && `${mesh.restart}: ${mesh.restarts} lately${mesh.restarting ? `, now ranks ${mesh.restarting}` : ""}`],
-      ["waiting", mesh.waiting && mesh.waiting.map(({ rank, messages, "idle-ms": idle }) => html`${rankLink(mesh.name, rank)}: ${plural(messages, "message")}, none begun for ${duration(idle)} `)],
-      ["heard by", plural(mesh.subscribers ?? 0, "subscriber")],
+      ["queue depth", mesh.waiting && mesh.waiting.map(({ rank, messages, "idle-ms": idle }) => html`${rankLink(mesh.name, rank)}: ${plural(messages, "message")}, no progress for ${duration(idle)} `)],
+      ["subscribers", plural(mesh.subscribers ?? 0, "subscriber")],
     ]) : nothing}
     ${mesh ? html`${traffic(mesh)}${history(mesh, now)}` : nothing}
     ${mesh?.places.length ? html`<details><summary>${plural(mesh.places.length, "place")}</summary><table><tbody>
       ${mesh.places.map(({ agent, ranks }) => html`<tr><td>${link(mesh.kind === "hosts" ? "host" : "proc", agent)}<td>${formatRanks(ranks)}</tr>`)}
     </tbody></table></details>` : nothing}
     ${events.map((event) => html`<p class="told ${severity(event)}"><span class="sign">${severityGlyph(event)}</span>${clock(event.time, now)} ${whom(event)}: ${event.cause}</p>`)}
-    ${mesh?.forgotten ? html`<p class="quiet">${number(mesh.forgotten)} older events are kept no more.</p>` : nothing}
+    ${mesh?.forgotten ? html`<p class="quiet">${number(mesh.forgotten)} older events were discarded.</p>` : nothing}
     ${commands([`mesh describe ${route.mesh}`, `mesh events ${route.mesh}`])}
   `;
 }
@@ -146,5 +146,5 @@ function rankLink(mesh, rank) {
 }
 
 function commands(lines) {
-  return html`<p class="commands" aria-label="The same on the command line">${lines.map((line) => html`<code>${line}</code>`)}</p>`;
+  return html`<p class="commands" aria-label="Equivalent commands">${lines.map((line) => html`<code>${line}</code>`)}</p>`;
 }

@@ -4,15 +4,15 @@ import { clock } from "../model/format.js";
 import { html, nothing } from "./lit.js";
 
 const LEARNED = {
-  escape: "an exception escaped on its context",
+  escape: "an uncaught exception",
   start: "its start failed",
-  self: "it said so itself",
-  request: "somebody asked for it",
-  "process-exit": "its process ended",
+  self: "it reported this itself",
+  request: "it was requested",
+  "process-exit": "its process exited",
   "member-left": "its node left the cluster",
   ping: "it did not answer its watchdog",
-  lease: "the lease of its mesh lapsed",
-  poll: "a poll found it so",
+  lease: "the lease of its mesh expired",
+  poll: "a poll detected it",
 };
 
 const MEMORY = { "probably-killed": "probably killed by the kernel for lack of memory", "ran-out": "ran out of memory" };

@@ -8,7 +8,7 @@ const PHASES = {
   connecting: { glyph: "◌", text: "connecting" },
   live: { glyph: "●", text: "live" },
   reconnecting: { glyph: "◐", text: "reconnecting" },
-  lost: { glyph: "✕", text: "out of touch" },
+  lost: { glyph: "✕", text: "disconnected" },
   returned: { glyph: "●", text: "live again" },
 };
 
@@ -41,12 +41,12 @@ function touchBanner(touch) {
   if (touch.phase === "lost") {
     const since = clock(touch.since);
     return html`<div class="banner lost" id="touch-banner" role="alert">
-      <b>Lost touch with the cluster at ${since}</b>, ${duration(Date.now() - touch.since.getTime())} ago. What is grey is as it
-      was then, and may be wrong by now. Trying again…
+      <b>Lost the connection to the cluster at ${since}</b>, ${duration(Date.now() - touch.since.getTime())} ago. Greyed-out data
+      may be stale. Reconnecting…
     </div>`;
   }
   return touch.phase === "returned"
-    ? html`<div class="banner returned" id="touch-banner" role="status">In touch again. Everything was read anew.</div>`
+    ? html`<div class="banner returned" id="touch-banner" role="status">Reconnected. All data was reloaded.</div>`
     : nothing;
 }
 

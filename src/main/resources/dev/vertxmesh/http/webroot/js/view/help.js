@@ -6,7 +6,7 @@ const KEYS = [
   ["/", "filter meshes, by name, kind, class or status"],
   ["m", "to the grid of the next mesh"],
   ["← ↑ ↓ →", "move among ranks; Page Up, Page Down, Home, End as well"],
-  ["n p", "next, previous rank in trouble"],
+  ["n p", "next, previous rank with a problem"],
   ["Enter", "open the rank: cause, log, threads"],
   ["t", "to the events"],
   ["d", "light or dark"],
@@ -22,7 +22,7 @@ export function help({ theme, actions }) {
         <dl class="keys">${KEYS.map(([key, text]) => html`<dt>${key.split(" ").map((each) => html`<kbd>${each}</kbd>`)}</dt><dd>${text}</dd>`)}</dl>
         <ul class="statuses">${STATUSES.map(({ name, label }) => html`<li><status-swatch status=${name} theme=${theme}></status-swatch>${label}</li>`)}</ul>
       </div>
-      <p class="quiet">The address of the page names what is open: paste it to a colleague.</p>
+      <p class="quiet">The URL identifies the open view, so you can share it.</p>
       <form method="dialog"><button autofocus>Close</button></form>
     </dialog>
   `;

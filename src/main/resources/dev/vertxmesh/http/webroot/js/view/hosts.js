@@ -15,7 +15,7 @@ export function hosts({ state, route, now }) {
       <div class="racks">
         ${repeat([...state.hosts.values()], (host) => host.host, (host) => rack(host, byHost.get(host.host) ?? [], route, now))}
         ${foreign.length
-          ? html`<div class="rack"><h3>no host</h3><p>JVMs of your own that take actors</p>${slots(foreign, foreign.length, route)}</div>`
+          ? html`<div class="rack"><h3>no host</h3><p>external procs</p>${slots(foreign, foreign.length, route)}</div>`
           : nothing}
         ${state.hosts.size || !state.loaded ? nothing : html`<p class="empty">No host. Start one: <code>mesh up</code></p>`}
       </div>

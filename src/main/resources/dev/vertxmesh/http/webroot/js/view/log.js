@@ -11,7 +11,7 @@ export function log({ detail, actions }, proc) {
         <div class="choices" role="group" aria-label="Which log">
           ${choice("stdout", stream === "out", choose({ stream: "out" }))}
           ${choice("stderr", stream === "err", choose({ stream: "err" }))}
-          ${choice("previous", previous, choose({ previous: !previous }), "What was written before the file was cut the last time")}
+          ${choice("previous", previous, choose({ previous: !previous }), "The log before its last rotation")}
           ${choice("follow", follow, choose({ follow: !follow }))}
         </div>
       </div>

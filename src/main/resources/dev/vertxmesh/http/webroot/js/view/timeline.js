@@ -32,7 +32,7 @@ export function timeline({ state, timelineMesh, shownEvents, actions, now }) {
             ${hidden ? plural(hidden, "older event") : "Older events"}
           </button>`
         : nothing}
-      ${events.length ? nothing : html`<p class="empty">Nothing has happened.</p>`}
+      ${events.length ? nothing : html`<p class="empty">No events.</p>`}
     </section>
   `;
 }
