@@ -77,8 +77,8 @@ final class ListCommands {
   @Command(
       name = "hosts",
       description = {
-        "Lists the hosts of a cluster, and names those that are unreachable but still count for the",
-        "quorum. `forget` declares a host dead: its vote is no longer needed, and its ranks are",
+        "Lists the hosts of a cluster, including unreachable ones that count for the quorum.",
+        "`forget` declares a host dead: its vote is no longer needed, and its ranks are",
         "replaced at once. Use it only for a host that is certainly down."
       },
       footer = {
