@@ -1,0 +1,101 @@
+package dev.vertxmesh.reconciler;
+
+import dev.vertxmesh.model.MeshEvent;
+import java.util.Optional;
+
+/**
+ * The replacement of a rank's instance by a new one, while it is in progress.
+ *
+ * @param message why, for people
+ * @param version of the new instance
+ * @param after the incarnation that is replaced: a current instance above it is the new one
+ * @param replacement the new instance, while it runs beside the current one
+ */
+public record Change(
+    Reason reason,
+    String message,
+    int version,
+    long after,
+    long stopDeadline,
+    long since,
+    Stage stage,
+    long stageSince,
+    Optional<Instance> replacement) {
+
+  public enum Reason {
+    SPAWN,
+    SCALE,
+    /** The restart policy applies. */
+    FAILURE,
+    /** A restart was requested. */
+    REQUEST,
+    UPDATE,
+    /** The rank returns to its version after a failed update. */
+    RESTORE,
+    /** A proc leaves its host, or an actor follows its proc. */
+    MIGRATE,
+    REBALANCE;
+
+    /** Whether the rank is new, and so gets no events about a restart. */
+    boolean adds() {
+      return this == SPAWN || this == SCALE;
+    }
+
+    /** Whether a new proc also gives the failed actors on it another start. */
+    public boolean renews() {
+      return this == REQUEST || this == UPDATE || this == RESTORE;
+    }
+
+    MeshEvent.Kind begun() {
+      return this == FAILURE || this == REQUEST ? MeshEvent.Kind.RESTARTING : MeshEvent.Kind.MOVING;
+    }
+
+    MeshEvent.Kind done() {
+      return this == FAILURE || this == REQUEST ? MeshEvent.Kind.RESTARTED : MeshEvent.Kind.MOVED;
+    }
+  }
+
+  public enum Stage {
+    /** The new instance does not serve yet. */
+    STARTING,
+    /** The actors of a proc move to the new one. */
+    MIGRATING,
+    /** The new instance serves, and must stay healthy. */
+    VERIFYING,
+    /** The actors of a proc return to the old one. */
+    REVERTING
+  }
+
+  static Change of(Reason reason, String message, int version, long stopDeadline, long now) {
+    return new Change(
+        reason, message, version, 0, stopDeadline, now, Stage.STARTING, now, Optional.empty());
+  }
+
+  /** The same change from its beginning, as the replacement of {@code incarnation}. */
+  Change replacing(long incarnation) {
+    return new Change(
+        reason,
+        message,
+        version,
+        incarnation,
+        stopDeadline,
+        since,
+        Stage.STARTING,
+        stageSince,
+        Optional.empty());
+  }
+
+  Change with(Optional<Instance> next) {
+    return new Change(
+        reason, message, version, after, stopDeadline, since, stage, stageSince, next);
+  }
+
+  Change at(Stage next, long now) {
+    return new Change(reason, message, version, after, stopDeadline, since, next, now, replacement);
+  }
+
+  Change saying(String text) {
+    return new Change(
+        reason, text, version, after, stopDeadline, since, stage, stageSince, replacement);
+  }
+}

@@ -1,0 +1,130 @@
+package dev.vertxmesh.reconciler;
+
+import dev.vertxmesh.model.Ranks;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * What should run. Requests edit only this; the reconciler does too, when it completes or abandons
+ * what they asked for.
+ *
+ * @param generation rises with each request
+ * @param terminating whether the whole mesh is being stopped
+ */
+public record Desired(
+    long generation,
+    Shape shape,
+    Rollout rollout,
+    List<StopRequest> stops,
+    List<RestartRequest> restarts,
+    boolean terminating) {
+
+  /** Ranks that must not run. */
+  public record StopRequest(Ranks ranks, Stop stop, boolean byOwner) {}
+
+  /** Ranks whose instances up to incarnation {@code upTo} must be replaced. */
+  public record RestartRequest(Ranks ranks, long upTo, String reason, long stopDeadline) {}
+
+  public Desired {
+    stops = List.copyOf(stops);
+    restarts = List.copyOf(restarts);
+  }
+
+  /** The desired state of a new mesh. */
+  public static Desired of(Shape shape) {
+    return new Desired(1, shape, Rollout.INITIAL, List.of(), List.of(), false);
+  }
+
+  public Ranks stopped() {
+    return stops.stream().map(StopRequest::ranks).reduce(Ranks.none(), Ranks::union);
+  }
+
+  /** Whether the owner asked all of {@code ranks} to stop. */
+  public boolean isStoppedByOwner(Ranks ranks) {
+    return stops.stream()
+        .filter(StopRequest::byOwner)
+        .map(StopRequest::ranks)
+        .reduce(ranks, Ranks::minus)
+        .isEmpty();
+  }
+
+  public Ranks restarting() {
+    return restarts.stream().map(RestartRequest::ranks).reduce(Ranks.none(), Ranks::union);
+  }
+
+  // Requests
+
+  /** A kill overrides an earlier stop of the same ranks; another stop does not. */
+  public Desired stop(StopRequest request) {
+    Ranks ranks = request.stop().kill() ? request.ranks() : request.ranks().minus(stopped());
+    Stream<StopRequest> all =
+        Stream.concat(
+            stops(others -> others.minus(ranks)).stream(),
+            Stream.of(new StopRequest(ranks, request.stop(), request.byOwner())));
+    return new Desired(
+        generation + 1,
+        shape,
+        rollout,
+        all.filter(stop -> !stop.ranks().isEmpty()).toList(),
+        restarts(others -> others.minus(request.ranks())),
+        terminating);
+  }
+
+  /** Stops all ranks, and then the mesh. */
+  public Desired terminate(Stop stop, boolean byOwner) {
+    Desired stopped = stop(new StopRequest(shape.ranks(), stop, byOwner));
+    return new Desired(stopped.generation, shape, rollout, stopped.stops, List.of(), true);
+  }
+
+  public Desired restart(RestartRequest request) {
+    UnaryOperator<Ranks> others = ranks -> ranks.minus(request.ranks());
+    return new Desired(
+        generation + 1,
+        shape,
+        rollout,
+        stops(others),
+        Stream.concat(restarts(others).stream(), Stream.of(request)).toList(),
+        terminating);
+  }
+
+  /** A rank that is removed and added again is no longer stopped. */
+  public Desired scale(Shape next) {
+    UnaryOperator<Ranks> kept = ranks -> ranks.intersect(next.ranks());
+    return new Desired(generation + 1, next, rollout, stops(kept), restarts(kept), terminating);
+  }
+
+  public Desired roll(Rollout next) {
+    return new Desired(generation + 1, shape, next, stops, restarts, terminating);
+  }
+
+  // Progress
+
+  Desired with(Rollout next) {
+    return new Desired(generation, shape, next, stops, restarts, terminating);
+  }
+
+  Desired withoutRestarts(Ranks ranks) {
+    return restarting().intersects(ranks)
+        ? new Desired(
+            generation, shape, rollout, stops, restarts(others -> others.minus(ranks)), terminating)
+        : this;
+  }
+
+  private List<StopRequest> stops(UnaryOperator<Ranks> change) {
+    return stops.stream()
+        .map(old -> new StopRequest(change.apply(old.ranks()), old.stop(), old.byOwner()))
+        .filter(request -> !request.ranks().isEmpty())
+        .toList();
+  }
+
+  private List<RestartRequest> restarts(UnaryOperator<Ranks> change) {
+    return restarts.stream()
+        .map(
+            old ->
+                new RestartRequest(
+                    change.apply(old.ranks()), old.upTo(), old.reason(), old.stopDeadline()))
+        .filter(request -> !request.ranks().isEmpty())
+        .toList();
+  }
+}

@@ -1,0 +1,275 @@
+package dev.vertxmesh.reconciler;
+
+import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Kind;
+import dev.vertxmesh.model.MeshEvent.Next;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.reconciler.Assignments.Assignment;
+import dev.vertxmesh.reconciler.Assignments.Exclusion;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Observed.Target;
+import dev.vertxmesh.reconciler.Plan.Announcement;
+import dev.vertxmesh.reconciler.Plan.End;
+import dev.vertxmesh.reconciler.Plan.Obstacle;
+import dev.vertxmesh.reconciler.Plan.Waiting;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+
+/** A plan while it is being made: the working copy that the rules of one reconciliation edit. */
+final class Draft {
+
+  /** Returns the next slot of ranks that share one. */
+  interface Rule extends BiFunction<Ranks, Slot, Slot> {}
+
+  final Policy policy;
+  final Observed observed;
+  final long now;
+  final List<Placed> leftovers;
+  final List<Exclusion> exclusions;
+  final List<Plan.Failure> failures = new ArrayList<>();
+
+  Desired desired;
+  Shape announced;
+  Extent extent;
+  boolean durable;
+  boolean needsHosts;
+
+  private final Desired requested;
+  private final Assignments before;
+  private final List<End> ends = new ArrayList<>();
+  private final Map<Announcement, Ranks> announcements = new LinkedHashMap<>();
+  private final Map<Waiting, Ranks> waiting = new LinkedHashMap<>();
+  private List<Assignment> slots;
+  private long incarnation;
+  private long wakeUp = Plan.NEVER;
+
+  Draft(Policy policy, Desired desired, Assignments assignments, Observed observed, long now) {
+    this.policy = policy;
+    this.requested = desired;
+    this.desired = desired;
+    this.before = assignments;
+    this.observed = observed;
+    this.now = now;
+    this.announced = assignments.announced();
+    this.extent = assignments.extent();
+    this.slots = assignments.slots();
+    this.leftovers = new ArrayList<>(assignments.leftovers());
+    this.exclusions = new ArrayList<>(assignments.exclusions());
+    this.incarnation = assignments.incarnation();
+    exclusions.removeIf(exclusion -> exclusion.until() <= now);
+  }
+
+  // Reading
+
+  boolean hasProcs() {
+    return policy.kind() == Policy.Kind.PROCS;
+  }
+
+  boolean hasActors() {
+    return policy.kind() == Policy.Kind.ACTORS;
+  }
+
+  Rollout rollout() {
+    return desired.rollout();
+  }
+
+  Ranks all() {
+    return Ranks.range(0, extent.ranks());
+  }
+
+  List<Assignment> slots() {
+    return slots;
+  }
+
+  Ranks ranks(Predicate<Slot> test) {
+    return Assignments.select(slots, test);
+  }
+
+  Ranks leftoverRanks(Predicate<Instance> test) {
+    return leftovers.stream()
+        .filter(leftover -> test.test(leftover.instance()))
+        .map(Placed::ranks)
+        .reduce(Ranks.none(), Ranks::union);
+  }
+
+  boolean isLost(Member member) {
+    return observed.lostNodes().contains(member.node());
+  }
+
+  boolean isDraining(Member member) {
+    return observed.drains().containsKey(member.host());
+  }
+
+  /** Where the block of the first of {@code ranks} belongs; empty for procs. */
+  Optional<Target> targetOf(Ranks ranks) {
+    int block = desired.shape().blockOf(ranks.first());
+    return block < observed.targets().size()
+        ? Optional.of(observed.targets().get(block))
+        : Optional.empty();
+  }
+
+  // Editing
+
+  /** Applies {@code rule} to the slots that pass {@code test}. */
+  void update(Predicate<Slot> test, Rule rule) {
+    update(all(), test, rule);
+  }
+
+  /** Applies {@code rule} to the slots of {@code selected}. A rule must not edit other slots. */
+  void update(Ranks selected, Predicate<Slot> test, Rule rule) {
+    if (selected.isEmpty()) {
+      return;
+    }
+    List<Assignment> next = new ArrayList<>(slots);
+    for (int index = 0; index < slots.size(); index++) {
+      Assignment one = slots.get(index);
+      if (!test.test(one.slot()) || !one.ranks().intersects(selected)) {
+        continue;
+      }
+      Ranks ranks = one.ranks().intersect(selected);
+      Slot slot = rule.apply(ranks, one.slot());
+      if (!slot.equals(one.slot())) {
+        next.set(index, new Assignment(ranks, slot));
+        if (!ranks.equals(one.ranks())) {
+          next.add(new Assignment(one.ranks().minus(ranks), one.slot()));
+        }
+      }
+    }
+    slots = next;
+  }
+
+  /** Applies {@code rule} to ranks that can share a member: one proc, or the actors of one proc. */
+  void updateEach(Ranks selected, Predicate<Slot> test, Rule rule) {
+    Shape shape = desired.shape();
+    for (Ranks left = ranks(test).intersect(selected); !left.isEmpty(); ) {
+      Ranks part = hasProcs() ? Ranks.of(left.first()) : shape.block(shape.blockOf(left.first()));
+      update(left.intersect(part), test, rule);
+      left = left.minus(part);
+    }
+  }
+
+  /** Adds slots for the ranks that {@code next} adds, or drops those that it lacks. */
+  void resize(Extent next) {
+    Ranks ranks = Ranks.range(0, next.ranks());
+    List<Assignment> resized = new ArrayList<>();
+    slots.forEach(one -> resized.add(new Assignment(one.ranks().intersect(ranks), one.slot())));
+    Slot added = Slot.of(rollout().lastGood(), Instance.NONE, Slot.Outcome.REMOVED);
+    resized.add(new Assignment(ranks.minus(all()), added));
+    resized.removeIf(one -> one.ranks().isEmpty());
+    slots = resized;
+    extent = next;
+    durable = true;
+  }
+
+  long lastIncarnation() {
+    return incarnation;
+  }
+
+  /** A new instance. All that start in one plan share their incarnation. */
+  Instance start(Member member, int version) {
+    incarnation = before.incarnation() + 1;
+    return new Instance(member, version, incarnation, Status.NOT_EXIST, Optional.empty());
+  }
+
+  /** Stops an instance that no longer serves its ranks. */
+  void retire(Ranks ranks, Instance instance, Stop stop) {
+    if (instance.isAlive()) {
+      leftovers.add(new Placed(ranks, instance.stopped(stop)));
+      durable = true;
+    }
+  }
+
+  void exclude(Member host, String reason, long time, boolean refused) {
+    exclusions.add(new Exclusion(host.node(), reason, now, now + time, refused));
+  }
+
+  // Results
+
+  void end(Ranks ranks, Instance instance, MeshEvent event, Next next, boolean published) {
+    MeshEvent end = event.withRanks(ranks).ofIncarnation(instance.incarnation()).followedBy(next);
+    End last = ends.isEmpty() ? null : ends.get(ends.size() - 1);
+    if (last != null && last.published() == published && isSameEnd(last.event(), end)) {
+      MeshEvent both =
+          end.withRanks(ranks.union(last.event().ranks()))
+              .ofIncarnation(Math.max(end.incarnation(), last.event().incarnation()));
+      ends.set(ends.size() - 1, new End(both, last.member(), last.before(), published));
+    } else {
+      ends.add(new End(end, instance.member(), instance.status(), published));
+    }
+  }
+
+  /** The times may differ, because each proc of a lost host is reported by itself. */
+  private static boolean isSameEnd(MeshEvent one, MeshEvent other) {
+    return one.next().equals(other.next())
+        && one.status() == other.status()
+        && one.event().subject().equals(other.event().subject())
+        && one.cause().equals(other.cause());
+  }
+
+  void announce(Kind kind, Ranks ranks, String message) {
+    announce(kind, ranks, message, -1);
+  }
+
+  void announce(Kind kind, Ranks ranks, String message, long away) {
+    announcements.merge(new Announcement(kind, Ranks.none(), message, away), ranks, Ranks::union);
+  }
+
+  void await(Ranks ranks, String reason, Obstacle obstacle) {
+    if (!ranks.isEmpty()) {
+      waiting.merge(new Waiting(Ranks.none(), reason, obstacle), ranks, Ranks::union);
+    }
+  }
+
+  void wakeAt(long time) {
+    wakeUp = Math.min(wakeUp, time);
+  }
+
+  Plan toPlan() {
+    List<Announcement> events = new ArrayList<>();
+    announcements.forEach(
+        (one, ranks) -> events.add(new Announcement(one.kind(), ranks, one.message(), one.away())));
+    List<Waiting> blocked = new ArrayList<>();
+    waiting.forEach((one, ranks) -> blocked.add(new Waiting(ranks, one.reason(), one.obstacle())));
+    return new Plan(
+        desired,
+        assignments(),
+        durable || !desired.equals(requested),
+        ends,
+        events,
+        failures,
+        blocked,
+        needsHosts,
+        wakeUp);
+  }
+
+  /** Returns the object that the draft began with if nothing has changed. */
+  private Assignments assignments() {
+    Assignments next =
+        new Assignments(
+            announced,
+            extent,
+            slots.equals(before.slots()) ? before.slots() : merged(),
+            List.copyOf(leftovers),
+            List.copyOf(exclusions),
+            incarnation);
+    return next.equals(before) ? before : next;
+  }
+
+  private List<Assignment> merged() {
+    Map<Slot, Assignment> bySlot = new LinkedHashMap<>();
+    for (Assignment one : slots) {
+      bySlot.merge(
+          one.slot(),
+          one,
+          (first, second) -> new Assignment(first.ranks().union(second.ranks()), first.slot()));
+    }
+    return List.copyOf(bySlot.values());
+  }
+}

@@ -1,0 +1,420 @@
+package dev.vertxmesh.reconciler;
+
+import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Kind;
+import dev.vertxmesh.model.MeshEvent.Next;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Restart;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Change.Reason;
+import dev.vertxmesh.reconciler.Change.Stage;
+import dev.vertxmesh.reconciler.Observed.Evidence;
+import dev.vertxmesh.reconciler.Observed.Fault;
+import dev.vertxmesh.reconciler.Observed.Report;
+import dev.vertxmesh.reconciler.RestartHistory.Verdict;
+import dev.vertxmesh.reconciler.Slot.Outcome;
+import dev.vertxmesh.reconciler.Slot.Rejection;
+import dev.vertxmesh.settings.DurationText;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Applies what was observed to the assignments, and decides what follows a termination. Reports may
+ * be late, repeated or out of order: the status of an instance only moves forward.
+ */
+final class Observations {
+
+  /** Terminations that say nothing about the version that ran. */
+  private static final Set<DetectedBy> CIRCUMSTANCES =
+      EnumSet.of(DetectedBy.MEMBER_LEFT, DetectedBy.LEASE, DetectedBy.POLL, DetectedBy.REQUEST);
+
+  private final Draft draft;
+  private final Progress progress;
+
+  /** The failure that restarts all ranks, in a mesh whose ranks work in lock-step. */
+  private Optional<MeshEvent> commonFailure = Optional.empty();
+
+  Observations(Draft draft, Progress progress) {
+    this.draft = draft;
+    this.progress = progress;
+  }
+
+  void apply() {
+    draft.observed.reports().forEach(this::apply);
+    draft.observed.check().faults().forEach(this::apply);
+    commonFailure.ifPresent(
+        end ->
+            draft.update(
+                slot -> slot.change().isEmpty() && slot.current().isServing(),
+                (ranks, slot) -> restart(ranks, slot, end).orElse(slot)));
+  }
+
+  private void apply(Report report) {
+    Ranks unknown = report.ranks().minus(applyToLeftovers(report));
+    Ranks.Builder known = Ranks.builder();
+    draft.update(
+        unknown,
+        slot -> true,
+        (ranks, slot) -> {
+          Optional<Slot> next = apply(ranks, slot, report);
+          next.ifPresent(applied -> known.addAll(ranks));
+          return next.orElse(slot);
+        });
+    if (report.evidence() == Evidence.CURRENT && !report.status().isTerminated()) {
+      Ranks stray = unknown.minus(known.build());
+      if (!stray.isEmpty()) {
+        Stop stop = Stop.replaced("it is not assigned", draft.policy.stopDeadline());
+        draft.retire(stray, instance(report, 0, report.status()), stop);
+      }
+    }
+  }
+
+  private static Instance instance(Report report, int version, Status status) {
+    return new Instance(report.member(), version, report.incarnation(), status, Optional.empty());
+  }
+
+  private static boolean concerns(Report report, Instance instance) {
+    return instance.incarnation() == report.incarnation()
+        && instance.member().name().equals(report.member().name());
+  }
+
+  /** Empty if the slot has no such instance. */
+  private Optional<Slot> apply(Ranks ranks, Slot slot, Report report) {
+    Instance current = slot.current();
+    if (slot.replacement().filter(next -> next.isAlive() && concerns(report, next)).isPresent()) {
+      return Optional.of(onReplacement(ranks, slot, report));
+    }
+    if (concerns(report, current) && current.isAlive()) {
+      return Optional.of(onCurrent(ranks, slot, report));
+    }
+    if (isUnstoredRestart(slot, report)) {
+      Slot adopted = slot.with(instance(report, current.version(), Status.INITIALIZING));
+      return Optional.of(
+          onCurrent(ranks, slot.hasFailed() ? adopted.settled(Outcome.NONE) : adopted, report));
+    }
+    if (report.evidence() == Evidence.LOST && concerns(report, current) && slot.isPending()) {
+      // A predecessor may have restarted it just before both were lost.
+      Instance unknown =
+          new Instance(
+              current.member(),
+              current.version(),
+              draft.observed.takeover().upTo(),
+              Status.INITIALIZING,
+              Optional.empty());
+      suspect(ranks, unknown, report);
+    }
+    return Optional.empty();
+  }
+
+  /** A host also reports terminated procs that were only replacements, and never served. */
+  private boolean isUnstoredRestart(Slot slot, Report report) {
+    return (draft.hasActors() || !report.status().isTerminating())
+        && report.incarnation() > slot.current().incarnation()
+        && report.incarnation() <= draft.observed.takeover().upTo()
+        && report.member().equals(slot.current().member())
+        && !slot.isResting();
+  }
+
+  // Instances that serve no rank
+
+  private Ranks applyToLeftovers(Report report) {
+    Ranks matched = Ranks.none();
+    for (Placed leftover : List.copyOf(draft.leftovers)) {
+      Instance instance = leftover.instance();
+      Ranks ranks = leftover.ranks().intersect(report.ranks());
+      if (!concerns(report, instance) || ranks.isEmpty()) {
+        continue;
+      }
+      matched = matched.union(ranks);
+      Ranks gone = hasTerminated(report) ? ranks : reinstate(ranks, instance, report);
+      if (instance.status() == Status.NOT_EXIST && !report.status().isTerminated()) {
+        // Its member has answered, so the next poll that lacks it proves its termination.
+        draft.leftovers.add(new Placed(ranks, instance.with(Status.INITIALIZING)));
+        gone = ranks;
+      }
+      if (!gone.isEmpty()) {
+        draft.leftovers.remove(leftover);
+        if (!gone.equals(leftover.ranks())) {
+          draft.leftovers.add(new Placed(leftover.ranks().minus(gone), instance));
+        }
+      }
+    }
+    return matched;
+  }
+
+  private static boolean hasTerminated(Report report) {
+    return report.status().isTerminated() && !mayStillRun(report);
+  }
+
+  private static boolean mayStillRun(Report report) {
+    return report.evidence() == Evidence.LOST || report.evidence() == Evidence.UNCONFIRMED;
+  }
+
+  /** An owner has acted on the failure by then; a resident mesh has nobody who would. */
+  static boolean mayReinstate(Policy policy, Slot slot, Instance lost) {
+    return policy.resident()
+        && lost.stop().isEmpty()
+        && lost.status() == Status.RUNNING
+        && slot.current().incarnation() == lost.incarnation()
+        && (slot.hasFailed() || slot.is(Reason.FAILURE));
+  }
+
+  private Ranks reinstate(Ranks ranks, Instance lost, Report report) {
+    if (report.status() != Status.RUNNING
+        || report.evidence() != Evidence.CURRENT
+        || draft.isLost(lost.member())) {
+      return Ranks.none();
+    }
+    Ranks back = ranks.intersect(draft.ranks(slot -> mayReinstate(draft.policy, slot, lost)));
+    draft.update(
+        back,
+        slot -> true,
+        (some, slot) -> {
+          draft.durable = true;
+          draft.announce(Kind.RESTARTED, some, "its host is back, and it has kept running");
+          return slot.with(lost).settled(Outcome.NONE);
+        });
+    return back;
+  }
+
+  /** Keeps track of an instance that counts as terminated without proof. */
+  private void suspect(Ranks ranks, Instance instance, Report report) {
+    if (report.evidence() == Evidence.UNCONFIRMED) {
+      draft.retire(ranks, instance, Stop.killed("it did not start in time"));
+    } else if (report.evidence() == Evidence.LOST) {
+      draft.leftovers.add(new Placed(ranks, instance));
+    }
+  }
+
+  // The new instance of a change that overlaps
+
+  private Slot onReplacement(Ranks ranks, Slot slot, Report report) {
+    Change change = slot.change().orElseThrow();
+    Instance next = change.replacement().orElseThrow();
+    if (!report.status().isTerminated()) {
+      return slot.with(change.with(Optional.of(advance(next, report))));
+    }
+    suspect(ranks, next, report);
+    MeshEvent end = report.end().orElseThrow();
+    Slot ended = slot.with(change.with(Optional.of(next.with(report.status()))));
+    String cause = describe(ranks, end);
+    if (slot.is(Stage.REVERTING)) {
+      return ended;
+    }
+    if (isPostponed(slot, report)) {
+      ended = postpone(ended, next, end);
+    } else if (isFault(end)) {
+      ended = progress.fail(ranks, ended, cause, Optional.of(end.withRanks(ranks)));
+    }
+    return progress.abandon(ranks, ended, cause);
+  }
+
+  private Instance advance(Instance instance, Report report) {
+    // Only a host goes back, from stopping to running, after a drain.
+    return report.status().compareTo(instance.status()) > 0
+            || draft.policy.kind() == Policy.Kind.EXTERNAL
+        ? instance.with(report.status())
+        : instance;
+  }
+
+  private static boolean isFault(MeshEvent end) {
+    return !CIRCUMSTANCES.contains(end.cause().learned());
+  }
+
+  private static String describe(Ranks ranks, MeshEvent end) {
+    return ranks.named() + ": " + end.event();
+  }
+
+  /** Whether another member, or a later attempt, may succeed where this start was refused. */
+  private boolean isPostponed(Slot slot, Report report) {
+    if (slot.is(Reason.SPAWN)) {
+      return false;
+    }
+    return report.evidence() == Evidence.UNAVAILABLE
+        || (report.evidence() == Evidence.REFUSED
+            && draft.hasProcs()
+            && !slot.is(Reason.UPDATE)
+            && !slot.is(Reason.SCALE));
+  }
+
+  private Slot postpone(Slot slot, Instance refused, MeshEvent end) {
+    if (draft.hasProcs()) {
+      draft.exclude(refused.member(), end.cause().message(), draft.policy.retryDelay(), true);
+      return slot;
+    }
+    return slot.with(slot.history(), draft.now + Math.min(1_000, draft.policy.retryDelay()));
+  }
+
+  // The instance that serves
+
+  private Slot onCurrent(Ranks ranks, Slot slot, Report report) {
+    Instance current = slot.current();
+    if (!report.status().isTerminated()) {
+      return slot.with(advance(current, report));
+    }
+    suspect(ranks, current, report);
+    MeshEvent end = report.end().orElseThrow();
+    Slot ended = slot.with(current.with(report.status()));
+    if (isPostponed(slot, report) && slot.change().isPresent()) {
+      return retry(postpone(ended, current, end));
+    }
+    Slot next = decide(ranks, ended, current, end);
+    boolean returns = next.change().isPresent() || next.current().isServing();
+    boolean planned =
+        end.cause().learned() == DetectedBy.REQUEST
+            || (current.stop().isPresent() && !end.isFailure());
+    draft.end(ranks, current, end, returns ? Next.RESTARTING : Next.FINAL, !(returns && planned));
+    return next;
+  }
+
+  private static Slot retry(Slot slot) {
+    return slot.with(slot.change().orElseThrow().replacing(slot.current().incarnation()));
+  }
+
+  /** What follows the termination of {@code instance}, which {@code slot} already shows. */
+  private Slot decide(Ranks ranks, Slot slot, Instance instance, MeshEvent end) {
+    if (slot.isResting()) {
+      return slot;
+    }
+    if (slot.replacement().filter(Instance::isAlive).isPresent()) {
+      return draft.hasActors() && Progress.isUp(slot)
+          ? progress.activate(ranks, slot)
+          : promote(slot);
+    }
+    if (slot.change().isPresent() && !slot.is(Stage.REVERTING) && slot.candidate().isEmpty()) {
+      return slot;
+    }
+    boolean moving = end.next().equals(Optional.of(Next.MOVING));
+    if (slot.candidate().isPresent() && slot.replacement().isEmpty()) {
+      if (!slot.is(Reason.SPAWN) && !slot.is(Reason.FAILURE) && !isFault(end)) {
+        return retry(slot);
+      }
+      if (slot.is(Reason.SCALE)) {
+        Progress.abandonScaling(
+            draft, ranks, describe(ranks, end), Optional.of(end.withRanks(ranks)));
+        return slot.settled(Outcome.REMOVED);
+      }
+      if (slot.is(Reason.UPDATE)) {
+        progress.fail(ranks, slot, describe(ranks, end), Optional.empty());
+        return move(
+            ranks, slot, Reason.RESTORE, "back, because it failed: " + end.cause().message());
+      }
+    }
+    if (isFault(end)
+        && end.isFailure()
+        && !slot.is(Reason.FAILURE)
+        && progress.isOnTrial(ranks, instance)) {
+      Rejection rejection = new Rejection(instance.member().incarnation(), describe(ranks, end));
+      return move(ranks, slot, Reason.MIGRATE, "back, because it failed: " + end.cause().message())
+          .rejected(Optional.of(rejection));
+    }
+    boolean drained =
+        draft.isDraining(instance.member()) && end.cause().learned() == DetectedBy.REQUEST;
+    if ((moving || drained) && draft.policy.relocates()) {
+      return move(ranks, slot, Reason.MIGRATE, end.cause().message());
+    }
+    return onFailure(ranks, slot, instance, end);
+  }
+
+  /** The replacement is all that is left. If it was being taken back, a later rule replaces it. */
+  private Slot promote(Slot slot) {
+    Change change = slot.change().orElseThrow();
+    draft.durable = true;
+    Change rest =
+        slot.is(Stage.REVERTING)
+            ? Change.of(Reason.MIGRATE, change.message(), slot.version(), 0, draft.now)
+                .replacing(change.after())
+            : change.with(Optional.empty());
+    boolean migrates = slot.is(Stage.MIGRATING) || slot.is(Stage.VERIFYING);
+    return slot.with(change.replacement().orElseThrow())
+        .with(migrates && !change.reason().renews() ? rest.replacing(change.after()) : rest);
+  }
+
+  private Slot move(Ranks ranks, Slot slot, Reason reason, String message) {
+    draft.announce(Kind.MOVING, ranks, message);
+    return slot.with(
+        Change.of(reason, message, slot.version(), 0, draft.now)
+            .replacing(slot.current().incarnation()));
+  }
+
+  private Slot onFailure(Ranks ranks, Slot failed, Instance instance, MeshEvent end) {
+    Slot slot = failed;
+    if (end.isFailure() && isFault(end) && isUpdated(instance)) {
+      progress.failRollout(describe(ranks, end));
+      slot = slot.withVersion(draft.rollout().lastGood());
+    }
+    DetectedBy detected = end.cause().learned();
+    if (draft.policy.covers(end)) {
+      if (draft.policy.restart().scope() == Restart.Scope.ALL) {
+        commonFailure = Optional.of(end);
+      }
+      return restart(ranks, slot, end).orElse(slot.settled(Outcome.GIVEN_UP));
+    }
+    if (draft.policy.persistent() && !isFault(end) && detected != DetectedBy.REQUEST) {
+      return restarting(ranks, slot, "the mesh is persistent");
+    }
+    boolean finished = detected == DetectedBy.SELF && !end.isFailure();
+    return slot.settled(finished ? Outcome.FINISHED : Outcome.FAILED);
+  }
+
+  /** Whether a rolling update that is still running has started {@code instance}. */
+  private boolean isUpdated(Instance instance) {
+    Rollout rollout = draft.rollout();
+    return rollout.isRunning() && !rollout.back() && instance.version() == rollout.target();
+  }
+
+  /** Applies the restart policy; empty if the ranks have reached their limit. */
+  private Optional<Slot> restart(Ranks ranks, Slot slot, MeshEvent end) {
+    Verdict verdict =
+        slot.history()
+            .onFailure(
+                draft.policy.restart(), end.cause().message(), draft.now, draft.observed.jitter());
+    if (!verdict.allowed()) {
+      draft.announce(Kind.GAVE_UP, ranks, verdict.reason());
+      return Optional.empty();
+    }
+    String when =
+        verdict.delay() == 0
+            ? "at once"
+            : "in " + DurationText.spoken(Duration.ofMillis(verdict.delay()));
+    return Optional.of(
+        restarting(ranks, slot, verdict.reason() + ", " + when)
+            .with(verdict.history(), draft.now + verdict.delay()));
+  }
+
+  private Slot restarting(Ranks ranks, Slot slot, String message) {
+    draft.announce(Kind.RESTARTING, ranks, message);
+    long since =
+        slot.change().filter(any -> slot.is(Reason.FAILURE)).map(Change::since).orElse(draft.now);
+    return slot.with(
+        Change.of(Reason.FAILURE, message, slot.version(), 0, since)
+            .replacing(slot.current().incarnation()));
+  }
+
+  // Instances that run, and do not work
+
+  private void apply(Fault fault) {
+    draft.update(
+        fault.ranks(),
+        slot -> !slot.is(Stage.REVERTING),
+        (ranks, slot) -> {
+          boolean isCandidate =
+              slot.candidate()
+                  .filter(next -> next.incarnation() == fault.incarnation())
+                  .isPresent();
+          if (isCandidate && (slot.is(Stage.MIGRATING) || slot.is(Stage.VERIFYING))) {
+            Slot failed = progress.fail(ranks, slot, fault.cause(), Optional.empty());
+            return progress.abandon(ranks, failed, fault.cause());
+          }
+          if (slot.current().incarnation() == fault.incarnation() && isUpdated(slot.current())) {
+            progress.failRollout(fault.cause());
+          }
+          return slot;
+        });
+  }
+}

@@ -1,0 +1,143 @@
+package dev.vertxmesh.reconciler;
+
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What a controller knows about the cluster.
+ *
+ * @param reports what it has learned about instances since the last plan
+ * @param lostNodes the nodes that have left the cluster or lost its quorum
+ * @param noQuorum why nothing may be started; empty if this side of the cluster has quorum
+ * @param takeover what a controller that has taken over cannot know yet
+ * @param hosts for procs, where they may run
+ * @param drains the hosts that are being drained, by name
+ * @param targets for other ranks, where each block belongs
+ * @param check the latest check of the actors on new instances
+ * @param jitter a random number from -1 to 1
+ */
+public record Observed(
+    List<Report> reports,
+    Set<String> lostNodes,
+    Optional<String> noQuorum,
+    Takeover takeover,
+    Hosts hosts,
+    Map<String, Drain> drains,
+    List<Target> targets,
+    Check check,
+    double jitter) {
+
+  /** A state of the instances with that incarnation; {@code end} is there once they terminate. */
+  public record Report(
+      Ranks ranks,
+      Member member,
+      long incarnation,
+      Status status,
+      Optional<MeshEvent> end,
+      Evidence evidence) {}
+
+  /** How much a report proves. */
+  public enum Evidence {
+    /** The member or its host says so. */
+    REPORTED,
+    /** The same, and it is newer than the assignments: an unknown instance really exists. */
+    CURRENT,
+    /** The member has refused the start. */
+    REFUSED,
+    /** The member cannot start anything at present. */
+    UNAVAILABLE,
+    /** The start was not confirmed in time. The instance may run. */
+    UNCONFIRMED,
+    /** The member's node is lost. The instance may run. */
+    LOST
+  }
+
+  /**
+   * Restarts in place are not stored first, so a predecessor may have started instances that the
+   * assignments lack.
+   *
+   * @param unverified the ranks whose members have not answered this controller yet
+   * @param upTo the highest incarnation that a predecessor may have used
+   */
+  public record Takeover(Ranks unverified, long upTo) {}
+
+  /** The hosts that the mesh may use; placement waits for a list that is {@code fresh}. */
+  public record Hosts(List<Host> all, boolean fresh) {
+
+    public static final Hosts UNKNOWN = new Hosts(List.of(), false);
+  }
+
+  /**
+   * One host.
+   *
+   * @param load how many procs it runs
+   * @param accepting whether it answers, and is neither stopping nor being drained
+   * @param drained whether it was drained, and is only a last resort
+   * @param equipped whether it is known to have the class path entries of the mesh
+   * @param readySince since when it takes procs; empty for a host of an earlier release
+   */
+  public record Host(
+      Member member,
+      int load,
+      int capacity,
+      boolean accepting,
+      boolean drained,
+      boolean equipped,
+      Optional<Long> readySince) {}
+
+  /** The request of a host to move its procs away by a time. */
+  public record Drain(String reason, long since, long until, long stopDeadline) {}
+
+  /**
+   * The member on which a block of ranks belongs.
+   *
+   * @param renewedAt as {@link Slot#renewedAt}
+   * @param message why the proc was replaced, or does not run
+   * @param stopDeadlineMs how long actors on an earlier proc may take to stop; 0 for their default
+   */
+  public record Target(
+      Member member, State state, long renewedAt, String message, long stopDeadlineMs) {
+
+    public enum State {
+      /** The proc does not run, and will. */
+      PENDING,
+      READY,
+      /** The proc runs, and the earlier one returns if an actor fails on it. */
+      TRIAL,
+      /** The proc does not run, and is not restarted. */
+      ENDED
+    }
+
+    /** A member that runs, and is never replaced. */
+    public static Target of(Member member) {
+      return new Target(member, State.READY, 0, "", 0);
+    }
+
+    public Target with(State next, String why) {
+      return new Target(member, next, renewedAt, why, stopDeadlineMs);
+    }
+
+    public boolean isUsable() {
+      return state == State.READY || state == State.TRIAL;
+    }
+  }
+
+  /**
+   * A check of the actors on new instances, or of new actors themselves.
+   *
+   * @param at when it began
+   * @param settled the ranks whose actors all run where they belong
+   */
+  public record Check(long at, Ranks settled, List<Fault> faults) {
+
+    public static final Check NONE = new Check(0, Ranks.none(), List.of());
+  }
+
+  /** An instance that runs, but is unhealthy or has lost an actor. */
+  public record Fault(Ranks ranks, long incarnation, String cause) {}
+}

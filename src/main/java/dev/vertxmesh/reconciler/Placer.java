@@ -1,0 +1,251 @@
+package dev.vertxmesh.reconciler;
+
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.reconciler.Assignments.Assignment;
+import dev.vertxmesh.reconciler.Assignments.Exclusion;
+import dev.vertxmesh.reconciler.Change.Reason;
+import dev.vertxmesh.reconciler.Observed.Drain;
+import dev.vertxmesh.reconciler.Observed.Host;
+import dev.vertxmesh.reconciler.Plan.Obstacle;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Chooses hosts for procs: one that can run them, then the one with the fewest ranks of the mesh,
+ * then the one with the lowest load.
+ */
+public final class Placer {
+
+  /** A host gets ranks back once it has taken procs for so long. */
+  private static final long SETTLE_TIME = 10_000;
+
+  /** How often to look for a host while ranks have none. */
+  private static final long RETRY_INTERVAL = 2_000;
+
+  private final Draft draft;
+
+  Placer(Draft draft) {
+    this.draft = draft;
+  }
+
+  /** What the hosts run of one mesh, and what is about to be added. */
+  private static final class Usage {
+    private final Map<String, Integer> ranks = new HashMap<>();
+    private final Map<String, Integer> added = new HashMap<>();
+
+    int ranks(Host host) {
+      return ranks.getOrDefault(host.member().name(), 0);
+    }
+
+    int load(Host host) {
+      return host.load() + added.getOrDefault(host.member().name(), 0);
+    }
+
+    void add(String host, int count, boolean isNew) {
+      ranks.merge(host, count, Integer::sum);
+      added.merge(host, isNew ? count : 0, Integer::sum);
+    }
+
+    Comparator<Host> preference(String home) {
+      return Comparator.comparing((Host host) -> !host.equipped())
+          .thenComparing(Host::drained)
+          .thenComparingInt(this::ranks)
+          .thenComparing(host -> !host.member().name().equals(home))
+          .thenComparingInt(this::load);
+    }
+  }
+
+  /**
+   * Chooses the homes of new blocks of procs.
+   *
+   * @param taken the homes of the blocks that the mesh has
+   * @param distinct whether each block needs a host of its own
+   * @return fewer than {@code count} if the hosts have no room for more
+   */
+  public static List<String> homes(
+      List<Host> hosts, List<String> taken, int count, int blockSize, boolean distinct) {
+    Usage usage = new Usage();
+    taken.forEach(home -> usage.add(home, blockSize, false));
+    List<String> homes = new ArrayList<>();
+    while (homes.size() < count) {
+      Optional<Host> best =
+          hosts.stream()
+              .filter(host -> host.accepting() && usage.load(host) + blockSize <= host.capacity())
+              .filter(host -> !distinct || usage.ranks(host) == 0)
+              .min(usage.preference(""));
+      if (best.isEmpty()) {
+        break;
+      }
+      homes.add(best.get().member().name());
+      usage.add(best.get().member().name(), blockSize, true);
+    }
+    return homes;
+  }
+
+  /**
+   * The host for the next instance of a rank. It stays where it is unless it has a reason to leave.
+   *
+   * @param planned whether the rank still serves, and so can wait for a good host
+   */
+  Optional<Member> place(int rank, Slot slot, boolean planned) {
+    Member present = slot.current().member();
+    boolean leaves = slot.is(Reason.MIGRATE) || slot.is(Reason.REBALANCE);
+    if (!leaves
+        && !slot.is(Reason.SCALE)
+        && present.exists()
+        && !draft.isLost(present)
+        && !draft.isDraining(present)
+        && refusal(present, false, 0).isEmpty()) {
+      return Optional.of(present);
+    }
+    draft.needsHosts = true;
+    String home = draft.desired.shape().homeOf(rank);
+    Usage usage = usage();
+    Optional<Host> chosen;
+    if (slot.is(Reason.SPAWN)) {
+      chosen = hosts().stream().filter(host -> host.member().name().equals(home)).findFirst();
+    } else if (slot.is(Reason.REBALANCE) && planned) {
+      chosen = betterHost(rank, present, usage);
+    } else {
+      chosen = choose(rank, slot, planned, usage);
+    }
+    return chosen
+        .filter(any -> draft.observed.hosts().fresh() || slot.is(Reason.SPAWN))
+        .map(Host::member);
+  }
+
+  private Optional<Host> choose(int rank, Slot slot, boolean planned, Usage usage) {
+    Member present = slot.current().member();
+    String home = draft.desired.shape().homeOf(rank);
+    long since =
+        Optional.ofNullable(draft.observed.drains().get(present.host()))
+            .map(Drain::since)
+            .orElse(0L);
+    List<Host> others =
+        hosts().stream()
+            .filter(host -> host.accepting() && !draft.isDraining(host.member()))
+            .toList();
+    Optional<Host> best =
+        others.stream()
+            .filter(host -> obstacle(host, usage, planned, since).isEmpty())
+            .min(
+                Comparator.comparing((Host host) -> !(slot.is(Reason.SCALE) && isHome(host, home)))
+                    .thenComparing(host -> slot.is(Reason.MIGRATE) && host.member().equals(present))
+                    .thenComparing(host -> refusal(host.member(), true, since).isPresent())
+                    .thenComparing(usage.preference(home)));
+    if (best.isEmpty()) {
+      draft.wakeAt(draft.now + RETRY_INTERVAL);
+      String reasons =
+          others.stream()
+              .flatMap(host -> obstacle(host, usage, planned, since).stream())
+              .distinct()
+              .collect(Collectors.joining("; "));
+      Obstacle obstacle = others.isEmpty() ? Obstacle.NO_HOST : Obstacle.UNSUITABLE;
+      draft.await(
+          Ranks.of(rank),
+          others.isEmpty() ? "no host is available" : "no host can run it: " + reasons,
+          draft.observed.hosts().fresh() ? obstacle : Obstacle.TEMPORARY);
+    }
+    return best;
+  }
+
+  private static boolean isHome(Host host, String home) {
+    return host.member().name().equals(home);
+  }
+
+  private List<Host> hosts() {
+    return draft.observed.hosts().all().stream()
+        .filter(host -> !draft.isLost(host.member()))
+        .toList();
+  }
+
+  private Optional<String> obstacle(Host host, Usage usage, boolean planned, long since) {
+    String name = "host " + host.member().name();
+    if (usage.load(host) >= host.capacity()) {
+      return Optional.of(name + " has no room (mesh.host.max-procs is " + host.capacity() + ")");
+    }
+    return refusal(host.member(), planned, since)
+        .map(reason -> reason.contains(name) ? reason : name + ": " + reason);
+  }
+
+  /** A new drain tries every host again, because somebody may have repaired it. */
+  private Optional<String> refusal(Member host, boolean planned, long since) {
+    return draft.exclusions.stream()
+        .filter(exclusion -> exclusion.node().equals(host.node()) && exclusion.since() >= since)
+        .filter(exclusion -> planned || exclusion.refused())
+        .map(Exclusion::reason)
+        .findFirst();
+  }
+
+  private Usage usage() {
+    Usage usage = new Usage();
+    for (Assignment one : draft.slots()) {
+      Instance latest = one.slot().replacement().orElse(one.slot().current());
+      if (latest.isAlive()) {
+        usage.add(latest.member().name(), one.ranks().size(), latest.status() == Status.NOT_EXIST);
+      }
+    }
+    return usage;
+  }
+
+  // Rebalancing
+
+  /** A rank that was displaced from its home, and whose migration improves the balance. */
+  Optional<Integer> misplaced() {
+    Shape shape = draft.desired.shape();
+    Usage usage = usage();
+    List<Integer> misplaced = new ArrayList<>();
+    for (Assignment one : draft.slots()) {
+      Member present = one.slot().current().member();
+      if (!one.slot().current().isServing()) {
+        continue;
+      }
+      for (int rank : one.ranks().stream().toArray()) {
+        if (shape.spread() || !present.name().equals(shape.homeOf(rank))) {
+          draft.needsHosts = true;
+          betterHost(rank, present, usage)
+              .ifPresent(
+                  host ->
+                      misplaced.add(isHome(host, shape.homeOf(rank)) ? 0 : misplaced.size(), rank));
+        }
+      }
+    }
+    return misplaced.stream().findFirst();
+  }
+
+  /** Nothing is rebalanced while a host of an earlier release is present: its rules apply. */
+  private Optional<Host> betterHost(int rank, Member present, Usage usage) {
+    String home = draft.desired.shape().homeOf(rank);
+    Optional<Host> from =
+        hosts().stream().filter(host -> host.member().equals(present)).findFirst();
+    if (from.isEmpty() || hosts().stream().anyMatch(host -> host.readySince().isEmpty())) {
+      return Optional.empty();
+    }
+    return hosts().stream()
+        .filter(host -> host.accepting() && !host.drained() && host.equipped())
+        .filter(host -> obstacle(host, usage, true, 0).isEmpty())
+        .filter(host -> improves(from.get(), host, isHome(host, home), usage))
+        .filter(this::hasSettled)
+        .min(usage.preference(home));
+  }
+
+  /** A move home may also even out the load of other meshes. It never oscillates. */
+  private static boolean improves(Host from, Host to, boolean isHome, Usage usage) {
+    int surplus = usage.ranks(from) - usage.ranks(to);
+    return surplus > 1 || (isHome && surplus == 1 && usage.load(from) - usage.load(to) > 1);
+  }
+
+  private boolean hasSettled(Host host) {
+    long settled = host.readySince().orElseThrow() + SETTLE_TIME;
+    if (settled > draft.now) {
+      draft.wakeAt(settled);
+    }
+    return settled <= draft.now;
+  }
+}

@@ -1,0 +1,64 @@
+package dev.vertxmesh.reconciler;
+
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import java.util.List;
+
+/**
+ * The result of one reconciliation.
+ *
+ * @param durable whether it must be stored before its steps are sent
+ * @param ends the instances that have terminated; they precede the announcements
+ * @param failures the requests that were abandoned
+ * @param needsHosts whether a decision waits for a fresh list of hosts
+ * @param wakeUp when to reconcile again if nothing is observed; {@link #NEVER} for no time
+ */
+public record Plan(
+    Desired desired,
+    Assignments assignments,
+    boolean durable,
+    List<End> ends,
+    List<Announcement> announcements,
+    List<Failure> failures,
+    List<Waiting> waiting,
+    boolean needsHosts,
+    long wakeUp) {
+
+  public static final long NEVER = Long.MAX_VALUE;
+
+  /** A termination. Subscribers are not notified if it is only a part of a planned change. */
+  public record End(MeshEvent event, Member member, Status before, boolean published) {}
+
+  /** An event of the controller; {@code away} is the downtime of ranks that are back, or -1. */
+  public record Announcement(MeshEvent.Kind kind, Ranks ranks, String message, long away) {}
+
+  /** A scaling or a restart that did not succeed for some ranks. */
+  public record Failure(Change.Reason reason, Ranks ranks, String cause, List<MeshEvent> events) {}
+
+  /** Ranks that cannot reach the desired state now. */
+  public record Waiting(Ranks ranks, String reason, Obstacle obstacle) {}
+
+  public enum Obstacle {
+    /** It passes without anyone's help. */
+    TEMPORARY,
+    /** There is no other host. */
+    NO_HOST,
+    /** There are hosts, and none can run the ranks. */
+    UNSUITABLE
+  }
+
+  /**
+   * The instances to start or to stop. Each step is in every plan until its result is observed, and
+   * may be sent any number of times.
+   */
+  public List<Placed> steps() {
+    return assignments.instances().stream()
+        .filter(
+            placed ->
+                placed.instance().stop().isPresent()
+                    || placed.instance().status() == Status.NOT_EXIST)
+        .toList();
+  }
+}

@@ -1,0 +1,53 @@
+package dev.vertxmesh.reconciler;
+
+import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.Restart;
+
+/**
+ * The rules of a mesh that no request changes.
+ *
+ * @param startFirst whether two instances of a rank may run at the same time
+ * @param resident whether the mesh outlives its controller
+ * @param stopDeadline how long an instance may take to stop, unless a request says otherwise
+ * @param retryDelay how long to avoid a host that has refused a start
+ */
+public record Policy(
+    Kind kind,
+    Restart restart,
+    boolean startFirst,
+    boolean resident,
+    boolean persistent,
+    boolean rebalances,
+    long stopDeadline,
+    long retryDelay) {
+
+  /** What the ranks are. */
+  public enum Kind {
+    PROCS,
+    ACTORS,
+    /** Hosts or procs that the mesh only watches. */
+    EXTERNAL
+  }
+
+  /** Whether ranks start elsewhere when their host leaves. */
+  public boolean relocates() {
+    return restart.isEnabled() || persistent;
+  }
+
+  /** The policy while the mesh is being spawned: a failure then fails the spawn. */
+  public Policy withoutRestarts() {
+    return new Policy(
+        kind, Restart.never(), startFirst, false, false, false, stopDeadline, retryDelay);
+  }
+
+  /** Whether the restart policy applies to {@code end}. An expired lease counts as a failure. */
+  boolean covers(MeshEvent end) {
+    DetectedBy detected = end.cause().learned();
+    return restart.isEnabled()
+        && detected != DetectedBy.REQUEST
+        && (end.isFailure()
+            || detected == DetectedBy.LEASE
+            || restart.when() == Restart.When.ALWAYS);
+  }
+}

@@ -1,0 +1,251 @@
+package dev.vertxmesh.reconciler;
+
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Kind;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.reconciler.Change.Reason;
+import dev.vertxmesh.reconciler.Change.Stage;
+import dev.vertxmesh.reconciler.Observed.Drain;
+import dev.vertxmesh.reconciler.Observed.Target;
+import dev.vertxmesh.reconciler.Plan.Obstacle;
+import dev.vertxmesh.reconciler.Slot.Outcome;
+import dev.vertxmesh.reconciler.Slot.Rejection;
+import dev.vertxmesh.settings.DurationText;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Takes changes whose new instance runs through their stages, or abandons them. */
+final class Progress {
+
+  /** A host on which a migration failed probably lacks something, and each attempt costs a stop. */
+  private static final long AVOID_HOST = Duration.ofMinutes(10).toMillis();
+
+  private final Draft draft;
+
+  /** A check says nothing about a stage that begins after it. */
+  private Ranks checked;
+
+  Progress(Draft draft) {
+    this.draft = draft;
+    this.checked = draft.observed.check().settled();
+  }
+
+  void advance() {
+    if (draft.ranks(slot -> slot.change().isPresent()).isEmpty()) {
+      return;
+    }
+    draft.update(this::isObsolete, this::cancel);
+    draft.update(checked, slot -> slot.is(Stage.REVERTING), this::reverted);
+    draft.update(checked, slot -> slot.is(Stage.MIGRATING), this::verify);
+    draft.update(checked, slot -> slot.is(Stage.VERIFYING) && hasStayedHealthy(slot), this::commit);
+    Set<Long> starting =
+        draft.slots().stream()
+            .flatMap(one -> one.slot().candidate().stream())
+            .filter(Instance::isStarting)
+            .map(Instance::incarnation)
+            .collect(Collectors.toSet());
+    draft.updateEach(draft.all(), slot -> isUp(slot) && carriesActors(slot), this::migrate);
+    // Ranks that were started together are announced together.
+    draft.update(
+        slot ->
+            isUp(slot)
+                && !carriesActors(slot)
+                && (slot.change().orElseThrow().reason().adds()
+                    || !starting.contains(slot.candidate().orElseThrow().incarnation())),
+        this::activate);
+    draft.await(
+        draft.ranks(slot -> slot.is(Stage.MIGRATING) || slot.is(Stage.REVERTING)),
+        "its actors are migrating",
+        Obstacle.TEMPORARY);
+  }
+
+  /** Lets the new instance serve, which has no actors to wait for. */
+  Slot activate(Ranks ranks, Slot slot) {
+    return verify(ranks, takeOver(ranks, slot));
+  }
+
+  static boolean isUp(Slot slot) {
+    return slot.is(Stage.STARTING) && slot.candidate().filter(Instance::isServing).isPresent();
+  }
+
+  /** Whether the change is only complete once the actors of a proc run on the new one. */
+  private boolean carriesActors(Slot slot) {
+    return draft.hasProcs()
+        && (slot.replacement().isPresent() || slot.change().orElseThrow().reason().renews());
+  }
+
+  /** New procs may start at the same time, but their actors move within the budget. */
+  private Slot migrate(Ranks ranks, Slot slot) {
+    int budget = draft.rollout().isRunning() ? draft.rollout().terms().budget() : 1;
+    int used = draft.ranks(one -> one.is(Stage.MIGRATING) || one.is(Stage.REVERTING)).size();
+    if (slot.replacement().isPresent() && used >= budget && !isUrgent(slot)) {
+      return slot;
+    }
+    return enter(ranks, slot, Stage.MIGRATING);
+  }
+
+  /** Once half of a drain's time has passed, the remaining procs move together. */
+  private boolean isUrgent(Slot slot) {
+    Drain drain = draft.observed.drains().get(slot.current().member().host());
+    if (drain == null) {
+      return false;
+    }
+    long halfway = (drain.since() + drain.until()) / 2;
+    if (halfway > draft.now) {
+      draft.wakeAt(halfway);
+    }
+    return halfway <= draft.now;
+  }
+
+  private Slot enter(Ranks ranks, Slot slot, Stage stage) {
+    checked = checked.minus(ranks);
+    return slot.with(slot.change().orElseThrow().at(stage, draft.now));
+  }
+
+  private Slot verify(Ranks ranks, Slot slot) {
+    return slot.is(Reason.UPDATE) && draft.rollout().isGated()
+        ? enter(ranks, slot, Stage.VERIFYING)
+        : commit(ranks, slot);
+  }
+
+  private boolean hasStayedHealthy(Slot slot) {
+    long since = slot.change().orElseThrow().stageSince();
+    return draft.observed.check().at() >= since + draft.rollout().terms().minHealthy();
+  }
+
+  /** Makes the new instance the one that serves, and says so. */
+  private Slot takeOver(Ranks ranks, Slot slot) {
+    Change change = slot.change().orElseThrow();
+    Instance next = slot.candidate().orElseThrow();
+    // A proc shuts down the predecessor of an actor that it has replaced in place.
+    if (slot.replacement().isPresent()
+        && (draft.hasProcs() || !next.member().equals(slot.current().member()))) {
+      Stop stop = Stop.replaced("it was replaced", Starts.deadline(draft, change));
+      draft.retire(ranks, slot.current(), stop);
+    }
+    if (slot.replacement().isPresent()) {
+      draft.durable = true;
+      draft.announce(change.reason().done(), ranks, "the new instance has taken over");
+    } else if (!change.reason().adds()) {
+      long away = draft.now - change.since();
+      String message = "away for " + DurationText.spoken(Duration.ofMillis(away));
+      draft.announce(change.reason().done(), ranks, message, away);
+    }
+    return slot.with(next).with(change.with(Optional.empty()));
+  }
+
+  private Slot commit(Ranks ranks, Slot slot) {
+    Change change = slot.change().orElseThrow();
+    Slot next = carriesActors(slot) ? takeOver(ranks, slot) : slot;
+    if (change.reason() == Reason.UPDATE) {
+      draft.durable = true;
+      next = next.withVersion(change.version());
+    }
+    return (draft.hasProcs() && change.reason().renews() ? next.renewed() : next)
+        .with(next.history(), 0)
+        .rejected(Optional.empty())
+        .settled(Outcome.NONE);
+  }
+
+  // Changes that do not complete
+
+  /** An instance that is still starting is left to finish: its agent may be switching to it. */
+  private boolean isObsolete(Slot slot) {
+    if (slot.change().isEmpty()
+        || slot.is(Stage.REVERTING)
+        || slot.candidate().filter(next -> !next.isServing()).isPresent()) {
+      return false;
+    }
+    Rollout rollout = draft.rollout();
+    return (slot.is(Reason.UPDATE)
+            && !(rollout.isRunning() && rollout.target() == slot.change().get().version()))
+        || (draft.hasProcs()
+            && slot.replacement().filter(next -> draft.isDraining(next.member())).isPresent());
+  }
+
+  private Slot cancel(Ranks ranks, Slot slot) {
+    return abandon(ranks, slot, "the change was cancelled");
+  }
+
+  /** The new instance of a planned change has failed, or its actors have. */
+  Slot fail(Ranks ranks, Slot slot, String cause, Optional<MeshEvent> event) {
+    Instance failed = slot.candidate().orElseThrow();
+    Slot next = slot;
+    switch (slot.change().orElseThrow().reason()) {
+      case UPDATE -> {
+        if (failed.version() == draft.rollout().target()) {
+          failRollout(cause);
+        }
+      }
+      case REQUEST -> {
+        draft.desired = draft.desired.withoutRestarts(ranks);
+        draft.failures.add(new Plan.Failure(Reason.REQUEST, ranks, cause, event.stream().toList()));
+      }
+      case RESTORE -> next = slot.with(slot.history(), draft.now + draft.policy.retryDelay());
+      case MIGRATE, REBALANCE -> {
+        if (draft.hasProcs()) {
+          draft.exclude(failed.member(), cause, AVOID_HOST, false);
+        } else {
+          next = slot.rejected(Optional.of(new Rejection(failed.member().incarnation(), cause)));
+        }
+      }
+      case SPAWN, SCALE, FAILURE -> {}
+    }
+    return next;
+  }
+
+  /** Whether an actor runs on a proc that is taken back if the actor fails. */
+  boolean isOnTrial(Ranks ranks, Instance actor) {
+    return draft
+        .targetOf(ranks)
+        .filter(target -> target.state() == Target.State.TRIAL)
+        .filter(target -> target.member().name().equals(actor.member().name()))
+        .isPresent();
+  }
+
+  /** Halts the rolling update, or rolls it back if its terms say so. */
+  void failRollout(String cause) {
+    Rollout rollout = draft.rollout();
+    if (!rollout.isRunning()) {
+      return;
+    }
+    boolean reverts = rollout.target() != rollout.lastGood() && rollout.terms().reverts();
+    draft.desired =
+        draft.desired.with(
+            reverts ? rollout.revert(cause, draft.lastIncarnation()) : rollout.halt(cause));
+  }
+
+  static void abandonScaling(Draft draft, Ranks ranks, String cause, Optional<MeshEvent> event) {
+    draft.desired = draft.desired.scale(draft.announced);
+    draft.failures.add(new Plan.Failure(Reason.SCALE, ranks, cause, event.stream().toList()));
+    draft.wakeAt(draft.now);
+  }
+
+  /** Gives up a change. The old instance stays if it still serves; otherwise a rule replaces it. */
+  Slot abandon(Ranks ranks, Slot slot, String why) {
+    Change change = slot.change().orElseThrow();
+    draft.durable = true;
+    if (slot.candidate().isEmpty()) {
+      Change restore = Change.of(Reason.RESTORE, why, slot.version(), 0, change.since());
+      return slot.with(restore.replacing(change.after()));
+    }
+    if (slot.replacement().isEmpty() || (!draft.hasProcs() && slot.candidate().get().isServing())) {
+      boolean announced = !draft.hasProcs() && !slot.is(Stage.STARTING);
+      return (announced ? slot : takeOver(ranks, slot)).settled(Outcome.NONE);
+    }
+    Slot failed = slot.with(change.saying(why));
+    return slot.is(Stage.STARTING)
+        ? reverted(ranks, failed)
+        : enter(ranks, failed, Stage.REVERTING);
+  }
+
+  private Slot reverted(Ranks ranks, Slot slot) {
+    Change change = slot.change().orElseThrow();
+    Stop stop = Stop.replaced("the old instance stays", draft.policy.stopDeadline());
+    change.replacement().ifPresent(next -> draft.retire(ranks, next, stop));
+    draft.announce(Kind.MOVED, ranks, "it stays as it was: " + change.message());
+    return slot.settled(Outcome.NONE);
+  }
+}

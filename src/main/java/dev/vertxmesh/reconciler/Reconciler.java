@@ -1,0 +1,345 @@
+package dev.vertxmesh.reconciler;
+
+import dev.vertxmesh.model.MeshEvent.Kind;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Change.Reason;
+import dev.vertxmesh.reconciler.Desired.RestartRequest;
+import dev.vertxmesh.reconciler.Desired.StopRequest;
+import dev.vertxmesh.reconciler.Observed.Drain;
+import dev.vertxmesh.reconciler.Observed.Target;
+import dev.vertxmesh.reconciler.Slot.Outcome;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Decides what each rank needs next. The rules are in the order of their priority: surplus,
+ * stopped, lost or failed, restart requested, displaced, outdated, misplaced. A rank has one {@link
+ * Change} at a time, and a later rule finds its ranks again when that is over.
+ */
+public final class Reconciler {
+
+  /** A requested restart starts so many procs beside their predecessors at a time. */
+  private static final int RESTART_SURGE = 8;
+
+  private final Draft draft;
+  private final Placer placer;
+  private final Starts starts;
+  private final Progress progress;
+
+  private Reconciler(Draft draft) {
+    this.draft = draft;
+    this.placer = new Placer(draft);
+    this.starts = new Starts(draft, placer);
+    this.progress = new Progress(draft);
+  }
+
+  /** Returns the next plan. Changes none of its arguments. */
+  public static Plan reconcile(
+      Policy policy, Desired desired, Assignments assignments, Observed observed, long now) {
+    Draft draft = new Draft(policy, desired, assignments, observed, now);
+    new Reconciler(draft).run();
+    return draft.toPlan();
+  }
+
+  private void run() {
+    stopUnwanted();
+    new Observations(draft, progress).apply();
+    resize();
+    stopUnwanted();
+    progress.advance();
+    draft.update(Slot::isResting, (ranks, slot) -> slot.withVersion(draft.rollout().lastGood()));
+    if (!draft.desired.terminating()) {
+      restartRequested();
+      followProcs();
+      leaveDrainedHosts();
+      dropUnusedVersion();
+      updateOutdated();
+      rebalance();
+      starts.launch();
+      complete();
+    }
+    retireSuperseded();
+  }
+
+  // Surplus and stopped ranks
+
+  /** Clients learn of fewer ranks before those stop, and of more ranks once those run. */
+  private void resize() {
+    Shape shape = draft.desired.shape();
+    if (shape.extent().ranks() > draft.extent.ranks()) {
+      draft.resize(shape.extent());
+    }
+    if (shape.size() < draft.announced.size()) {
+      announce(shape);
+    }
+    draft.update(
+        shape.ranks(),
+        slot -> slot.outcome() == Outcome.REMOVED,
+        (ranks, slot) -> starts.add(slot));
+  }
+
+  private void announce(Shape shape) {
+    draft.announced = shape;
+    draft.durable = true;
+    String message = shape.size() == 0 ? "0 ranks" : shape.size() + " ranks, " + shape.extent();
+    draft.announce(Kind.RESIZED, Ranks.range(0, shape.extent().ranks()), message);
+  }
+
+  private void stopUnwanted() {
+    Stop surplus = Stop.graceful("the mesh was scaled down", draft.policy.stopDeadline());
+    stop(draft.all().minus(draft.desired.shape().ranks()), surplus, Outcome.REMOVED);
+    for (StopRequest request : draft.desired.stops()) {
+      stop(request.ranks(), request.stop(), Outcome.STOPPED);
+    }
+  }
+
+  private void stop(Ranks unwanted, Stop stop, Outcome outcome) {
+    draft.update(
+        unwanted,
+        slot -> slot.outcome() != outcome || slot.current().isAlive(),
+        (ranks, slot) -> {
+          if (slot.isPending() && outcome == Outcome.STOPPED && !draft.desired.terminating()) {
+            draft.announce(Kind.GAVE_UP, ranks, "asked to stop: " + stop.reason());
+          }
+          slot.replacement().ifPresent(next -> draft.retire(ranks, next, stop));
+          return slot.with(slot.current().stopped(stop)).settled(outcome);
+        });
+  }
+
+  // Planned changes
+
+  private void restartRequested() {
+    for (RestartRequest request : draft.desired.restarts()) {
+      // Any other change that is waiting brings a new instance too.
+      Predicate<Slot> idle =
+          slot ->
+              slot.current().incarnation() <= request.upTo()
+                  && slot.isIdle()
+                  && (slot.change().isEmpty() || slot.is(Reason.FAILURE));
+      int surge =
+          draft.hasProcs()
+              ? RESTART_SURGE - draft.ranks(slot -> slot.replacement().isPresent()).size()
+              : Integer.MAX_VALUE;
+      draft.updateEach(
+          withinBudget(request.ranks().intersect(draft.ranks(idle)), surge),
+          idle,
+          (ranks, slot) ->
+              starts.begin(
+                  ranks,
+                  slot,
+                  Change.of(
+                      Reason.REQUEST,
+                      "asked to: " + request.reason(),
+                      slot.version(),
+                      request.stopDeadline(),
+                      draft.now)));
+    }
+  }
+
+  /** Actors move to the proc that replaces theirs. A restarted or updated one also revives them. */
+  private void followProcs() {
+    if (!draft.hasActors()) {
+      return;
+    }
+    draft.update(
+        slot -> slot.isIdle() && !slot.isResting() && slot.current().member().exists(),
+        (ranks, slot) ->
+            draft
+                .targetOf(ranks)
+                .filter(target -> target.isUsable() && isDisplaced(slot, target))
+                .map(target -> starts.begin(ranks, slot, migration(slot, target)))
+                .orElse(slot));
+  }
+
+  private static boolean isDisplaced(Slot slot, Target target) {
+    Member member = slot.current().member();
+    return slot.current().isServing()
+        ? !member.name().equals(target.member().name())
+        : (slot.hasFailed() || slot.is(Reason.FAILURE))
+            && member.incarnation() < target.renewedAt();
+  }
+
+  private Change migration(Slot slot, Target target) {
+    String message = target.message().isEmpty() ? "its proc was replaced" : target.message();
+    return Change.of(Reason.MIGRATE, message, slot.version(), target.stopDeadlineMs(), draft.now);
+  }
+
+  private void leaveDrainedHosts() {
+    if (!draft.hasProcs() || !draft.policy.relocates() || draft.observed.drains().isEmpty()) {
+      return;
+    }
+    draft.updateEach(
+        draft.all(),
+        slot ->
+            slot.change().isEmpty()
+                && slot.current().isServing()
+                && draft.isDraining(slot.current().member()),
+        (ranks, slot) -> {
+          String host = slot.current().member().host();
+          Drain drain = draft.observed.drains().get(host);
+          String message = host + ": " + drain.reason();
+          return starts.begin(
+              ranks,
+              slot,
+              Change.of(Reason.MIGRATE, message, slot.version(), drain.stopDeadline(), draft.now));
+        });
+  }
+
+  /** An update that has halted before any rank kept its version leaves nothing half done. */
+  private void dropUnusedVersion() {
+    Rollout rollout = draft.rollout();
+    if (rollout.state() == Rollout.State.HALTED
+        && rollout.target() != rollout.lastGood()
+        && draft.ranks(slot -> slot.version() == rollout.target()).isEmpty()) {
+      draft.desired =
+          draft.desired.with(rollout.revert(rollout.failure(), draft.lastIncarnation()));
+    }
+  }
+
+  private void updateOutdated() {
+    Rollout rollout = draft.rollout();
+    if (rollout.isRunning()) {
+      int unavailable = draft.ranks(slot -> slot.change().isPresent()).size();
+      Ranks idle = draft.ranks(slot -> slot.isIdle() && !slot.is(Reason.UPDATE));
+      replace(outdated().intersect(idle), unavailable, Reason.UPDATE);
+    }
+    Ranks astray = draft.ranks(slot -> slot.change().isEmpty() && isAstray(slot));
+    if (!astray.isEmpty()) {
+      int unavailable =
+          draft.ranks(slot -> slot.is(Reason.UPDATE) || slot.is(Reason.RESTORE)).size();
+      replace(rollout.isRunning() ? astray.minus(outdated()) : astray, unavailable, Reason.RESTORE);
+    }
+  }
+
+  private void replace(Ranks candidates, int unavailable, Reason reason) {
+    Rollout.Terms terms = draft.rollout().terms();
+    draft.updateEach(
+        withinBudget(candidates, terms.budget() - unavailable),
+        slot -> true,
+        (ranks, slot) -> {
+          boolean forward = reason == Reason.UPDATE;
+          return starts.begin(
+              ranks,
+              slot,
+              Change.of(
+                  reason,
+                  forward && draft.rollout().failure().isEmpty() ? terms.reason() : "rollback",
+                  forward ? draft.rollout().target() : slot.version(),
+                  terms.stopDeadline(),
+                  draft.now));
+        });
+  }
+
+  /** All of {@code candidates} that are down already, and as many others as the budget leaves. */
+  private Ranks withinBudget(Ranks candidates, int budget) {
+    Ranks serving = candidates.intersect(draft.ranks(slot -> slot.current().isServing()));
+    Ranks failed = candidates.intersect(draft.ranks(Slot::hasFailed));
+    int room = Math.max(0, budget - failed.size());
+    return serving.size() <= room
+        ? candidates
+        : candidates.minus(serving).union(Ranks.of(serving.stream().limit(room).toArray()));
+  }
+
+  /** The ranks that the rolling update has yet to start. Actors without a proc cannot be. */
+  private Ranks outdated() {
+    Rollout rollout = draft.rollout();
+    Ranks.Builder outdated = Ranks.builder();
+    for (Assignments.Assignment one : draft.slots()) {
+      Slot slot = one.slot();
+      boolean due =
+          slot.version() != rollout.target()
+              || (slot.hasFailed() && slot.current().incarnation() <= rollout.upTo());
+      if (due && !slot.isResting() && !(slot.hasFailed() && hasNoProc(one.ranks()))) {
+        outdated.addAll(one.ranks());
+      }
+    }
+    return outdated.build();
+  }
+
+  private boolean hasNoProc(Ranks ranks) {
+    return draft.targetOf(ranks).filter(target -> target.state() == Target.State.ENDED).isPresent();
+  }
+
+  /** Whether it runs a version that an update did not complete for it. */
+  private static boolean isAstray(Slot slot) {
+    return slot.current().isServing() && slot.current().version() != slot.version();
+  }
+
+  /** Moves one proc at a time, and only while nothing else happens. */
+  private void rebalance() {
+    if (draft.hasProcs()
+        && draft.policy.rebalances()
+        && draft.policy.relocates()
+        && draft.observed.drains().isEmpty()
+        && !draft.rollout().isRunning()
+        && draft.leftoverRanks(leftover -> !draft.isLost(leftover.member())).isEmpty()
+        && draft.ranks(slot -> slot.change().isPresent()).isEmpty()) {
+      placer
+          .misplaced()
+          .ifPresent(
+              rank ->
+                  draft.update(
+                      Ranks.of(rank),
+                      slot -> true,
+                      (ranks, slot) ->
+                          starts.begin(
+                              ranks,
+                              slot,
+                              Change.of(
+                                  Reason.REBALANCE, "rebalancing", slot.version(), 0, draft.now))));
+    }
+  }
+
+  // Requests that are fulfilled
+
+  private void complete() {
+    for (RestartRequest request : draft.desired.restarts()) {
+      Ranks restarted =
+          draft.ranks(
+              slot -> slot.current().incarnation() > request.upTo() && !slot.is(Reason.REQUEST));
+      draft.desired = draft.desired.withoutRestarts(request.ranks().intersect(restarted));
+    }
+    if (draft.rollout().isRunning() && outdated().isEmpty() && !isUpdating()) {
+      int version = draft.rollout().target();
+      draft.desired = draft.desired.with(draft.rollout().complete());
+      draft.update(slot -> true, (ranks, slot) -> slot.withVersion(version));
+    }
+    Shape shape = draft.desired.shape();
+    if (!shape.equals(draft.announced) && draft.ranks(slot -> slot.is(Reason.SCALE)).isEmpty()) {
+      announce(shape);
+    }
+    if (!shape.extent().equals(draft.extent)
+        && shape.ranks().containsAll(draft.ranks(slot -> slot.current().isAlive()))) {
+      draft.resize(shape.extent());
+    }
+  }
+
+  private boolean isUpdating() {
+    return !draft
+        .ranks(slot -> slot.is(Reason.UPDATE) || slot.is(Reason.RESTORE) || isAstray(slot))
+        .isEmpty();
+  }
+
+  /** An instance on a lost node is reinstated if it returns, unless its rank has moved on. */
+  private void retireSuperseded() {
+    for (Placed leftover : draft.leftovers.stream().toList()) {
+      Instance instance = leftover.instance();
+      if (instance.stop().isPresent()) {
+        continue;
+      }
+      Ranks kept =
+          draft
+              .ranks(slot -> Observations.mayReinstate(draft.policy, slot, instance))
+              .intersect(leftover.ranks());
+      if (!kept.equals(leftover.ranks())) {
+        draft.leftovers.remove(leftover);
+        Optional.of(kept)
+            .filter(ranks -> !ranks.isEmpty())
+            .ifPresent(ranks -> draft.leftovers.add(new Placed(ranks, instance)));
+        Stop stop = Stop.replaced("its host was lost", draft.policy.stopDeadline());
+        draft.retire(leftover.ranks().minus(kept), instance, stop);
+      }
+    }
+  }
+}

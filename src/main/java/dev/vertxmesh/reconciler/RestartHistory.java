@@ -1,0 +1,62 @@
+package dev.vertxmesh.reconciler;
+
+import dev.vertxmesh.model.Restart;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The recent restarts of a rank: whether it gets another one, and after which back-off. Time spent
+ * in back-off does not count, so a rank that keeps failing reaches its limit.
+ *
+ * @param restarts their times, without the back-off before them; only the last if there is no limit
+ * @param delayed the sum of the back-offs
+ */
+public record RestartHistory(
+    List<Long> restarts, long delayed, int consecutive, String firstCause) {
+
+  static final RestartHistory NONE = new RestartHistory(List.of(), 0, 0, "");
+
+  private static final long SECOND_DELAY = 1_000;
+  private static final long LONGEST_DELAY = 60_000;
+  private static final int MOST_DOUBLINGS = 16;
+  private static final double SPREAD = 0.2;
+
+  /** The decision about one failure, with its reason for people. */
+  record Verdict(boolean allowed, RestartHistory history, long delay, String reason) {}
+
+  /** Judges a failure. {@code jitter}, from -1 to 1, spreads the restarts of several meshes. */
+  Verdict onFailure(Restart policy, String cause, long now, double jitter) {
+    long active = now - delayed;
+    List<Long> recent =
+        restarts.stream().filter(time -> active - time <= policy.window().toMillis()).toList();
+    String first = recent.isEmpty() ? cause : firstCause;
+    if (recent.size() >= policy.most()) {
+      String reason =
+          "after %s restarts within the limit of %s; the cause: %s%s"
+              .formatted(
+                  recent.size(),
+                  policy.limit(),
+                  first,
+                  first.equals(cause) ? "" : "; the last cause: " + cause);
+      return new Verdict(false, NONE, 0, reason);
+    }
+    int attempt = recent.isEmpty() ? 1 : consecutive + 1;
+    long delay = delay(attempt, jitter);
+    List<Long> all =
+        policy.isForever()
+            ? List.of(active)
+            : Stream.concat(recent.stream(), Stream.of(active)).toList();
+    String count =
+        policy.isForever() ? String.valueOf(attempt) : all.size() + " of at most " + policy.limit();
+    return new Verdict(
+        true, new RestartHistory(all, delayed + delay, attempt, first), delay, "restart " + count);
+  }
+
+  private static long delay(int attempt, double jitter) {
+    if (attempt == 1) {
+      return 0;
+    }
+    long delay = Math.min(LONGEST_DELAY, SECOND_DELAY << Math.min(attempt - 2, MOST_DOUBLINGS));
+    return delay + Math.round(delay * SPREAD * jitter);
+  }
+}

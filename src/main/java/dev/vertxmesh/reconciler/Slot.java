@@ -1,0 +1,138 @@
+package dev.vertxmesh.reconciler;
+
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.reconciler.Change.Reason;
+import dev.vertxmesh.reconciler.Change.Stage;
+import java.util.Optional;
+
+/**
+ * What is assigned to a rank.
+ *
+ * @param version in which it is restarted
+ * @param current the instance that serves it, or the last one that did
+ * @param notBefore the earliest time for its next start
+ * @param renewedAt for a proc, its last incarnation that was started by a restart request or an
+ *     update
+ * @param rejection for an actor, the proc on which it did not run when it migrated
+ */
+public record Slot(
+    int version,
+    Instance current,
+    Outcome outcome,
+    Optional<Change> change,
+    RestartHistory history,
+    long notBefore,
+    long renewedAt,
+    Optional<Rejection> rejection) {
+
+  /** Why a rank is not running. */
+  public enum Outcome {
+    /** It is running, or will be. */
+    NONE,
+    /** It is outside the mesh's shape. */
+    REMOVED,
+    /** A request has stopped it. */
+    STOPPED,
+    /** It has stopped by itself, without a failure. */
+    FINISHED,
+    /** It has terminated, and no policy restarts it. */
+    FAILED,
+    /** It has reached its restart limit, or its proc does not return. */
+    GIVEN_UP
+  }
+
+  /** A failure on the proc with that incarnation. */
+  public record Rejection(long proc, String cause) {}
+
+  /** A rank without a history, and without a change in progress. */
+  public static Slot of(int version, Instance current, Outcome outcome) {
+    return new Slot(
+        version, current, outcome, Optional.empty(), RestartHistory.NONE, 0, 0, Optional.empty());
+  }
+
+  /** The status that users see: a rank is initializing from the moment that it is asked for. */
+  public Status status() {
+    boolean first = current.incarnation() == 0 && change.isPresent();
+    return first || current.status() == Status.NOT_EXIST ? Status.INITIALIZING : current.status();
+  }
+
+  public Optional<Instance> replacement() {
+    return change.flatMap(Change::replacement);
+  }
+
+  /** The new instance of the change in progress, once it has been started. */
+  public Optional<Instance> candidate() {
+    return change.flatMap(
+        one ->
+            one.replacement()
+                .or(() -> Optional.of(current).filter(own -> own.incarnation() > one.after())));
+  }
+
+  /** Whether it does not serve now, and will. */
+  public boolean isPending() {
+    return change.isPresent() && !current.isServing();
+  }
+
+  /** Whether it is meant not to run. */
+  public boolean isResting() {
+    return outcome == Outcome.REMOVED || outcome == Outcome.STOPPED || outcome == Outcome.FINISHED;
+  }
+
+  /** Whether it is meant to run, and stays down until somebody asks. */
+  public boolean hasFailed() {
+    return outcome == Outcome.FAILED || outcome == Outcome.GIVEN_UP;
+  }
+
+  public boolean is(Reason reason) {
+    return change.isPresent() && change.get().reason() == reason;
+  }
+
+  public boolean is(Stage stage) {
+    return change.isPresent() && change.get().stage() == stage;
+  }
+
+  /** Whether another change may begin: a new instance is never abandoned while it starts. */
+  boolean isIdle() {
+    return change.isEmpty()
+        || (!current.isAlive() && candidate().isEmpty() && !change.get().reason().adds());
+  }
+
+  Slot with(Instance next) {
+    return new Slot(version, next, outcome, change, history, notBefore, renewedAt, rejection);
+  }
+
+  Slot with(Change next) {
+    return new Slot(
+        version,
+        current,
+        Outcome.NONE,
+        Optional.of(next),
+        history,
+        notBefore,
+        renewedAt,
+        rejection);
+  }
+
+  /** Without a change in progress. */
+  Slot settled(Outcome next) {
+    return new Slot(
+        version, current, next, Optional.empty(), history, notBefore, renewedAt, rejection);
+  }
+
+  Slot withVersion(int next) {
+    return new Slot(next, current, outcome, change, history, notBefore, renewedAt, rejection);
+  }
+
+  Slot with(RestartHistory next, long earliest) {
+    return new Slot(version, current, outcome, change, next, earliest, renewedAt, rejection);
+  }
+
+  Slot renewed() {
+    return new Slot(
+        version, current, outcome, change, history, notBefore, current.incarnation(), rejection);
+  }
+
+  Slot rejected(Optional<Rejection> next) {
+    return new Slot(version, current, outcome, change, history, notBefore, renewedAt, next);
+  }
+}

@@ -1,0 +1,207 @@
+package dev.vertxmesh.reconciler;
+
+import dev.vertxmesh.model.MeshEvent.Kind;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Restart;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Change.Reason;
+import dev.vertxmesh.reconciler.Observed.Target;
+import dev.vertxmesh.reconciler.Plan.Obstacle;
+import dev.vertxmesh.reconciler.Slot.Outcome;
+import java.util.Optional;
+
+/**
+ * Begins changes, and starts their new instances: beside the old ones if they may overlap, and
+ * otherwise once no earlier instance can be running.
+ */
+final class Starts {
+
+  private final Draft draft;
+  private final Placer placer;
+
+  Starts(Draft draft, Placer placer) {
+    this.draft = draft;
+    this.placer = placer;
+  }
+
+  /** A new rank gets the last good version, also during a rolling update. */
+  Slot add(Slot removed) {
+    int version = draft.rollout().lastGood();
+    return Slot.of(version, removed.current(), Outcome.NONE)
+        .with(
+            Change.of(Reason.SCALE, "", version, 0, draft.now)
+                .replacing(removed.current().incarnation()));
+  }
+
+  /** Begins a planned change. A rank that serves is left alone until it has a place to go. */
+  Slot begin(Ranks ranks, Slot slot, Change planned) {
+    Instance current = slot.current();
+    Change change = planned.replacing(current.incarnation());
+    if (!mayAct(ranks)) {
+      return slot;
+    }
+    Slot next = slot.with(change);
+    if (current.isServing()) {
+      if (slot.notBefore() > draft.now) {
+        draft.wakeAt(slot.notBefore());
+        return slot;
+      }
+      Optional<Member> member = place(ranks, next, true);
+      if (member.isEmpty() || isOccupied(ranks, member.get())) {
+        return slot;
+      }
+      if (overlaps(slot, member.get())) {
+        next = next.with(change.with(Optional.of(draft.start(member.get(), change.version()))));
+      }
+    }
+    draft.durable = true;
+    draft.announce(change.reason().begun(), ranks, change.message());
+    return change.reason().renews() || !current.isServing()
+        ? next.with(RestartHistory.NONE, 0)
+        : next;
+  }
+
+  /** An actor that cannot start beside its predecessor gets one more attempt without it. */
+  private boolean overlaps(Slot slot, Member member) {
+    return draft.hasProcs() || (draft.policy.startFirst() && !isRejectedBy(slot, member));
+  }
+
+  private static boolean isRejectedBy(Slot slot, Member proc) {
+    return slot.rejection().filter(rejection -> rejection.proc() == proc.incarnation()).isPresent();
+  }
+
+  private boolean mayAct(Ranks ranks) {
+    Optional<String> obstacle =
+        draft
+            .observed
+            .noQuorum()
+            .or(
+                () ->
+                    Optional.of("its agent has not answered since the controller failed over")
+                        .filter(why -> draft.observed.takeover().unverified().intersects(ranks)));
+    obstacle.ifPresent(why -> draft.await(ranks, why, Obstacle.TEMPORARY));
+    return obstacle.isEmpty();
+  }
+
+  /** Stops the old instances of changes that do not overlap, and starts the new ones. */
+  void launch() {
+    draft.update(
+        slot -> isWaiting(slot) && slot.current().isAlive() && slot.current().stop().isEmpty(),
+        (ranks, slot) -> {
+          Change change = slot.change().orElseThrow();
+          String reason = change.reason().begun() == Kind.MOVING ? "it moves" : "it is restarted";
+          draft.durable = true;
+          return slot.with(slot.current().stopped(Stop.replaced(reason, deadline(draft, change))));
+        });
+    Ranks due = draft.ranks(slot -> isWaiting(slot) && !slot.current().isAlive());
+    if (due.isEmpty() || isLockStepped()) {
+      return;
+    }
+    for (Placed leftover : draft.leftovers) {
+      Ranks blocked = due.intersect(leftover.ranks());
+      if (!blocked.isEmpty() && blocks(leftover.instance())) {
+        draft.await(blocked, mayStillRun(leftover.instance().member()), Obstacle.TEMPORARY);
+        draft.update(blocked, slot -> true, this::giveUpWithoutProc);
+        due = due.minus(blocked);
+      }
+    }
+    draft.updateEach(due, Starts::isWaiting, this::start);
+  }
+
+  static long deadline(Draft draft, Change change) {
+    return change.stopDeadline() > 0 ? change.stopDeadline() : draft.policy.stopDeadline();
+  }
+
+  private static boolean isWaiting(Slot slot) {
+    return slot.is(Change.Stage.STARTING) && slot.candidate().isEmpty();
+  }
+
+  /** Ranks that are restarted together all stop before the first one starts. */
+  private boolean isLockStepped() {
+    return draft.policy.restart().scope() == Restart.Scope.ALL
+        && !draft
+            .ranks(slot -> slot.is(Reason.FAILURE) && isWaiting(slot) && slot.current().isAlive())
+            .isEmpty();
+  }
+
+  /** A proc that is shutting down has no actors left; one on a lost host may have. */
+  private boolean blocks(Instance leftover) {
+    if (draft.isLost(leftover.member())) {
+      return !draft.policy.startFirst();
+    }
+    return leftover.stop().isEmpty() || (draft.hasActors() && !draft.policy.startFirst());
+  }
+
+  private String mayStillRun(Member member) {
+    return draft.isLost(member) && !member.host().isEmpty()
+        ? "host " + member.host() + " is lost, and the old instance may run until its lease expires"
+        : "the old instance on " + member.name() + " has not stopped";
+  }
+
+  /** A proc runs one instance of a rank at a time. */
+  private boolean isOccupied(Ranks ranks, Member member) {
+    boolean occupied =
+        draft.hasActors()
+            && draft.leftoverRanks(leftover -> leftover.member().equals(member)).intersects(ranks);
+    if (occupied) {
+      draft.await(ranks, mayStillRun(member), Obstacle.TEMPORARY);
+    }
+    return occupied;
+  }
+
+  private Slot start(Ranks ranks, Slot waiting) {
+    Slot slot = giveUpWithoutProc(ranks, waiting);
+    if (slot.change().isEmpty() || !mayAct(ranks)) {
+      return slot;
+    }
+    if (slot.notBefore() > draft.now) {
+      draft.wakeAt(slot.notBefore());
+      draft.await(ranks, "back-off: " + slot.change().get().message(), Obstacle.TEMPORARY);
+      return slot;
+    }
+    Optional<Member> member = place(ranks, slot, false);
+    if (member.isEmpty() || isOccupied(ranks, member.get())) {
+      return slot;
+    }
+    Change change = slot.change().get();
+    int version = change.reason() == Reason.UPDATE ? change.version() : slot.version();
+    Instance current = slot.current();
+    draft.durable |= !member.get().equals(current.member()) || version != current.version();
+    return slot.with(draft.start(member.get(), version)).rejected(Optional.empty());
+  }
+
+  private Slot giveUpWithoutProc(Ranks ranks, Slot slot) {
+    Optional<Target> ended =
+        draft.targetOf(ranks).filter(target -> target.state() == Target.State.ENDED);
+    if (ended.isEmpty() || slot.is(Reason.SPAWN)) {
+      return slot;
+    }
+    if (slot.is(Reason.SCALE)) {
+      Progress.abandonScaling(draft, ranks, ended.get().message(), Optional.empty());
+      return slot.settled(Outcome.REMOVED);
+    }
+    draft.announce(Kind.GAVE_UP, ranks, ended.get().message());
+    draft.desired = draft.desired.withoutRestarts(ranks);
+    return slot.settled(Outcome.GIVEN_UP);
+  }
+
+  /** Where the next instance runs; if nowhere yet, the draft has the reason. */
+  private Optional<Member> place(Ranks ranks, Slot slot, boolean planned) {
+    if (draft.hasProcs()) {
+      return placer.place(ranks.first(), slot, planned);
+    }
+    Optional<Target> target = draft.targetOf(ranks);
+    if (target.isPresent() && slot.is(Reason.SPAWN)) {
+      return target.map(Target::member);
+    }
+    if (target.filter(one -> one.isUsable() && !draft.isLost(one.member())).isEmpty()) {
+      draft.await(ranks, "its proc does not run yet", Obstacle.TEMPORARY);
+      return Optional.empty();
+    }
+    if (target.get().state() == Target.State.TRIAL && isRejectedBy(slot, target.get().member())) {
+      draft.await(ranks, slot.rejection().orElseThrow().cause(), Obstacle.TEMPORARY);
+      return Optional.empty();
+    }
+    return target.map(Target::member);
+  }
+}

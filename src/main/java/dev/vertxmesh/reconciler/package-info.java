@@ -1,0 +1,13 @@
+/**
+ * Decides where and in which version each rank runs.
+ *
+ * <p>{@link dev.vertxmesh.reconciler.Reconciler#reconcile} compares the {@link
+ * dev.vertxmesh.reconciler.Desired} state with the {@link dev.vertxmesh.reconciler.Assignments} and
+ * what was {@link dev.vertxmesh.reconciler.Observed}, and returns a {@link
+ * dev.vertxmesh.reconciler.Plan}. It is a pure function, so a controller that takes over continues
+ * from the stored values. Times are milliseconds on a clock that the controllers of a mesh pass on.
+ *
+ * <p><b>Not API</b>: it may change with any version. The records that controllers store are a
+ * persistent format.
+ */
+package dev.vertxmesh.reconciler;
