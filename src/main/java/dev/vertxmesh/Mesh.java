@@ -5,6 +5,7 @@ import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.DumpThreads;
+import dev.vertxmesh.protocol.AgentMessages.LeaveHost;
 import dev.vertxmesh.protocol.AgentMessages.StopAll;
 import dev.vertxmesh.protocol.AgentMessages.ThreadDump;
 import dev.vertxmesh.protocol.ErrorCode;
@@ -226,7 +227,11 @@ public final class Mesh implements Shareable {
                 Action.STOP_HOST,
                 new StopAll(reason, deadline),
                 HostStopped.class,
-                deadline.plus(terminate).plus(DRAIN_GRACE)));
+                deadline
+                    .multipliedBy(2)
+                    .plus(LeaveHost.START_ALLOWANCE)
+                    .plus(terminate)
+                    .plus(DRAIN_GRACE)));
   }
 
   /**

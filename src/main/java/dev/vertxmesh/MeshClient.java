@@ -15,6 +15,7 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.registry.ControllerClient;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Membership;
@@ -338,8 +339,8 @@ final class MeshClient {
   }
 
   private Future<MeshRecord> spawnResident(SpawnMesh request) {
-    return eventBus
-        .ask(Addresses.spawn(), Action.SPAWN_MESH, request, MeshState.class, RESIDENT_SPAWN_TIMEOUT)
+    return new ControllerClient(vertx)
+        .spawn(request, RESIDENT_SPAWN_TIMEOUT)
         .compose(spawned -> registry.meshes().get(request.mesh()))
         .map(found -> found.orElseThrow(() -> new MeshException("it ended at once")));
   }

@@ -1,10 +1,13 @@
 package dev.vertxmesh;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.lang.conditions.ArchConditions.callMethod;
+import static com.tngtech.archunit.lang.conditions.ArchConditions.never;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -23,8 +26,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.Temporal;
+import java.util.Date;
 import java.util.Map;
+import java.util.Timer;
 import java.util.TreeMap;
+import java.util.UUID;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
@@ -36,6 +43,7 @@ class HouseTest {
 
   private static final String ROOT = "dev.vertxmesh";
   private static final String[] JDK_ONLY = {ROOT + ".model..", ROOT + ".settings.."};
+  private static final String RECONCILER = ROOT + ".reconciler..";
   private static final String DECISIONS =
       "dev\\.vertxmesh\\.(proc|host|controller|subscription|agent)\\.[^$]*(States|Policy|Leases|Log)(\\$.*)?";
   private static final Path SOURCES = Path.of("src/main/java");
@@ -142,6 +150,30 @@ class HouseTest {
           .should()
           .onlyDependOnClassesThat(resideInAPackage("java..").or(resideInAnyPackage(JDK_ONLY)))
           .as("model and settings import the JDK only");
+
+  @ArchTest
+  static final ArchRule THE_RECONCILER_IS_PURE =
+      classes()
+          .that()
+          .resideInAPackage(RECONCILER)
+          .should()
+          .onlyDependOnClassesThat(
+              resideInAnyPackage(
+                      RECONCILER,
+                      "java.lang",
+                      "java.lang.invoke",
+                      "java.util",
+                      "java.util.function",
+                      "java.util.stream")
+                  .or(resideInAnyPackage(JDK_ONLY))
+                  .or(belongToAnyOf(Duration.class))
+                  .and(
+                      not(
+                          belongToAnyOf(
+                              System.class, Thread.class, Timer.class, Date.class, UUID.class)))
+                  .and(not(assignableTo(RandomGenerator.class))))
+          .andShould(never(callMethod(Math.class, "random")))
+          .as("the reconciler uses model, settings and the JDK, and no clock, randomness or log");
 
   @ArchTest
   static final ArchRule DECISIONS_READ_NO_CLOCK =

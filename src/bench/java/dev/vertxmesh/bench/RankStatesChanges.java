@@ -1,11 +1,12 @@
 package dev.vertxmesh.bench;
 
-import dev.vertxmesh.controller.RankStates;
 import dev.vertxmesh.model.RankReport;
-import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.proc.ActorStates;
+import dev.vertxmesh.reconciler.Assignments;
+import dev.vertxmesh.reconciler.Assignments.Assignment;
+import dev.vertxmesh.reconciler.Observed.Report;
 import java.util.List;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Param;
@@ -14,9 +15,8 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * The change of one rank of 1,000,000, from the state that reports it to the ranks that changed;
- * the next rank at each call, in the worst orders. After each rank has changed once, all change
- * back.
+ * The change of one rank of 1,000,000, from the state that reports it to the next assignments; the
+ * next rank at each call, in the worst orders. After each rank has changed once, all change back.
  */
 @State(Scope.Benchmark)
 public class RankStatesChanges {
@@ -27,17 +27,17 @@ public class RankStatesChanges {
   private int next;
   private int pass;
   private final byte[] bytes = new byte[RankStatesSamples.RANKS];
-  private RankStates health;
+  private final List<Assignment> procs = RankStatesSamples.healthy(RankStatesSamples.PROCS).slots();
+  private Assignments health;
   private ActorStates actors;
 
   /** All run; every second one, or half of them, has changed once. */
   @Setup
   public void prepare() {
     ranks = order.order(RankStatesSamples.RANKS);
-    health = RankStatesSamples.healthy();
     actors = new ActorStates(0, RankStatesSamples.RANKS, 1);
     Ranks half = RankStatesSamples.firstHalf(ranks);
-    health.apply(half, state(0));
+    health = RankStatesSamples.stopping(half);
     actors.move(half, Status.RUNNING);
     next = RankStatesSamples.RANKS / 2;
     pass = 0;
@@ -55,10 +55,6 @@ public class RankStatesChanges {
     return pass % 2 == 0 ? Status.STOPPING : Status.RUNNING;
   }
 
-  private static ResourceState state(int pass) {
-    return ResourceState.of(status(pass), 1, 2L + pass);
-  }
-
   /** The floor: one byte a rank. */
   @Benchmark
   public boolean floor() {
@@ -69,10 +65,14 @@ public class RankStatesChanges {
     return changed;
   }
 
-  /** The ledger of a controller. */
+  /** The assignments of a controller: one reconciliation. */
   @Benchmark
-  public Ranks health() {
-    return health.apply(Ranks.of(advance()), state(pass));
+  public Assignments health() {
+    int rank = advance();
+    Assignment proc = procs.get(rank / (RankStatesSamples.RANKS / procs.size()));
+    Report report = RankStatesSamples.report(proc, Ranks.of(rank), status(pass));
+    health = RankStatesSamples.apply(health, List.of(report));
+    return health;
   }
 
   /** The ledger of a proc, and the report of that one rank. */

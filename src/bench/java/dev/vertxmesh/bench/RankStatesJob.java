@@ -53,7 +53,7 @@ final class RankStatesJob implements Job {
     int large = run.size(4, 20);
     double ranks = RankStatesSamples.RANKS;
     double bytes = heapOf(() -> new byte[RankStatesSamples.RANKS], large);
-    double healthy = heapOf(RankStatesSamples::healthy, small);
+    double healthy = heapOf(() -> RankStatesSamples.healthy(RankStatesSamples.PROCS), small);
     double alternating = heapOf(RankStatesSamples::alternating, large);
     run.figure(Goal.J8_HEALTHY, "heap of a ledger, healthy", healthy, "B", small, bytes);
     run.figure(

@@ -1,14 +1,15 @@
 package dev.vertxmesh.bench;
 
-import dev.vertxmesh.controller.RankStates;
 import dev.vertxmesh.model.RankReport;
-import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.proc.ActorStates;
+import dev.vertxmesh.reconciler.Assignments;
+import dev.vertxmesh.reconciler.Assignments.Assignment;
+import dev.vertxmesh.reconciler.Observed.Report;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
@@ -21,14 +22,14 @@ public class RankStatesReports {
   private final Ranks changed = RankStatesSamples.everySecondRun();
   private final Ranks others = Ranks.range(0, RankStatesSamples.RANKS).minus(changed);
   private final byte[] bytes = new byte[RankStatesSamples.RANKS];
-  private RankStates health;
+  private Assignments health;
   private ActorStates actors;
   private int pass;
 
   /** Every second run of 1,000 has changed. */
   @Setup
   public void prepare() {
-    health = RankStatesSamples.healthy();
+    health = RankStatesSamples.healthy(1);
     actors = new ActorStates(0, RankStatesSamples.RANKS, 1);
     actors.move(changed, Status.RUNNING);
     takenIn();
@@ -52,8 +53,10 @@ public class RankStatesReports {
 
   /** The statuses of all ranks, as a controller answers them. */
   @Benchmark
-  public Map<Ranks, Status> written() {
-    return health.statuses();
+  public List<Ranks> written() {
+    return Arrays.stream(Status.values())
+        .map(status -> health.ranks(slot -> slot.status() == status))
+        .toList();
   }
 
   /** The states of all ranks, as a proc reports them. */
@@ -82,13 +85,14 @@ public class RankStatesReports {
 
   /** Each of 1,000 runs changes: half of them to one state, half to another. */
   @Benchmark
-  public int takenIn() {
+  public Assignments takenIn() {
     pass++;
-    return apply(changed, pass % 2 == 0 ? Status.STOPPING : Status.RUNNING)
-        + apply(others, pass % 2 == 0 ? Status.RUNNING : Status.STOPPING);
-  }
-
-  private int apply(Ranks ranks, Status status) {
-    return health.apply(ranks, ResourceState.of(status, 1, 2L + pass)).size();
+    Assignment proc = health.slots().get(0);
+    List<Report> reports =
+        List.of(
+            RankStatesSamples.report(proc, pass % 2 == 0 ? changed : others, Status.STOPPING),
+            RankStatesSamples.report(proc, pass % 2 == 0 ? others : changed, Status.RUNNING));
+    health = RankStatesSamples.apply(health, reports);
+    return health;
   }
 }

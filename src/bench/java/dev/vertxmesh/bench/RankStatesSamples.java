@@ -1,9 +1,26 @@
 package dev.vertxmesh.bench;
 
-import dev.vertxmesh.controller.RankStates;
-import dev.vertxmesh.model.RankReport.ResourceState;
+import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.reconciler.Assignments;
+import dev.vertxmesh.reconciler.Assignments.Assignment;
+import dev.vertxmesh.reconciler.Desired;
+import dev.vertxmesh.reconciler.Instance;
+import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.reconciler.Observed;
+import dev.vertxmesh.reconciler.Observed.Evidence;
+import dev.vertxmesh.reconciler.Observed.Report;
+import dev.vertxmesh.reconciler.Policy;
+import dev.vertxmesh.reconciler.Reconciler;
+import dev.vertxmesh.reconciler.Shape;
+import dev.vertxmesh.reconciler.Slot;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /** Ledgers and meshes of values at the size of the targets. */
 final class RankStatesSamples {
@@ -12,27 +29,65 @@ final class RankStatesSamples {
   static final int RUNS = 1_000;
 
   /** The procs of a large mesh: each reports its ranks by itself. */
-  private static final int PROCS = 37;
+  static final int PROCS = 40;
+
+  /** Only in a mesh that is watched may a status go back, so that it can change again and again. */
+  private static final Policy POLICY =
+      new Policy(Policy.Kind.EXTERNAL, Restart.never(), false, false, false, false, 0, 0);
+
+  private static final Shape SHAPE =
+      new Shape(Extent.of("actors", RANKS), RANKS, RANKS, List.of(), false, "");
+  private static final Desired DESIRED = Desired.of(SHAPE);
 
   private RankStatesSamples() {}
 
-  /** All run, as each of the procs reported. */
-  static RankStates healthy() {
-    RankStates ledger = new RankStates(RANKS);
-    for (int proc = 0; proc < PROCS; proc++) {
-      int first = (int) ((long) RANKS * proc / PROCS);
-      int end = (int) ((long) RANKS * (proc + 1) / PROCS);
-      ledger.apply(Ranks.range(first, end), ResourceState.of(Status.RUNNING, 1, 2));
+  /** All run, on so many procs. */
+  static Assignments healthy(int procs) {
+    List<Assignment> slots = new ArrayList<>();
+    for (int proc = 0; proc < procs; proc++) {
+      Member member = new Member("workers." + proc, "host", "node", proc, 1);
+      Instance instance = new Instance(member, 1, 1, Status.RUNNING, Optional.empty());
+      Ranks ranks = Ranks.range(RANKS / procs * proc, RANKS / procs * (proc + 1));
+      slots.add(new Assignment(ranks, Slot.of(1, instance, Slot.Outcome.NONE)));
     }
-    return ledger;
+    return Assignments.adopted(SHAPE, slots, Ranks.none(), 1);
   }
 
   /** Every second rank has another state than its neighbours. */
-  static RankStates alternating() {
-    RankStates ledger = healthy();
-    ledger.apply(
-        firstHalf(ChangeOrder.ALTERNATING.order(RANKS)), ResourceState.of(Status.STOPPING, 1, 3));
-    return ledger;
+  static Assignments alternating() {
+    return stopping(firstHalf(ChangeOrder.ALTERNATING.order(RANKS)));
+  }
+
+  /** All run, except those that their procs have reported as stopping. */
+  static Assignments stopping(Ranks ranks) {
+    Assignments healthy = healthy(PROCS);
+    return apply(
+        healthy,
+        healthy.slots().stream()
+            .map(one -> report(one, one.ranks().intersect(ranks), Status.STOPPING))
+            .toList());
+  }
+
+  /** What the proc of {@code assignment} reports about some of its ranks. */
+  static Report report(Assignment assignment, Ranks ranks, Status status) {
+    Member proc = assignment.slot().current().member();
+    return new Report(ranks, proc, 1, status, Optional.empty(), Evidence.REPORTED);
+  }
+
+  /** One reconciliation with these reports. */
+  static Assignments apply(Assignments assignments, List<Report> reports) {
+    Observed observed =
+        new Observed(
+            reports,
+            Set.of(),
+            Optional.empty(),
+            new Observed.Takeover(Ranks.none(), 0),
+            Observed.Hosts.UNKNOWN,
+            Map.of(),
+            List.of(),
+            Observed.Check.NONE,
+            0);
+    return Reconciler.reconcile(POLICY, DESIRED, assignments, observed, 0).assignments();
   }
 
   /** The first half of an order, as a set. */

@@ -2,33 +2,39 @@ package dev.vertxmesh.controller;
 
 import dev.vertxmesh.agent.LocalHealth;
 import dev.vertxmesh.agent.LocalHealthMonitor;
-import dev.vertxmesh.controller.RankStates.Update;
-import dev.vertxmesh.controller.RestartPolicy.Decision;
-import dev.vertxmesh.model.Cause.DetectedBy;
-import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.controller.Poller.PollRequest;
 import dev.vertxmesh.model.MeshEvent.Kind;
-import dev.vertxmesh.model.MeshEvent.Next;
+import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Notice;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.reconciler.Assignments;
+import dev.vertxmesh.reconciler.Assignments.Assignment;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Desired;
+import dev.vertxmesh.reconciler.Plan;
+import dev.vertxmesh.reconciler.Policy;
+import dev.vertxmesh.reconciler.Rollout;
+import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.reconciler.Slot.Outcome;
+import dev.vertxmesh.reconciler.Stop;
 import dev.vertxmesh.registry.Quorum;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
-import java.time.Instant;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.event.Level;
 
-/**
- * A mesh whose name is claimed: what happens to its ranks, what follows from that, and who hears of
- * it. Belongs to the context of its controller.
- */
+/** A mesh whose name is claimed: its parts, and its phases. Belongs to its controller's context. */
 final class ControlledMesh implements Poller.Listener {
 
   enum Phase {
@@ -47,16 +53,14 @@ final class ControlledMesh implements Poller.Listener {
   final MeshStrategy strategy;
   final MeshRegistration registration;
   final LocalHealthMonitor health;
-  final RankStates states;
-  final MeshStrength strength = new MeshStrength();
   final EventPublisher publisher;
   final OwnerNotifier owner;
+  final RankEvents events;
   final Poller poller;
-  final RankStopper stopper;
+  final LostNodes lost;
+  final PlanRunner runner;
+  final HealthGate gate;
   final StartupBarrier barrier;
-  final Restarter restarter;
-  final Roller roller;
-  final Resizer resizer;
   final RankFinder finder;
   final Succession succession;
 
@@ -66,6 +70,13 @@ final class ControlledMesh implements Poller.Listener {
   private Phase phase;
   private boolean up;
   private boolean suspended;
+  private long stopTimer = Scheduler.NO_TIMER;
+
+  /**
+   * Whether all ranks of a resident mesh are down, and some were given up. To its users it has
+   * ended, but it stays, so that a restart or an update can revive it.
+   */
+  private boolean exhausted;
 
   /**
    * Nothing is watched yet.
@@ -77,6 +88,7 @@ final class ControlledMesh implements Poller.Listener {
       ControllerContext scope,
       MeshStrategy strategy,
       MeshRegistration registration,
+      SavedMesh.State state,
       Phase phase,
       Consumer<String> onSuperseded) {
     this.scope = scope;
@@ -84,6 +96,7 @@ final class ControlledMesh implements Poller.Listener {
     this.registration = registration;
     this.phase = phase;
     this.up = phase == Phase.RUNNING;
+    this.exhausted = state.exhausted();
     this.onSuperseded = onSuperseded;
     this.health =
         new LocalHealthMonitor(
@@ -91,22 +104,36 @@ final class ControlledMesh implements Poller.Listener {
             "controller of " + scope.mesh(),
             scope.healthLimits(),
             this::onHealth);
-    this.states = new RankStates(strategy.placement().ranks());
     this.publisher = new EventPublisher(scope, health);
     this.owner =
         new OwnerNotifier(scope, health, () -> stop("owner gone", strategy.stopDeadline()));
+    this.events = new RankEvents(this);
     this.poller = new Poller(scope, health, this::polls, this);
-    this.stopper = new RankStopper(this);
+    this.lost = new LostNodes(this);
+    this.runner = new PlanRunner(this, state.plan());
+    this.gate = new HealthGate(this, state.baselines());
     this.barrier = new StartupBarrier(this);
-    this.restarter = new Restarter(this);
-    this.roller = new Roller(this);
-    this.resizer = new Resizer(this);
     this.finder = new RankFinder(this);
-    this.succession = new Succession(this);
+    this.succession = new Succession(this, state.revision());
+    strategy.attach(this);
   }
 
   Phase phase() {
     return phase;
+  }
+
+  /** Whether the spawn has succeeded. */
+  boolean isUp() {
+    return up;
+  }
+
+  boolean isExhausted() {
+    return exhausted;
+  }
+
+  /** The specification of the desired version and shape. */
+  SpawnMesh spec() {
+    return runner.versions().spec(runner.desired());
   }
 
   /** Completes once it has ended, and the registry has that. */
@@ -116,7 +143,6 @@ final class ControlledMesh implements Poller.Listener {
 
   void watch() {
     nodes = Optional.of(new NodeMonitor(this));
-    measure();
     health.start();
   }
 
@@ -127,227 +153,125 @@ final class ControlledMesh implements Poller.Listener {
     owner.start();
   }
 
-  // What happens to ranks
-
-  /** In a turn of its own, so that the caller can prepare for the answer. */
-  void takeLater(List<Update> updates) {
-    if (!updates.isEmpty()) {
-      scope.scheduler().execute(() -> take(updates));
-    }
+  /** Writes the registry entry if it has changed. */
+  Future<Void> register() {
+    return registration.write(exhausted ? Phase.ENDED : phase, runner.assignments().announced());
   }
 
-  void take(List<Update> updates) {
-    boolean changed = false;
-    try {
-      for (Update update : updates) {
-        changed |= take(update);
+  // Plans
+
+  void onPlan(Plan plan, Assignments before, Rollout rollout) {
+    boolean changed = !plan.assignments().equals(before);
+    if (exhausted && phase == Phase.RUNNING && !isIdle()) {
+      exhausted = false;
+      publisher.log().reopen();
+      publisher.logPhase(Phase.ENDED.text(), phase.text(), "its ranks start again");
+    }
+    events.publish(plan, before, rollout);
+    if (changed) {
+      measure();
+      if (up
+          && (plan.durable()
+              || !plan.announcements().isEmpty()
+              || scope.spec().kind() == MeshKind.PROCS)) {
+        register();
       }
-    } finally {
-      if (changed) {
-        onChange();
-      }
     }
-  }
-
-  private boolean take(Update update) {
-    Optional<MeshEvent> event = update.state().event();
-    if (event.filter(MeshEvent::isWarning).isPresent()) {
-      warn(event.get(), states.alive(update.ranks()));
-      return false;
-    }
-    Ranks changed = states.take(update);
-    if (changed.isEmpty()) {
-      return false;
-    }
-    update
-        .end(() -> strategy.subject(changed.first()), Instant.now())
-        .ifPresent(
-            end ->
-                onEnd(
-                    new MeshEvent(scope.mesh(), changed, end)
-                        .ofIncarnation(states.latestIncarnation(changed))));
-    return true;
-  }
-
-  private void warn(MeshEvent event, Ranks alive) {
-    if (up && phase != Phase.ENDED && !alive.isEmpty()) {
-      MeshEvent warning = new MeshEvent(scope.mesh(), alive, event);
-      Notice notice = publisher.publish(warning);
-      if (warning.kind() == Kind.THREW) {
-        scope.meters().escaped(alive.size());
-        owner.send(notice);
-      }
-      publisher.logLater(Level.WARN, warning.toString());
-    }
-  }
-
-  /** What follows is decided first, so that the event of the end says it. */
-  private void onEnd(MeshEvent end) {
-    Decision decision = phase == Phase.RUNNING ? restarter.decide(end) : Decision.NOTHING;
-    Ranks coming = end.ranks().intersect(restarter.pending());
-    Ranks over = end.ranks().minus(coming);
-    if (!coming.isEmpty() && end.cause().learned() != DetectedBy.REQUEST) {
-      tell(end.withRanks(coming).followedBy(Next.RESTARTING));
-    }
-    if (!over.isEmpty()) {
-      tell(end.withRanks(over).followedBy(Next.FINAL));
-    }
-    if (end.isFailure()) {
-      scope.meters().failed(end.cause().learned(), end.ranks().size());
-    }
-    strength.onEnd(end);
-    publisher.logEnd(end, states.before(), isStopped());
-    restarter.carryOut(decision);
-  }
-
-  /** Whether all of it was asked to stop. */
-  private boolean isStopped() {
-    return publisher.log().stop().isPresent();
-  }
-
-  /**
-   * Subscribers get the event, and the owner unless it asked for the end; while the whole mesh
-   * stops, only failures are events, and before it is up none.
-   */
-  private void tell(MeshEvent end) {
-    if (phase == Phase.ENDED || (isStopped() && !end.isFailure())) {
-      return;
-    }
-    if (!up) {
-      publisher.log().record(end, scope.now());
-      return;
-    }
-    Notice notice = publisher.publish(end);
-    if (!isStopped() && !strength.isStoppedByOwner(end.ranks())) {
-      owner.send(notice);
-    }
-  }
-
-  /** The registry has the agents of ranks that run again before anybody looks for them there. */
-  void announce(Kind kind, Status status, Ranks ranks, String message) {
-    if (kind == Kind.RESTARTED || kind == Kind.MOVED) {
-      registration.write(Phase.RUNNING);
-    }
-    if (kind == Kind.GAVE_UP) {
-      strength.onGivenUp(ranks);
-    }
-    String what = kind.name().toLowerCase(Locale.ROOT).replace('_', ' ');
-    publisher.logLater(Level.INFO, ranks.named() + ": " + what + ": " + message);
-    long life = kind == Kind.MOVED ? states.latestIncarnation(ranks) : 0;
-    owner.send(publisher.announce(kind, status, ranks, life, message));
-  }
-
-  /** Ranks have another state, have moved, or will not run any more. */
-  void onChange() {
-    measure();
-    succession.changed();
-    restarter.onChange();
-    stopper.onChange();
     finder.onChange();
-    if (phase == Phase.STARTING) {
+    if (changed && phase == Phase.STARTING) {
       barrier.onChange();
-    } else {
-      endIfOver();
     }
   }
 
   void measure() {
-    scope.meters().ranks(states::count);
-    scope.meters().outOfReach(states.unreachable().size());
-    scope
-        .meters()
-        .strength(
-            isStopped() ? 0 : strength.desired(states), isStopped() ? 0 : strength.givenUp(states));
+    Assignments assignments = runner.assignments();
+    Map<Status, Integer> counts = new EnumMap<>(Status.class);
+    int desired = 0;
+    int givenUp = 0;
+    for (Assignment one : assignments.slots()) {
+      Slot slot = one.slot();
+      int size = one.ranks().size();
+      counts.merge(slot.status(), size, Integer::sum);
+      desired += slot.isResting() && !slot.current().isAlive() ? 0 : size;
+      givenUp += slot.outcome() == Outcome.GIVEN_UP ? size : 0;
+    }
+    boolean stopped = publisher.log().stop().isPresent();
+    scope.meters().ranks(status -> counts.getOrDefault(status, 0));
+    scope.meters().outOfReach(events.unreachable().size());
+    scope.meters().strength(stopped ? 0 : desired, stopped ? 0 : givenUp);
   }
 
-  // Whether agents answer
+  // Agents and nodes
 
-  /**
-   * Whether nothing may be started now. The other side of a cut may go on with this mesh, and start
-   * its ranks there: those here end with their lease.
-   */
-  boolean isSuspended() {
-    Quorum majority = scope.node().quorum();
-    boolean now = scope.resident() && restarter.isEnabled() && !majority.holds();
-    if (now != suspended) {
-      suspended = now;
+  /** Why nothing may be started: the other side of a partition may take this mesh over. */
+  Optional<String> noQuorum() {
+    Quorum quorum = scope.node().quorum();
+    return !scope.resident() || quorum.holds()
+        ? Optional.empty()
+        : Optional.of("no quorum: " + quorum.reason());
+  }
+
+  /** Without quorum the leases of ranks that the other side may restart have to expire. */
+  private boolean isSuspended() {
+    Policy policy = runner.policy();
+    Optional<String> reason = noQuorum().filter(any -> policy.relocates() && !policy.startFirst());
+    if (reason.isPresent() != suspended) {
+      suspended = reason.isPresent();
       publisher.logLater(
           Level.WARN,
-          now
-              ? "suspended: " + majority.reason() + "; others may go on with it, so leases run out"
-              : "no longer suspended");
+          reason
+              .map(why -> "suspended, and its leases expire: " + why)
+              .orElse("no longer suspended"));
     }
-    if (now) {
-      strategy.outvoted();
-    }
-    return now;
+    return suspended;
   }
 
-  private List<Poller.PollRequest> polls() {
-    return isSuspended()
-        ? List.of()
-        : strategy.polls().stream()
-            .filter(
-                poll -> !states.ranksThat(poll.ranks(), status -> isPolled(poll, status)).isEmpty())
-            .toList();
-  }
-
-  private static boolean isPolled(Poller.PollRequest poll, Status status) {
-    return poll.states()
-        ? !status.isTerminated()
-        : status == Status.RUNNING || status == Status.STOPPING;
+  private List<PollRequest> polls() {
+    return isSuspended() ? List.of() : strategy.polls();
   }
 
   @Override
   public void onRound(Duration late) {
     if (!late.isZero()) {
-      strategy.frozen(late);
+      lost.frozen(late);
     }
-    if (phase != Phase.STARTING) {
+    if (phase != Phase.STARTING && !exhausted) {
       publisher.heartbeat();
     }
-    nodes.ifPresent(NodeMonitor::askThoseInDoubt);
-    restarter.startThoseDue();
+    nodes.ifPresent(NodeMonitor::onRound);
+    strategy.onRound();
+    runner.run();
   }
 
   @Override
-  public Ranks ended(Poller.PollRequest request) {
-    return request.mesh().equals(scope.mesh())
-        ? request.ranks().minus(states.alive(request.ranks()))
-        : Ranks.none();
-  }
-
-  /** While ranks start, an agent that does not know them may not have received its request yet. */
-  @Override
-  public void onStates(Poller.PollRequest request, StateReport report) {
-    if (report.known() || (phase != Phase.STARTING && !restarter.isStarting(request.ranks()))) {
-      take(strategy.read(report));
+  public Ranks ended(PollRequest request) {
+    if (!request.mesh().equals(scope.mesh())) {
+      return Ranks.none();
     }
-  }
-
-  @Override
-  public void onUnreachable(Poller.PollRequest request, Throwable failure) {
-    String message = "cannot reach " + request.agent() + ": " + EventBusClient.describe(failure);
-    Ranks lost = request.decides() ? states.lose(request.ranks()) : Ranks.none();
-    publisher.logLater(Level.WARN, request.ranks().named() + ": " + message);
-    if (!lost.isEmpty() && phase != Phase.ENDED) {
-      measure();
-      publisher.announce(Kind.OUT_OF_REACH, Status.UNKNOWN, lost, message);
-    }
+    return runner
+        .assignments()
+        .ranks(
+            slot ->
+                !slot.current().isAlive()
+                    && slot.change().isEmpty()
+                    && strategy.addressOf(slot.current().member()).equals(request.address()))
+        .minus(request.ranks());
   }
 
   @Override
-  public void onReachable(Poller.PollRequest request) {
-    if (phase == Phase.ENDED) {
-      return;
-    }
-    Ranks found = request.decides() ? states.find(request.ranks()) : Ranks.none();
-    if (!found.isEmpty()) {
-      String message = request.agent() + " answers again";
-      measure();
-      publisher.logLater(Level.INFO, found.named() + ": " + message);
-      publisher.announce(Kind.BACK_IN_REACH, Status.RUNNING, found, message);
-    }
+  public Consumer<StateReport> reader(PollRequest request) {
+    ReportReader.Poll poll = new ReportReader.Poll(runner.assignments(), runner.terminations());
+    return report -> strategy.read(report, Optional.of(poll));
+  }
+
+  @Override
+  public void onUnreachable(PollRequest request, Throwable failure) {
+    events.onUnreachable(request, failure);
+  }
+
+  @Override
+  public void onReachable(PollRequest request) {
+    events.onReachable(request);
   }
 
   @Override
@@ -356,7 +280,7 @@ final class ControlledMesh implements Poller.Listener {
   }
 
   private void onHealth(LocalHealth.Change change, String reason) {
-    if (up && phase != Phase.ENDED) {
+    if (up && phase != Phase.ENDED && !exhausted) {
       boolean degraded = change == LocalHealth.Change.DEGRADED;
       publisher.announce(
           degraded ? Kind.OBSERVER_DEGRADED : Kind.OBSERVER_RECOVERED,
@@ -368,52 +292,75 @@ final class ControlledMesh implements Poller.Listener {
 
   void onNodeEnded(String node) {
     publisher.nodeEnded(node);
-    take(strategy.nodeEnded(node));
+    if (strategy.nodes().anyMatch(node::equals)) {
+      lost.add(node);
+      runner.run();
+    }
   }
 
   // Its end
 
   Future<Void> stop(String reason, Duration deadline) {
-    return stop(reason, deadline, true, stopper.stop(reason, deadline));
+    return stop(new Stop(reason, deadline.toMillis(), false, false), true);
   }
 
   /**
    * Completes once it has ended. A second stop completes when the first has ended the mesh, or
    * after its own deadline.
    */
-  Future<Void> stop(String reason, Duration deadline, boolean byOwner, RankStopper.Method method) {
+  Future<Void> stop(Stop stop, boolean byOwner) {
+    Duration deadline = Duration.ofMillis(stop.deadline());
     if (phase == Phase.ENDED) {
       return Future.succeededFuture();
     }
     if (phase == Phase.STOPPING) {
+      runner.terminate(stop, byOwner);
       return scope.scheduler().within(deadline, "the stop", ended()).otherwiseEmpty();
     }
     poller.discardPending();
-    restarter.close();
-    announceStop(reason, byOwner);
+    announceStop(stop.reason(), byOwner);
+    giveUpAfter(deadline);
+    register();
+    barrier.fail(
+        ErrorCode.CONFLICT.because("'" + scope.mesh() + "' was stopped: " + stop.reason()));
+    runner.terminate(stop, byOwner);
     measure();
-    stopper.giveUpAfter(deadline, this::giveUp);
-    registration.write(Phase.STOPPING);
-    succession.write();
-    stopper.end(strategy.placement().all(), method);
-    barrier.fail(ErrorCode.CONFLICT.because("'" + scope.mesh() + "' was stopped: " + reason));
-    endIfOver();
     return ended();
   }
 
   private void announceStop(String reason, boolean byOwner) {
     publisher.logPhase(phase.text(), Phase.STOPPING.text(), reason);
     phase = Phase.STOPPING;
-    Notice notice = publisher.announce(Kind.STOPPED, Status.STOPPED, Ranks.none(), reason);
-    if (!byOwner) {
-      owner.send(notice);
+    if (!exhausted) {
+      Notice notice = publisher.announce(Kind.STOPPED, Status.STOPPED, Ranks.none(), reason);
+      if (!byOwner) {
+        owner.send(notice);
+      }
     }
   }
 
-  private void giveUp() {
-    String left = states.alive().named() + " did not end in time";
-    publisher.logLater(Level.WARN, left + "; their lease ends them");
-    end(left);
+  /** Waits longer if this node is late itself. */
+  private void giveUpAfter(Duration deadline) {
+    stopTimer =
+        scope.after(
+            deadline,
+            () -> {
+              if (!health.mayJudge()) {
+                giveUpAfter(health.limits().hold());
+                return;
+              }
+              String left = alive().named() + " did not end in time";
+              publisher.logLater(Level.WARN, left + "; their lease stops them");
+              end(left);
+            });
+  }
+
+  /** The ranks that may have a running instance on a node that is not lost. */
+  Ranks alive() {
+    return runner.assignments().instances().stream()
+        .filter(placed -> !lost.contains(placed.instance().member()))
+        .map(Placed::ranks)
+        .reduce(Ranks.none(), Ranks::union);
   }
 
   /** A later controller has spawned a mesh of this name. */
@@ -423,18 +370,54 @@ final class ControlledMesh implements Poller.Listener {
     end("a newer controller holds the mesh");
   }
 
-  /** Another host goes on with it: whoever waits is to ask there. */
+  /** Another host takes over: whoever waits is to ask there. */
   void leave() {
     phase = Phase.ENDED;
     Throwable elsewhere =
-        ErrorCode.STALE_EPOCH.because("another host goes on with mesh " + scope.mesh());
-    stopper.refer(elsewhere);
+        ErrorCode.STALE_EPOCH.because("another host takes over mesh " + scope.mesh());
+    runner.refer(elsewhere);
     finder.refer(elsewhere);
   }
 
-  private void endIfOver() {
-    if (states.isAllTerminated() && !restarter.isPending()) {
-      end("every rank has ended");
+  /** Whether nothing runs, and nothing will unless somebody asks. */
+  private boolean isIdle() {
+    Desired desired = runner.desired();
+    Assignments assignments = runner.assignments();
+    return !assignments.anyMatch(slot -> slot.current().isAlive() || slot.change().isPresent())
+        && assignments.leftovers().stream()
+            .map(Placed::instance)
+            .allMatch(one -> one.stop().isPresent() && lost.contains(one.member()))
+        && (desired.terminating()
+            || (desired.restarts().isEmpty()
+                && !desired.rollout().isRunning()
+                && desired.shape().size() > 0
+                && !runner.isEditing()));
+  }
+
+  void endIfOver() {
+    if (phase == Phase.STARTING || !isIdle()) {
+      return;
+    }
+    String message = "every rank has ended";
+    boolean revivable =
+        scope.resident()
+            && phase == Phase.RUNNING
+            && !strategy.isOrphaned()
+            && runner.assignments().anyMatch(slot -> slot.outcome() == Outcome.GIVEN_UP);
+    if (!revivable) {
+      end(message);
+    } else if (!exhausted) {
+      announceEnd(message);
+      exhausted = true;
+      register();
+      succession.write();
+    }
+  }
+
+  private void announceEnd(String message) {
+    if (!exhausted) {
+      publisher.logPhase(phase.text(), Phase.ENDED.text(), message);
+      publisher.announce(Kind.ENDED, Status.STOPPED, Ranks.none(), message);
     }
   }
 
@@ -442,25 +425,26 @@ final class ControlledMesh implements Poller.Listener {
     if (phase == Phase.ENDED) {
       return;
     }
-    publisher.logPhase(phase.text(), Phase.ENDED.text(), message);
-    publisher.announce(Kind.ENDED, Status.STOPPED, Ranks.none(), message);
+    announceEnd(message);
     phase = Phase.ENDED;
     stopParts();
     owner.meshEnded();
-    Future.join(registration.write(Phase.ENDED), succession.remove())
-        .onComplete(done -> ended.tryComplete());
+    Future.join(register(), succession.remove()).onComplete(done -> ended.tryComplete());
   }
 
   private void stopParts() {
+    scope.scheduler().cancel(stopTimer);
     poller.stop();
     health.stop();
-    stopper.close();
-    restarter.close();
+    lost.close();
+    strategy.close();
+    runner.close();
     finder.close();
   }
 
-  /** Its controller ends, whether the mesh has ended or not. */
+  /** Its controller stops, whether the mesh has ended or not. */
   void close() {
+    phase = Phase.ENDED;
     ended.tryComplete();
     nodes.ifPresent(NodeMonitor::close);
     barrier.close();

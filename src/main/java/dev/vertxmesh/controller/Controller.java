@@ -2,29 +2,31 @@ package dev.vertxmesh.controller;
 
 import dev.vertxmesh.agent.RegistrationKeeper;
 import dev.vertxmesh.controller.ControlledMesh.Phase;
-import dev.vertxmesh.controller.Placement.Member;
 import dev.vertxmesh.controller.Subscribers.Subscriber;
 import dev.vertxmesh.model.MeshEvent;
-import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Ranks;
-import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.Term;
+import dev.vertxmesh.reconciler.Shape;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +36,11 @@ import org.slf4j.event.Level;
 final class Controller {
 
   private static final Logger LOG = LoggerFactory.getLogger(MeshController.class);
+
+  /** A host that has just started gets its quorum within this time. */
+  private static final Duration QUORUM_PATIENCE = Duration.ofSeconds(10);
+
+  private static final Duration QUORUM_INTERVAL = Duration.ofMillis(100);
 
   private final ControllerNode node;
   private final ControllerContext.Order order;
@@ -82,52 +89,74 @@ final class Controller {
       return takeOver(order, predecessor.get());
     }
     InternalNames.requireMesh(order.spec().mesh());
-    return node.registry()
-        .nextEpoch()
+    return awaitQuorum(QUORUM_PATIENCE)
+        .compose(quorum -> node.registry().nextEpoch())
         .compose(
             epoch -> {
               ControllerContext scope = ControllerContext.of(node, order, new Term(epoch, 0));
               MeshStrategy strategy = MeshStrategy.of(scope);
-              return strategy.place().compose(placed -> claim(scope, strategy));
+              return strategy.findShape().compose(shape -> claim(scope, strategy, shape));
             })
         .compose(claimed -> consumer.open())
-        .compose(open -> startRanks())
+        .compose(open -> mesh.strategy.begin())
+        .compose(begun -> startRanks())
         .recover(failure -> close().transform(closed -> Future.failedFuture(failure)));
   }
 
-  private Future<Void> claim(ControllerContext scope, MeshStrategy strategy) {
-    MeshRegistration claim = new MeshRegistration(scope, strategy, Instant.now());
-    return claim.claim().onSuccess(ours -> begin(scope, strategy, claim, Phase.STARTING));
+  /** The other side of a partition may have a mesh of this name, which the later one would end. */
+  private Future<Void> awaitQuorum(Duration patience) {
+    Quorum quorum = node.quorum();
+    if (!order.resident() || quorum.holds()) {
+      return Future.succeededFuture();
+    }
+    if (patience.isNegative()) {
+      return Future.failedFuture(
+          ErrorCode.UNAVAILABLE.because(
+              "cannot spawn '%s': no quorum, %s".formatted(order.spec().mesh(), quorum.reason())));
+    }
+    Promise<Void> later = Promise.promise();
+    node.scheduler().after(QUORUM_INTERVAL, later::complete);
+    return later
+        .future()
+        .compose(due -> quorum.review())
+        .compose(reviewed -> awaitQuorum(patience.minus(QUORUM_INTERVAL)));
   }
 
-  private void begin(
-      ControllerContext scope, MeshStrategy strategy, MeshRegistration claim, Phase phase) {
-    mesh = new ControlledMesh(scope.counted(), strategy, claim, phase, this::onSuperseded);
+  private Future<Void> claim(ControllerContext scope, MeshStrategy strategy, Shape shape) {
+    strategy.lookup.requireAllowed(shape.extent());
+    MeshRegistration claim = new MeshRegistration(scope, strategy, shape, Instant.now());
+    SavedMesh.State state =
+        new SavedMesh.State(
+            0, PlanRunner.Saved.of(order.spec(), shape), strategy.save(), List.of(), false);
+    return claim.claim().map(ours -> begin(scope, strategy, claim, state, Phase.STARTING));
+  }
+
+  private Void begin(
+      ControllerContext scope,
+      MeshStrategy strategy,
+      MeshRegistration claim,
+      SavedMesh.State state,
+      Phase phase) {
+    mesh = new ControlledMesh(scope.counted(), strategy, claim, state, phase, this::onSuperseded);
     requests = new MeshRequests(mesh);
     consumer = requests.consumer().on(Action.RETIRE, MeshQuery.class, this::onRetire);
+    return null;
   }
 
   /** On failure nothing of the mesh is left, as far as its agents can be reached. */
   private Future<Void> startRanks() {
-    Placement placement = mesh.strategy.placement();
-    mesh.publisher.logPhase(
-        "none", Phase.STARTING.text(), "it starts its ranks, " + placement.ranks());
-    mesh.states.apply(
-        placement.all(), ResourceState.of(Status.INITIALIZING, MeshStrategy.FIRST_INCARNATION, 0));
+    int ranks = mesh.runner.assignments().extent().ranks();
+    mesh.publisher.logPhase("none", Phase.STARTING.text(), "it starts its ranks, " + ranks);
     mesh.watch();
     mesh.poller.start();
     StartupBarrier barrier = mesh.barrier;
     mesh.strategy.prepare().onSuccess(ready -> barrier.prepared()).onFailure(barrier::fail);
-    for (Member member : placement.members()) {
-      mesh.strategy
-          .launch(member, placement.ranksOf(member), MeshStrategy.FIRST_INCARNATION)
-          .onSuccess(mesh::takeLater)
-          .onFailure(failure -> mesh.take(barrier.refused(member, failure)));
-    }
+    mesh.runner.start();
     return barrier
         .passed()
         .onComplete(done -> barrier.close())
-        .compose(all -> run(), this::onSpawnFailed);
+        .compose(all -> run())
+        .recover(this::onSpawnFailed);
   }
 
   private Future<Void> onSpawnFailed(Throwable reason) {
@@ -141,13 +170,15 @@ final class Controller {
   private Future<Void> run() {
     mesh.onUp();
     return registered(
-        Future.join(mesh.registration.write(Phase.RUNNING), mesh.succession.write()).mapEmpty());
+        mesh.register().compose(listed -> mesh.runner.edit(UnaryOperator.identity())));
   }
 
   private Future<Void> registered(Future<Void> written) {
     return written.onSuccess(
         done -> {
-          spawned = new MeshSpawnService.SpawnedMesh(requests.state(), mesh.registration.record());
+          spawned =
+              new MeshSpawnService.SpawnedMesh(
+                  new MeshStatus(mesh).state(), mesh.registration.record());
           keeper = Optional.of(mesh.registration.keep(consumer, this::onSuperseded));
           mesh.ended().onComplete(over -> node.retained().retain(this, order.settings()));
         });
@@ -159,13 +190,16 @@ final class Controller {
     Term term = new Term(before.mesh().epoch(), before.mesh().term().takeovers() + 1);
     ControllerContext scope = ControllerContext.of(node, order, term);
     MeshStrategy strategy = MeshStrategy.of(scope);
-    strategy.restore(before.saved().where());
-    MeshRegistration claim = new MeshRegistration(scope, strategy, before.mesh().startedAt());
+    SavedMesh.State state = before.saved().state();
+    strategy.restore(state.members());
+    Shape shape = state.plan().assignments().announced();
+    MeshRegistration claim =
+        new MeshRegistration(scope, strategy, shape, before.mesh().startedAt());
     return claim
-        .takeOver()
+        .takeOver(before.mesh())
         .onSuccess(
             ours -> {
-              begin(scope, strategy, claim, Phase.RUNNING);
+              begin(scope, strategy, claim, state, Phase.RUNNING);
               mesh.succession.restore(before.saved());
             })
         .compose(ours -> consumer.open().recover(this::onNotFound))
@@ -185,7 +219,6 @@ final class Controller {
         Phase.RUNNING.text(),
         "takeover " + mesh.scope.term().takeovers());
     mesh.watch();
-    mesh.poller.goOn();
     mesh.strategy
         .prepare()
         .onFailure(failure -> LOG.debug("{}: a host does not report", mesh.scope.mesh(), failure));
@@ -196,27 +229,28 @@ final class Controller {
         .distinct()
         .toList()
         .forEach(mesh::onNodeEnded);
-    return registered(mesh.registration.write(Phase.RUNNING))
-        .onSuccess(
-            written -> {
-              if (!before.saved().running()) {
-                mesh.stop("its controller was lost while it stopped", mesh.strategy.stopDeadline());
-              }
-            });
+    mesh.lost.review();
+    mesh.runner.start();
+    mesh.measure();
+    mesh.poller.goOn();
+    Future<Void> registered = registered(mesh.register());
+    if (mesh.runner.desired().terminating()) {
+      mesh.stop("its controller was lost while it stopped", mesh.strategy.stopDeadline());
+    }
+    return registered;
   }
 
-  /** Nobody but the log hears that another host goes on with the mesh. */
-  private Future<Void> handOver(String successor) {
-    mesh.publisher.logPhase(Phase.RUNNING.text(), "on node " + successor, "this node ends");
+  /** Leaves the ranks running for a successor, or for this host after its restart. */
+  private Future<Void> leave(String where) {
+    mesh.publisher.logPhase(Phase.RUNNING.text(), where, "this node shuts down");
     return consumer
         .close()
         .transform(
             silent -> {
-              Future<?> saved = mesh.succession.write();
+              Future<?> saved = mesh.succession.write().otherwiseEmpty();
               mesh.leave();
               return close(saved);
-            })
-        .compose(quiet -> mesh.succession.handOver(successor));
+            });
   }
 
   /** Of two controllers of one mesh, the earlier one ends: with its mesh, unless that goes on. */
@@ -243,10 +277,11 @@ final class Controller {
 
   private Future<?> onRetire(MeshQuery query) {
     requests.requireMine(query.mesh(), Ranks.none());
-    if (mesh.phase() != Phase.ENDED) {
+    if (mesh.phase() != Phase.ENDED && !mesh.isExhausted()) {
       throw ErrorCode.CONFLICT.because("mesh '" + query.mesh() + "' has not ended");
     }
-    return undeployment.get();
+    return mesh.stop("its name is taken again", mesh.strategy.stopDeadline())
+        .compose(ended -> undeployment.get());
   }
 
   void undeploy() {
@@ -261,15 +296,21 @@ final class Controller {
     return mesh.succession
         .successor()
         .compose(
-            other ->
-                other.isPresent()
-                    ? handOver(other.get()).otherwiseEmpty()
-                    : stopMesh().transform(over -> close()));
+            other -> {
+              if (other.isPresent()) {
+                return leave("on node " + other.get())
+                    .compose(quiet -> mesh.succession.handOver(other.get()))
+                    .otherwiseEmpty();
+              }
+              return mesh.phase() == Phase.RUNNING && mesh.runner.policy().persistent()
+                  ? leave("stored")
+                  : stopMesh().transform(over -> close());
+            });
   }
 
   private Future<Void> stopMesh() {
     Duration limit = mesh.scope.settings().get(MeshSettings.CLEANUP_TIMEOUT);
-    Future<Void> stopped = mesh.stop("controller cleanup", limit);
+    Future<Void> stopped = mesh.stop(StopMesh.NODE_SHUTDOWN, limit);
     return node.scheduler()
         .within(limit, "stopping the mesh", stopped)
         .onFailure(failure -> LOG.warn("mesh {} was not stopped", mesh.scope.mesh(), failure));

@@ -20,12 +20,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** What the parts of a controller share. */
+/** What the parts of a controller share; {@code spec} is for what no update changes. */
 record ControllerContext(
     ControllerNode node,
     Transport client,
     Settings settings,
-    MeshOrder order,
+    SpawnMesh spec,
     Optional<Handler<MeshEvent>> owner,
     Term term,
     boolean resident,
@@ -65,7 +65,7 @@ record ControllerContext(
         node,
         node.transport(term.takeovers()),
         order.settings(),
-        new MeshOrder(order.spec()),
+        order.spec(),
         order.owner(),
         term,
         order.resident(),
@@ -78,16 +78,11 @@ record ControllerContext(
         node,
         client,
         settings,
-        order,
+        spec,
         owner,
         term,
         resident,
         node.metrics().mesh(mesh(), spec().owner().isEmpty() && owner.isEmpty()));
-  }
-
-  /** What new ranks start by. */
-  SpawnMesh spec() {
-    return order.latest();
   }
 
   Scheduler scheduler() {

@@ -111,6 +111,16 @@ public final class EventLog {
             new Entry(before.number(), before.ranks().union(more.ranks()), before.since()));
   }
 
+  /** The ranks were removed, or have been added again: their terminations no longer count. */
+  public void forget(Ranks ranks) {
+    history.forget(ranks);
+  }
+
+  /** The mesh runs again after it had ended. */
+  public void reopen() {
+    last = Optional.empty();
+  }
+
   /** A heartbeat: a notice without events, with the number of the last notice. */
   public Notice heartbeat() {
     return new Notice(mesh, epoch, sequence, false, List.of());

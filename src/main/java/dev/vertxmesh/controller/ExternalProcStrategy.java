@@ -1,77 +1,81 @@
 package dev.vertxmesh.controller;
 
-import dev.vertxmesh.controller.Placement.Host;
-import dev.vertxmesh.controller.Placement.Member;
-import dev.vertxmesh.controller.RankStates.Update;
-import dev.vertxmesh.model.Extent;
-import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.controller.Poller.PollRequest;
+import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
-import dev.vertxmesh.registry.ProcRecord;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.reconciler.Observed.Report;
+import dev.vertxmesh.reconciler.Shape;
 import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
-/** Procs that an application started itself: they are neither started nor ended here. */
-final class ExternalProcStrategy extends MeshStrategy {
-
-  private static final String DIMENSION = "procs";
+/** Procs that an application started itself: they are neither started nor stopped here. */
+final class ExternalProcStrategy extends WatchingStrategy {
 
   ExternalProcStrategy(ControllerContext scope) {
     super(scope);
   }
 
   @Override
-  Future<Placement> findPlacement() {
-    return procs(scope.spec().members(), "it has ended, or has another id")
+  Future<Shape> findShape() {
+    return lookup
+        .procs(scope.spec().members(), "it has exited, or has another id")
         .map(
             procs ->
-                Placement.of(
-                    Extent.of(DIMENSION, procs.size()),
-                    Extent.unity(),
-                    IntStream.range(0, procs.size())
-                        .mapToObj(index -> member(index, procs.get(index)))
+                watch(
+                    "procs",
+                    procs.stream()
+                        .map(proc -> new Member(proc.id(), "", proc.node(), 0, proc.incarnation()))
                         .toList()));
   }
 
-  private static Member member(int index, ProcRecord proc) {
-    return new Member(index, proc.id(), proc.address(), proc.node(), Host.NONE, index);
+  @Override
+  Future<List<Report>> start(Placed placed) {
+    return Future.succeededFuture(List.of(Reports.of(placed, Status.RUNNING)));
   }
 
   @Override
-  Future<List<Update>> launch(Member proc, Ranks ranks, long incarnation) {
-    return Future.succeededFuture(
-        List.of(Update.observed(ranks, Status.RUNNING, Optional.empty())));
+  List<PollRequest> polls() {
+    List<PollRequest> polls = new ArrayList<>();
+    pollable()
+        .forEach(
+            (proc, ranks) ->
+                polls.add(
+                    new PollRequest(
+                        "proc " + proc.name(),
+                        addressOf(proc),
+                        scope.mesh(),
+                        false,
+                        false,
+                        true,
+                        ranks,
+                        scope.stateTimeout())));
+    return polls;
   }
 
   @Override
-  List<Poller.PollRequest> polls() {
-    return placement().members().stream()
-        .map(
-            proc ->
-                new Poller.PollRequest(
-                    "proc " + proc.name(),
-                    proc.address(),
-                    scope.mesh(),
-                    false,
-                    false,
-                    true,
-                    Ranks.of(proc.index()),
-                    scope.stateTimeout()))
-        .toList();
-  }
+  void read(StateReport report, Optional<ReportReader.Poll> poll) {}
 
   @Override
   Optional<String> whyNotKillable() {
     return Optional.of(
-        ("the procs of '%s' were started by an application; end them there, or stop the mesh,"
+        ("the procs of '%s' were started by an application; stop them there, or stop the mesh,"
                 + " which leaves them running")
             .formatted(scope.mesh()));
   }
 
   @Override
-  List<Update> read(StateReport report) {
-    return List.of();
+  String addressOf(Member member) {
+    return Addresses.proc(member.name());
+  }
+
+  @Override
+  Subject subject(Member member) {
+    return proc(member.name());
   }
 }

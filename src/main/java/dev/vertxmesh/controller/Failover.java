@@ -7,6 +7,7 @@ import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
@@ -18,8 +19,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -42,6 +45,10 @@ final class Failover {
   private final PeriodicTask rounds;
   private final List<Registration> watches = new ArrayList<>();
   private final Set<String> resuming = new HashSet<>();
+
+  /** Meshes whose failover has failed here, possibly after the registry had named this node. */
+  private final Map<String, Term> unfinished = new HashMap<>();
+
   private final Set<String> blocked = new HashSet<>();
   private long retryTimer = Scheduler.NO_TIMER;
 
@@ -131,7 +138,12 @@ final class Failover {
   }
 
   private boolean isLost(MeshRecord mesh, Set<String> nodes) {
-    return !nodes.contains(mesh.node()) || isFenced(mesh);
+    return !nodes.contains(mesh.node()) || isFenced(mesh) || isUnfinished(mesh);
+  }
+
+  private boolean isUnfinished(MeshRecord mesh) {
+    return mesh.term().equals(unfinished.get(mesh.name()))
+        && mesh.node().equals(registry.membership().localNode());
   }
 
   private boolean isFenced(MeshRecord mesh) {
@@ -175,6 +187,9 @@ final class Failover {
       return false;
     }
     blocked.clear();
+    if (isUnfinished(mesh)) {
+      return true;
+    }
     return !quorum.mayStillControl(mesh.node())
         && successor(mesh.name(), quorum.voters().stream())
             .filter(registry.membership().localNode()::equals)
@@ -191,9 +206,22 @@ final class Failover {
         .<Void>compose(
             current ->
                 current.filter(mesh::equals).isPresent()
-                    ? node.deploy(new Controller(node, settings, mesh, saved)).mapEmpty()
+                    ? deploy(mesh, saved)
                     : Future.succeededFuture())
         .onFailure(failure -> LOG.error("mesh {}: the failover failed", mesh.name(), failure))
         .onComplete(done -> resuming.remove(mesh.name()));
+  }
+
+  private Future<Void> deploy(MeshRecord mesh, SavedMesh saved) {
+    // Both sides of a partition would begin the same term.
+    if (!node.quorum().holds()) {
+      return Future.failedFuture(
+          ErrorCode.UNAVAILABLE.because("no quorum: " + node.quorum().reason()));
+    }
+    Term next = new Term(mesh.epoch(), mesh.term().takeovers() + 1);
+    return node.deploy(new Controller(node, settings, mesh, saved))
+        .onComplete(
+            done -> unfinished.remove(mesh.name()), failure -> unfinished.put(mesh.name(), next))
+        .mapEmpty();
   }
 }

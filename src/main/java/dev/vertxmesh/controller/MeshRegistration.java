@@ -10,6 +10,7 @@ import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.reconciler.Shape;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Records;
 import io.vertx.core.Future;
@@ -36,21 +37,24 @@ final class MeshRegistration {
   /** What the entry contains once the writes under way are done. */
   private MeshRecord written;
 
+  /** The record that was queued last. */
+  private MeshRecord latest;
+
   private boolean removed;
   private Future<Void> lastWrite = Future.succeededFuture();
 
-  MeshRegistration(ControllerContext scope, MeshStrategy strategy, Instant startedAt) {
+  MeshRegistration(ControllerContext scope, MeshStrategy strategy, Shape shape, Instant startedAt) {
     this.scope = scope;
     this.startedAt = startedAt;
     this.strategy = strategy;
     this.meshes = scope.registry().meshes();
-    this.written = record(Phase.STARTING);
+    this.written = record(Phase.STARTING, shape);
+    this.latest = written;
   }
 
-  private MeshRecord record(Phase phase) {
+  private MeshRecord record(Phase phase, Shape shape) {
     SpawnMesh spec = scope.spec();
-    Placement placement = strategy.placement();
-    List<String> members = strategy.listing();
+    List<String> members = strategy.listing(shape);
     String node = scope.registry().membership().localNode();
     return new MeshRecord(
         spec.mesh(),
@@ -58,10 +62,10 @@ final class MeshRegistration {
         scope.epoch(),
         node,
         spec.owner().map(SpawnMesh.Owner::address).orElse(scope.resident() ? "" : node),
-        placement.extent(),
+        shape.extent(),
         spec.on().orElse(""),
         members,
-        placement.ranks() / members.size(),
+        shape.size() / members.size(),
         spec.kind() == MeshKind.ACTORS ? spec.type() : "",
         phase.text(),
         startedAt,
@@ -81,8 +85,24 @@ final class MeshRegistration {
   }
 
   /** Takes the entry from a controller that is gone; fails if another one was faster. */
-  Future<Void> takeOver() {
-    written = record(Phase.RUNNING);
+  Future<Void> takeOver(MeshRecord before) {
+    written =
+        new MeshRecord(
+            before.name(),
+            before.kind(),
+            before.epoch(),
+            written.node(),
+            before.owner(),
+            before.extent(),
+            before.on(),
+            before.members(),
+            before.perMember(),
+            before.type(),
+            before.status(),
+            before.startedAt(),
+            written.takeovers(),
+            before.keyMapping());
+    latest = written;
     return meshes
         .put(written)
         .compose(
@@ -191,12 +211,19 @@ final class MeshRegistration {
   private boolean isWritten(Optional<MeshRecord> found) {
     return found
         .filter(record -> record.term().equals(written.term()))
+        .filter(record -> record.node().equals(written.node()))
         .filter(record -> record.status().equals(written.status()))
+        .filter(record -> record.members().equals(written.members()))
+        .filter(record -> record.perMember() == written.perMember())
         .isPresent();
   }
 
-  Future<Void> write(Phase phase) {
-    MeshRecord record = record(phase);
+  Future<Void> write(Phase phase, Shape shape) {
+    MeshRecord record = record(phase, shape);
+    if (record.equals(latest) || removed) {
+      return lastWrite;
+    }
+    latest = record;
     // Also while the registry is gone: once it is back, this is what it gets.
     lastWrite = lastWrite.onSuccess(before -> written = record);
     return inTurn(() -> meshes.put(record), "the registry did not take '" + phase.text() + "'");

@@ -127,6 +127,7 @@ public final class MeshSpawnService extends VerticleBase {
 
     ActionConsumer orders =
         ActionConsumer.at(vertx, Addresses.spawn(cluster.localNode()))
+            .atMost(settings.get(MeshSettings.MESSAGE_LIMIT))
             .on(Action.SPAWN_MESH, SpawnMesh.class, spec -> spawn(spec, settings))
             .on(Action.TAKE_OVER, MeshQuery.class, controllers::onHandover);
 

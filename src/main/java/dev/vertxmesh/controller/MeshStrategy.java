@@ -1,60 +1,77 @@
 package dev.vertxmesh.controller;
 
-import dev.vertxmesh.controller.Placement.Host;
-import dev.vertxmesh.controller.Placement.Member;
-import dev.vertxmesh.controller.RankStates.Update;
-import dev.vertxmesh.model.Cause;
-import dev.vertxmesh.model.Cause.DetectedBy;
-import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.agent.Deadlines;
+import dev.vertxmesh.controller.Poller.PollRequest;
 import dev.vertxmesh.model.MeshEvent.Subject;
-import dev.vertxmesh.model.MeshKind;
-import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.Ranks;
-import dev.vertxmesh.model.Region;
+import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.LeaveHost;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.AgentMessages.StopRanks;
-import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.Endpoint;
+import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.MeshState.Place;
-import dev.vertxmesh.registry.HostRecord;
-import dev.vertxmesh.registry.MeshRecord;
-import dev.vertxmesh.registry.ProcRecord;
+import dev.vertxmesh.reconciler.Assignments;
+import dev.vertxmesh.reconciler.Assignments.Assignment;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Instance;
+import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.reconciler.Observed.Check;
+import dev.vertxmesh.reconciler.Observed.Evidence;
+import dev.vertxmesh.reconciler.Observed.Hosts;
+import dev.vertxmesh.reconciler.Observed.Report;
+import dev.vertxmesh.reconciler.Observed.Target;
+import dev.vertxmesh.reconciler.Plan;
+import dev.vertxmesh.reconciler.Policy;
+import dev.vertxmesh.reconciler.Shape;
+import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.reconciler.Stop;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Setting;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** What differs between meshes of hosts, procs and actors, and what they share. */
+/** Connects the reconciler to the members of a mesh: hosts, procs, or what is only watched. */
 abstract class MeshStrategy {
 
-  /** The incarnation of ranks that were never restarted. */
-  static final long FIRST_INCARNATION = 1;
-
-  /** How long an agent has to accept a request to kill. */
-  private static final Duration KILL_TIMEOUT = Duration.ofSeconds(5);
-
-  private static final String START_MORE = "start more hosts";
-  private static final int MOST_NAMED = 10;
-
   final ControllerContext scope;
-  private Placement placement;
+  final MemberLookup lookup;
 
-  MeshStrategy(ControllerContext scope) {
+  /** Set once the name of the mesh is claimed. */
+  ControlledMesh mesh;
+
+  private final Policy policy;
+
+  MeshStrategy(ControllerContext scope, Policy.Kind kind) {
     this.scope = scope;
+    this.lookup = new MemberLookup(scope);
+    SpawnMesh spec = scope.spec();
+    Setting<Duration> stopDeadline =
+        kind == Policy.Kind.ACTORS
+            ? MeshSettings.ACTOR_STOP_TIMEOUT
+            : MeshSettings.PROC_STOP_MAX_IDLE;
+    this.policy =
+        new Policy(
+            kind,
+            spec.restart().orElseGet(Restart::never),
+            spec.startsFirst(),
+            scope.resident(),
+            spec.persistent().orElse(false),
+            scope.settings().get(MeshSettings.REBALANCE),
+            scope.settings().get(stopDeadline).toMillis(),
+            scope.pollInterval().toMillis());
   }
 
   static MeshStrategy of(ControllerContext scope) {
@@ -69,418 +86,247 @@ abstract class MeshStrategy {
   }
 
   /**
-   * What a successor cannot learn from agents.
+   * What a successor needs beside the state of the reconciler.
    *
-   * @param incarnations of members or ranks that are not in their first
-   * @param ended the members or ranks whose process has ended
-   * @param below the epoch of the mesh below, if that counts
+   * @param hosts the only hosts that procs may use; empty for all
+   * @param targets where the blocks of ranks belong, unless they are procs that are started
+   * @param procEpoch of the proc mesh under actors
    */
-  record Saved(Placement placement, Map<Integer, Long> incarnations, Ranks ended, long below) {}
+  record Saved(List<String> hosts, List<Target> targets, long procEpoch) {}
 
-  Saved save() {
-    return new Saved(placement, Map.of(), Ranks.none(), 0);
+  abstract Saved save();
+
+  abstract void restore(Saved saved);
+
+  void attach(ControlledMesh controlled) {
+    mesh = controlled;
   }
 
-  void restore(Saved saved) {
-    placement = saved.placement();
+  /** Adds the handlers that only this kind of mesh has. */
+  void serve(Endpoint endpoint) {
+    endpoint.on(Action.LEAVE_HOST, LeaveHost.class, request -> Future.succeededFuture(Ack.YES));
   }
 
-  // What each strategy does in its own way
+  void close() {}
 
-  /** Finds the members; fails with a sentence that says what is missing. */
-  abstract Future<Placement> findPlacement();
-
-  /** What is to be done once, beside the launch of each member. */
-  Future<Void> prepare() {
-    return Future.succeededFuture();
+  final Policy policy() {
+    return policy;
   }
 
-  /** Asks a member to start ranks; completes with what is known once it has accepted. */
-  abstract Future<List<Update>> launch(Member member, Ranks ranks, long incarnation);
-
-  /**
-   * Where ranks that have ended can be started again.
-   *
-   * @param groups those that can be now, each group by one order to one member
-   * @param lost those that never will, with the reason
-   * @param obstacle why others have to wait, if some do
-   * @param news succeeds when it is worth to look again; there may be none
-   */
-  record Startable(
-      List<Ranks> groups, Map<Ranks, String> lost, Optional<String> obstacle, Future<?> news) {
-
-    Startable(List<Ranks> groups, Map<Ranks, String> lost, Optional<String> obstacle) {
-      this(groups, lost, obstacle, Promise.promise().future());
-    }
+  final Assignments assignments() {
+    return mesh.runner.assignments();
   }
 
-  /** Finds a place for ranks that have ended. */
-  Future<Startable> startable(Ranks ended) {
-    return Future.failedFuture(new IllegalStateException("cannot be restarted"));
+  // Requests
+
+  /** Finds the members of a new mesh; fails with a sentence that says what is missing. */
+  abstract Future<Shape> findShape();
+
+  /** Checks that the mesh can have that extent, and returns the homes of its blocks. */
+  Future<List<String>> homesFor(Shape present, Shape next) {
+    return Future.succeededFuture(List.of());
   }
 
-  /**
-   * A host ends its procs soon: ranks there are to start elsewhere next time.
-   *
-   * @return those that its procs run
-   */
-  Ranks leave(String procMesh, String host) {
-    return Ranks.none();
+  /** The health gate for a rolling update to {@code spec}. */
+  Future<HealthGate.Rules> gateFor(SpawnMesh spec) {
+    return Future.succeededFuture(HealthGate.Rules.of(spec, List.of()));
   }
 
-  /**
-   * The ranks of one proc, and how they go on in another.
-   *
-   * @param there makes them start there from now on; to be called once they have ended
-   * @param back the same for where they were
-   */
-  record Relocation(Member from, Ranks ranks, Runnable there, Runnable back) {}
-
-  /** A proc gets a successor on its host; empty if this mesh has no ranks on it. */
-  Optional<Relocation> follow(String procMesh, LeaveHost.Successor successor) {
-    return Optional.empty();
-  }
-
-  /** Whether ranks can have successors beside them while they run. */
-  boolean canOverlap() {
-    return false;
-  }
-
-  /**
-   * Starts the successor of one rank beside it, by the latest order, and ends one of the two.
-   *
-   * @return failed if the successor did not start, or what runs on the rank did not start there:
-   *     then all is as before
-   */
-  Future<Void> replace(int rank, long incarnation) {
-    return Future.failedFuture(new IllegalStateException("cannot be replaced"));
-  }
-
-  /** Members for more ranks, after the present ones. */
-  Future<List<Member>> moreMembers(int count) {
-    return Future.failedFuture(new IllegalStateException("cannot be resized"));
-  }
-
-  /** This node was frozen for so long until now. */
-  void frozen(Duration late) {}
-
-  /** The hosts that this node sees are no majority at present. */
-  void outvoted() {}
-
-  abstract List<Poller.PollRequest> polls();
-
-  /**
-   * Asks a member to stop some of its ranks; completes with what is known once it has accepted.
-   * Ranks that the mesh did not start go on, and no longer belong to it.
-   */
-  final Future<List<Update>> stop(Member member, Ranks ranks, String reason, Duration deadline) {
-    if (whyNotKillable().isEmpty()) {
-      return end(
-          isOfActors() ? Action.STOP_ACTORS : Action.STOP_PROCS, member, ranks, reason, deadline);
-    }
-    Cause cause = Cause.of(DetectedBy.REQUEST, "no longer watched: " + reason);
-    MeshEvent event = MeshEvent.ended(subject(member), Status.STOPPED, cause, Instant.now());
-    return Future.succeededFuture(
-        List.of(Update.observed(ranks, Status.STOPPED, Optional.of(event))));
-  }
-
-  private boolean isOfActors() {
-    return scope.spec().kind() == MeshKind.ACTORS;
-  }
-
-  /** Why ranks of this mesh may not be killed; empty if they may. */
+  /** Why the mesh cannot kill or start its ranks; empty if it can. */
   Optional<String> whyNotKillable() {
     return Optional.empty();
   }
 
-  /** Asks a member to kill some of its ranks; completes once it has accepted. */
-  final Future<List<Update>> kill(Member member, Ranks ranks, String reason) {
-    Action action = isOfActors() ? Action.KILL_ACTORS : Action.KILL_PROCS;
-    return end(action, member, ranks, reason, Duration.ZERO);
+  // What the reconciler observes
+
+  Hosts hosts() {
+    return Hosts.UNKNOWN;
   }
 
-  abstract List<Update> read(StateReport report);
-
-  Subject subject(Member member) {
-    boolean isHost = member.address().equals(member.host().address());
-    return isHost ? host(member.name()) : proc(member.name());
+  List<Target> targets() {
+    return List.of();
   }
 
-  Subject subject(int rank) {
-    return subject(placement().memberOf(rank));
+  /** A check is used for one plan only. */
+  Check check() {
+    return Check.NONE;
   }
 
-  final Duration spawnIdle() {
-    return scope.settings().get(spawnIdleSetting());
-  }
-
-  /** Whether agents end starts that take too long, each counted from its own turn. */
-  boolean areStartsLimited() {
+  /** Whether everything on a member of a lost node is known to have terminated. */
+  boolean isGone(Member member) {
     return false;
   }
 
-  Setting<Duration> spawnIdleSetting() {
-    return MeshSettings.PROC_SPAWN_MAX_IDLE;
+  /** Whether the mesh below has terminated, so that no rank can ever run again. */
+  boolean isOrphaned() {
+    return false;
   }
 
-  Duration stopDeadline() {
-    return scope.settings().get(MeshSettings.PROC_STOP_MAX_IDLE);
+  /** Runs before the first plan of a new mesh. */
+  Future<?> begin() {
+    return Future.succeededFuture();
   }
 
-  /** The ids that the registry lists: the members that a mesh above can use. */
-  List<String> listing() {
-    return placement().members().stream().map(Member::name).toList();
+  /** Asks for the reports that the mesh needs beside those of its members. */
+  Future<?> prepare() {
+    return Future.succeededFuture();
   }
 
-  /** Which agent holds which ranks: where to send messages for them. */
-  final List<Place> places() {
-    List<String> agents = listing();
-    int each = placement().ranks() / agents.size();
-    boolean hosts = scope.spec().kind() == MeshKind.HOSTS;
-    return IntStream.range(0, agents.size())
+  /** Starts the observations that {@code plan} waits for. */
+  void onPlan(Plan plan) {}
+
+  void onRound() {}
+
+  void onMembership() {}
+
+  abstract List<PollRequest> polls();
+
+  abstract void read(StateReport report, Optional<ReportReader.Poll> poll);
+
+  // Steps
+
+  /** Splits ranks into those that one request can start. */
+  List<Ranks> startedTogether(Ranks ranks) {
+    return List.of(ranks);
+  }
+
+  /** Asks a member to start an instance; completes with what its answer shows. */
+  abstract Future<List<Report>> start(Placed placed);
+
+  /** Asks a member to stop an instance; completes with what its answer shows. */
+  abstract Future<List<Report>> stop(Placed placed);
+
+  /** Whether a successor may send this start again, although it may have been carried out. */
+  boolean isRepeatable(Assignments assignments, Placed placed) {
+    return false;
+  }
+
+  /** What it means that {@code member} has certainly not started an instance. */
+  Evidence refusal(Member member, Throwable failure) {
+    return Evidence.REFUSED;
+  }
+
+  /** Whether members fail starts that take too long by themselves. */
+  boolean areStartsLimited() {
+    return true;
+  }
+
+  /** The slot in which {@code placed} runs beside the current instance, if it does. */
+  static Optional<Slot> replacedBy(Assignments assignments, Placed placed) {
+    long incarnation = placed.instance().incarnation();
+    return assignments
+        .slotOf(placed.ranks().first())
+        .filter(
+            slot ->
+                slot.replacement().filter(next -> next.incarnation() == incarnation).isPresent());
+  }
+
+  final SpawnMesh specOf(Instance instance) {
+    return mesh.runner.versions().get(instance.version()).spec();
+  }
+
+  final Duration attemptTimeout() {
+    return Collections.min(List.of(StepSender.ATTEMPT, spawnIdle()));
+  }
+
+  /** Sends a stop. An agent of the first release only takes one for all incarnations. */
+  final Future<List<Report>> sendStop(Placed placed, Action action) {
+    Instance instance = placed.instance();
+    Stop stop = instance.stop().orElseThrow();
+    Duration deadline =
+        stop.kill() ? Duration.ZERO : Deadlines.forThoseBelow(Duration.ofMillis(stop.deadline()));
+    StopRanks plain =
+        new StopRanks(scope.mesh(), scope.epoch(), placed.ranks(), stop.reason(), deadline);
+    StopRanks exact =
+        new StopRanks(
+            plain.mesh(),
+            plain.epoch(),
+            plain.ranks(),
+            plain.reason(),
+            deadline,
+            Optional.of(instance.incarnation()),
+            Optional.of(true).filter(yes -> stop.moving() && policy.kind() == Policy.Kind.PROCS));
+    String address = addressOf(instance.member());
+    return scope
+        .client()
+        .tell(address, action, exact, StepSender.ATTEMPT)
+        .recover(
+            failure ->
+                EventBusClient.isOlder(failure)
+                    ? scope.client().tell(address, action, plain, StepSender.ATTEMPT)
+                    : Future.failedFuture(failure))
+        .map(List.of(Reports.of(placed, Status.INITIALIZING)));
+  }
+
+  // Members
+
+  abstract String addressOf(Member member);
+
+  /** The host or the proc at which a rank is reached. */
+  abstract String agentOf(int rank, Slot slot);
+
+  /** The members that the registry lists for a shape, each for the same number of ranks. */
+  List<String> listing(Shape shape) {
+    return targets().stream().limit(shape.blocks()).map(target -> target.member().name()).toList();
+  }
+
+  /** Which agent has which ranks. */
+  List<Place> places() {
+    List<Target> targets = targets();
+    return IntStream.range(0, targets.size())
         .mapToObj(
-            index -> {
-              String agent = agents.get(index);
-              String address = hosts ? Addresses.host(agent) : Addresses.proc(agent);
-              return new Place(agent, address, Ranks.range(index * each, (index + 1) * each));
+            rank -> {
+              Member member = targets.get(rank).member();
+              return new Place(member.name(), addressOf(member), Ranks.of(rank));
             })
         .toList();
   }
 
-  /** Whether a report is about this mesh, and not about an earlier one of the same name. */
-  final boolean isMine(StateReport report) {
-    return report.mesh().equals(scope.mesh()) && report.isOf(scope.epoch());
+  /** The members that run instances, may do so, or are about to. */
+  final Stream<Member> members() {
+    return Stream.of(
+            assignments().slots().stream().map(one -> one.slot().current().member()),
+            assignments().instances().stream().map(placed -> placed.instance().member()),
+            targets().stream().map(Target::member))
+        .flatMap(members -> members)
+        .filter(Member::exists)
+        .distinct();
   }
 
-  /** A report about ranks that their member has started. */
-  final List<Update> readStarted(StateReport report) {
-    if (!isMine(report)) {
-      return List.of();
-    }
-    if (report.known()) {
-      // It may have been on its way while the mesh was scaled down.
-      return report.states().stream()
-          .filter(one -> one.ranks().intersects(placement().all()))
-          .map(one -> new RankReport(one.ranks().intersect(placement().all()), one.state()))
-          .map(Update::reported)
-          .toList();
-    }
-    String what = isOfActors() ? "actors" : "proc";
-    Cause cause = Cause.of(DetectedBy.POLL, "it does not know the " + what + ": it was restarted");
-    return placement().members().stream()
-        .filter(member -> member.name().equals(report.agent()))
-        .map(member -> lost(placement().ranksOf(member), subject(member), cause))
-        .toList();
-  }
-
-  // Placement
-
-  /** The nodes whose end would mean that of ranks. */
+  /** The nodes whose loss would mean that of ranks. */
   final Stream<String> nodes() {
-    return placement().members().stream().map(Member::homeNode);
+    return members().map(Member::node).distinct();
   }
 
-  final Future<Placement> place() {
-    return findPlacement()
-        .map(
-            found -> {
-              int most = scope.settings().get(MeshSettings.SPAWN_MAX_RANKS);
-              if (found.ranks() > most) {
-                throw ErrorCode.BAD_REQUEST.because(
-                    "a mesh of %s has %s ranks; the most is %s (%s)"
-                        .formatted(
-                            found.extent(), found.ranks(), most, MeshSettings.SPAWN_MAX_RANKS));
-              }
-              placement = found;
-              return found;
-            });
-  }
-
-  final Placement placement() {
-    return placement;
-  }
-
-  /** Ranks have moved, or their members were replaced. */
-  final void place(Placement changed) {
-    placement = changed;
-  }
-
-  final Future<List<HostRecord>> hosts(List<String> names) {
-    return scope
-        .registry()
-        .hosts()
-        .get(Set.copyOf(names))
-        .map(found -> pick(names, found, HostRecord::name, "host", "check the name"));
-  }
-
-  final Future<List<HostRecord>> hosts(int count) {
-    return scope
-        .registry()
-        .hosts()
-        .list()
-        .map(
-            found -> {
-              List<HostRecord> all =
-                  found.stream()
-                      .filter(host -> scope.spec().kind() == MeshKind.HOSTS || host.maxProcs() > 0)
-                      .toList();
-              if (all.isEmpty()) {
-                throw ErrorCode.UNAVAILABLE.because("no host in the cluster; " + START_MORE);
-              }
-              if (all.size() < count) {
-                String names = all.stream().map(HostRecord::name).collect(Collectors.joining(", "));
-                throw ErrorCode.UNAVAILABLE.because(
-                    "asked for %s hosts, the cluster has %s (%s); %s"
-                        .formatted(count, all.size(), names, START_MORE));
-              }
-              return count == 0 ? all : all.subList(0, count);
-            });
-  }
-
-  final Future<List<ProcRecord>> procs(List<String> ids, String hint) {
-    return scope
-        .registry()
-        .procs()
-        .get(Set.copyOf(ids))
-        .map(found -> pick(ids, found, ProcRecord::id, "proc", hint));
-  }
-
-  private static <R> List<R> pick(
-      List<String> names, List<R> all, Function<R, String> nameOf, String what, String hint) {
-    Map<String, R> byName = all.stream().collect(Collectors.toMap(nameOf, Function.identity()));
-    List<String> missing = names.stream().filter(name -> !byName.containsKey(name)).toList();
-    if (!missing.isEmpty()) {
-      throw ErrorCode.NOT_FOUND.because(
-          "the cluster has no " + what + " " + String.join(", ", missing) + "; " + hint);
-    }
-    if (names.stream().distinct().count() < names.size()) {
-      throw ErrorCode.BAD_REQUEST.because("a " + what + " is named twice: " + names);
-    }
-    return names.stream().map(byName::get).toList();
-  }
-
-  private Future<MeshRecord> noMesh(String name, MeshKind kind) {
-    return scope
-        .registry()
-        .meshes()
-        .list()
-        .map(
-            all -> {
-              String others =
-                  all.stream()
-                      .filter(mesh -> mesh.kind() == kind)
-                      .map(MeshRecord::name)
-                      .sorted()
-                      .limit(MOST_NAMED)
-                      .collect(Collectors.joining(", "));
-              throw ErrorCode.NOT_FOUND.because(
-                  "there is no mesh '%s' in the cluster; meshes of %s: %s"
-                      .formatted(name, kind.text(), others.isEmpty() ? "none" : others));
-            });
-  }
-
-  final Future<MeshRecord> meshBelow(String name, MeshKind kind) {
-    return scope
-        .registry()
-        .meshes()
-        .get(name)
-        .compose(found -> found.map(Future::succeededFuture).orElseGet(() -> noMesh(name, kind)))
-        .map(
-            mesh -> {
-              if (mesh.kind() != kind) {
-                throw ErrorCode.BAD_REQUEST.because(
-                    "mesh '%s' is a mesh of %s, not of %s"
-                        .formatted(name, mesh.kind().text(), kind.text()));
-              }
-              if (!mesh.status().equals(ControlledMesh.Phase.RUNNING.text())) {
-                throw ErrorCode.CONFLICT.because("mesh '" + name + "' is " + mesh.status());
-              }
-              return mesh;
-            });
-  }
-
-  /** The part of {@code mesh} that the order names as its slice; all of it if it names none. */
-  final Region slice(MeshRecord mesh) {
-    Region whole = Region.of(mesh.extent());
-    Region slice = scope.spec().slice().orElse(whole);
-    if (!slice.isWithin(whole)) {
-      throw ErrorCode.BAD_REQUEST.because(
-          "slice " + slice + " is not within mesh '" + mesh.name() + "' " + whole);
-    }
-    return slice;
-  }
-
-  /** The members of {@code mesh} in {@code slice}, in the order of the slice. */
-  static List<String> membersIn(Region slice, MeshRecord mesh) {
-    List<String> picked = new ArrayList<>();
-    slice.baseRanks().stream().forEach(rank -> picked.add(mesh.members().get(rank)));
-    return picked;
-  }
-
-  static Host host(HostRecord host) {
-    return new Host(host.name(), host.address(), host.node());
-  }
-
-  static List<Member> members(List<HostRecord> hosts) {
-    return IntStream.range(0, hosts.size())
-        .mapToObj(index -> member(index, hosts.get(index)))
-        .toList();
-  }
-
-  static Member member(int index, HostRecord host) {
-    return new Member(index, host.name(), host.address(), host.node(), host(host), index);
-  }
-
-  // Orders
-
-  private Future<List<Update>> end(
-      Action action, Member member, Ranks ranks, String reason, Duration deadline) {
-    StopRanks order = new StopRanks(scope.mesh(), scope.epoch(), ranks, reason, deadline);
-    Duration timeout = deadline.isZero() ? KILL_TIMEOUT : deadline;
-    return scope.client().tell(member.address(), action, order, timeout).map(List.of());
-  }
-
-  // Losses
-
-  /** The addresses of the agents that {@code node} has and whose end its departure would mean. */
+  /** The addresses at which {@code node} answers if it still runs. */
   final List<String> agentsOn(String node) {
-    return placement().members().stream()
-        .filter(member -> member.homeNode().equals(node))
-        .map(member -> member.host().exists() ? member.host().address() : member.address())
+    return members()
+        .filter(member -> member.node().equals(node))
+        .map(member -> member.host().isEmpty() ? addressOf(member) : Addresses.host(member.host()))
         .distinct()
         .toList();
   }
 
-  /** What was on a node that has ended, also external procs, whose end no host can report. */
-  List<Update> nodeEnded(String node) {
-    List<Update> lost = new ArrayList<>();
-    for (Host host : hosts()) {
-      if (host.node().equals(node)) {
-        Cause cause = Cause.of(DetectedBy.MEMBER_LEFT, "it left the cluster without a goodbye");
-        Ranks ranks = placement().ranksOf(member -> member.host().equals(host));
-        lost.add(lost(ranks, host(host.name()), cause));
+  /** The ranks that each reachable member may be running. */
+  final Map<Member, Ranks> pollable() {
+    Map<Member, Ranks> members = new LinkedHashMap<>();
+    assignments()
+        .instances()
+        .forEach(one -> members.merge(one.instance().member(), one.ranks(), Ranks::union));
+    for (Assignment one : assignments().slots()) {
+      Ranks unverified = one.ranks().intersect(mesh.runner.unverified());
+      if (!unverified.isEmpty()) {
+        members.merge(one.slot().current().member(), unverified, Ranks::union);
       }
     }
-    for (Member member : placement().members()) {
-      if (!member.host().exists() && member.node().equals(node)) {
-        Cause cause = Cause.of(DetectedBy.MEMBER_LEFT, "its JVM left the cluster");
-        lost.add(lost(placement().ranksOf(member), subject(member), cause));
-      }
-    }
-    return lost;
+    members.keySet().removeIf(mesh.lost::contains);
+    return members;
   }
 
-  final List<Host> hosts() {
-    return placement().members().stream()
-        .map(Member::host)
-        .filter(Host::exists)
-        .distinct()
-        .toList();
-  }
+  abstract Subject subject(Member member);
 
-  static Update lost(Ranks ranks, Subject subject, Cause cause) {
-    MeshEvent event = MeshEvent.ended(subject, Status.FAILED, cause, Instant.now());
-    return Update.observed(ranks, Status.FAILED, Optional.of(event));
+  Subject subject(Placed placed) {
+    return subject(placed.instance().member());
   }
 
   static Subject host(String name) {
@@ -489,5 +335,19 @@ abstract class MeshStrategy {
 
   static Subject proc(String id) {
     return new Subject(Subject.Kind.PROC, "proc " + id);
+  }
+
+  // Times
+
+  final Duration spawnIdle() {
+    return scope.settings().get(spawnIdleSetting());
+  }
+
+  Setting<Duration> spawnIdleSetting() {
+    return MeshSettings.PROC_SPAWN_MAX_IDLE;
+  }
+
+  final Duration stopDeadline() {
+    return Duration.ofMillis(policy.stopDeadline());
   }
 }

@@ -1,6 +1,7 @@
 package dev.vertxmesh.controller;
 
 import dev.vertxmesh.agent.LocalHealthMonitor;
+import dev.vertxmesh.controller.ControlledMesh.Phase;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.AgentMessages.GetStates;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
@@ -27,6 +28,8 @@ final class NodeMonitor {
   private final Members membership;
   private final Departures departures;
   private final Registration watch;
+  private final Registration quorumWatch;
+  private boolean hadQuorum = true;
 
   /**
    * Decides whether a node that left the cluster has ended. If this node was frozen or cut off, or
@@ -60,6 +63,11 @@ final class NodeMonitor {
       return Set.of();
     }
 
+    /** A node is missing that was not seen to leave. */
+    public void doubt(String node) {
+      inDoubt.add(node);
+    }
+
     /** The nodes to ask now whether they still run; none until this node is healthy again. */
     public Set<String> toAsk(boolean trusted) {
       return trusted ? Set.copyOf(inDoubt) : Set.of();
@@ -83,6 +91,31 @@ final class NodeMonitor {
     this.membership = scope.registry().membership();
     this.departures = new Departures(Set.copyOf(membership.nodes()));
     this.watch = membership.watch(this::onChange);
+    this.quorumWatch = scope.resident() ? scope.node().quorum().watch(this::review) : () -> {};
+  }
+
+  /** Hosts may have returned or been fenced, or this one may have regained its quorum. */
+  private void review() {
+    if (mesh.phase() == Phase.ENDED) {
+      return;
+    }
+    boolean hasQuorum = mesh.noQuorum().isEmpty();
+    mesh.lost.review();
+    if (hasQuorum && !hadQuorum) {
+      mesh.poller.pollNow(address -> true);
+    }
+    hadQuorum = hasQuorum;
+    mesh.runner.run();
+  }
+
+  /** Also finds the nodes that had left before the mesh learned that it uses them. */
+  void onRound() {
+    mesh.lost.review();
+    mesh.strategy
+        .nodes()
+        .filter(node -> !mesh.lost.nodes().contains(node) && !membership.isPresent(node))
+        .forEach(departures::doubt);
+    askThoseInDoubt();
   }
 
   private void onChange(MembershipChange change) {
@@ -107,10 +140,14 @@ final class NodeMonitor {
     }
     departures.update(present, health.maySeeDepartures()).forEach(mesh::onNodeEnded);
     askThoseInDoubt();
+    if (!AttachMessages.isAttached(change.node())) {
+      mesh.strategy.onMembership();
+      review();
+    }
   }
 
   /** Asks the agents of nodes that left while this node was not healthy, once it has recovered. */
-  void askThoseInDoubt() {
+  private void askThoseInDoubt() {
     for (String node : departures.toAsk(health.maySeeDepartures())) {
       List<String> agents = mesh.strategy.agentsOn(node);
       if (agents.isEmpty()) {
@@ -137,5 +174,6 @@ final class NodeMonitor {
 
   void close() {
     watch.close();
+    quorumWatch.close();
   }
 }

@@ -113,6 +113,12 @@ public final class PolledAgents {
     }
   }
 
+  /** It is asked again without further delay. */
+  public void retry(String name) {
+    excuse(name);
+    Optional.ofNullable(agents.get(name)).ifPresent(agent -> agent.notBefore = Optional.empty());
+  }
+
   /** Whether it has missed a poll, or leaves one unanswered for longer than {@code patience}. */
   public boolean isSilent(String name, Duration patience, Duration now) {
     Agent agent = agents.get(name);

@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -81,7 +83,8 @@ final class Poller {
     /** The ranks that are known to have ended, as the agent that is asked numbers them. */
     Ranks ended(PollRequest request);
 
-    void onStates(PollRequest request, StateReport report);
+    /** Called when a poll is sent; returns what reads its answer. */
+    Consumer<StateReport> reader(PollRequest request);
 
     void onUnreachable(PollRequest request, Throwable failure);
 
@@ -154,6 +157,18 @@ final class Poller {
     agents.retryAll();
   }
 
+  /** Polls the agents whose addresses pass {@code test}, without waiting for the next round. */
+  void pollNow(Predicate<String> test) {
+    for (PollRequest request : rounds.isRunning() ? requests.get() : List.<PollRequest>of()) {
+      if (test.test(request.address())) {
+        agents.retry(request.agent());
+        agents.ask(request.agent(), scope.now());
+        streamAgain(request);
+        ask(request, scope.now());
+      }
+    }
+  }
+
   private void round(Duration due, Duration now) {
     Duration late = now.minus(due);
     boolean stalled = late.compareTo(interval) > 0;
@@ -194,19 +209,31 @@ final class Poller {
 
   private void ask(PollRequest request, Duration askedAt) {
     long askedIn = generation;
+    Consumer<StateReport> reader = listener.reader(request);
     GetStates message =
         new GetStates(
             request.mesh(),
-            request.renews() ? Optional.of(scope.renewal()) : Optional.empty(),
+            Optional.of(scope.renewal()).filter(own -> request.renews() || fences(request)),
             Optional.of(listener.ended(request)).filter(ranks -> !ranks.isEmpty()));
     scope
         .client()
         .ask(request.address(), Action.GET_STATES, message, StateReport.class, request.timeout())
-        .onSuccess(report -> answered(request, report, askedIn, askedAt))
+        .onSuccess(
+            report -> {
+              answered(request, askedAt);
+              if (request.states() && askedIn == generation) {
+                reader.accept(report);
+              }
+            })
         .onFailure(failure -> failed(request, failure, askedIn, askedAt));
   }
 
-  private void answered(PollRequest request, StateReport report, long askedIn, Duration askedAt) {
+  /** A renewal also makes a host refuse the predecessors of this controller. */
+  private boolean fences(PollRequest request) {
+    return request.states() && request.mesh().equals(scope.mesh()) && scope.term().takeovers() > 0;
+  }
+
+  private void answered(PollRequest request, Duration askedAt) {
     scope.meters().answered(scope.now().minus(askedAt));
     if (request.renews()) {
       agents.renewed(request.agent(), askedAt);
@@ -214,9 +241,6 @@ final class Poller {
     if (agents.answered(request.agent())) {
       listener.onReachable(request);
       streamAgain(request);
-    }
-    if (request.states() && askedIn == generation) {
-      listener.onStates(request, report);
     }
   }
 

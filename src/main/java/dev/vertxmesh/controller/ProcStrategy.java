@@ -1,182 +1,361 @@
 package dev.vertxmesh.controller;
 
-import dev.vertxmesh.controller.MeshOrder.Saved;
-import dev.vertxmesh.controller.MeshStrategy.Startable;
-import dev.vertxmesh.controller.Placement.Member;
-import dev.vertxmesh.controller.RankStates.Update;
+import dev.vertxmesh.controller.ControlledMesh.Phase;
+import dev.vertxmesh.controller.Poller.PollRequest;
 import dev.vertxmesh.model.Extent;
-import dev.vertxmesh.model.MeshEvent;
-import dev.vertxmesh.model.MeshEvent.Next;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.MeshKind;
-import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Region;
-import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.AgentMessages.LeaveHost;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
-import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.HostMessages.HostState;
+import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.InternalNames;
+import dev.vertxmesh.protocol.MeshState.Place;
+import dev.vertxmesh.protocol.ProcListing;
+import dev.vertxmesh.reconciler.Assignments.Assignment;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Instance;
+import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.reconciler.Observed.Check;
+import dev.vertxmesh.reconciler.Observed.Drain;
+import dev.vertxmesh.reconciler.Observed.Evidence;
+import dev.vertxmesh.reconciler.Observed.Host;
+import dev.vertxmesh.reconciler.Observed.Hosts;
+import dev.vertxmesh.reconciler.Observed.Report;
+import dev.vertxmesh.reconciler.Placer;
+import dev.vertxmesh.reconciler.Plan;
+import dev.vertxmesh.reconciler.Plan.Obstacle;
+import dev.vertxmesh.reconciler.Plan.Waiting;
+import dev.vertxmesh.reconciler.Policy;
+import dev.vertxmesh.reconciler.Shape;
+import dev.vertxmesh.reconciler.Slot;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
-import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Procs on hosts, which report them; the procs themselves are polled only to renew their lease. */
 final class ProcStrategy extends MeshStrategy {
 
-  private static final String DIMENSION = "hosts";
-
-  /** A JVM starts, then actors stop and start: each of them has its own limit. */
+  /** On a host of an earlier release, a JVM starts and its actors move within one request. */
   private static final Duration LONGEST_REPLACEMENT = Duration.ofMinutes(10);
 
-  private final Map<Integer, Long> restarted = new HashMap<>();
+  private static final Duration SURVEY_RETRY = Duration.ofSeconds(1);
 
-  /** What starts beside the present procs, to take their place. */
-  private final Map<Integer, Successor> successors = new HashMap<>();
-
-  private record Successor(long incarnation, Duration begun) {}
-
-  private final LostNodes lost;
-
-  /** The nodes of hosts that end their procs, to be stopped or drained. */
-  private final Set<String> leaving = new HashSet<>();
-
-  /** The ranks whose process has certainly ended: its host has said so. */
-  private Ranks ended = Ranks.none();
+  private final HostSurvey survey;
+  private List<String> allowed = List.of();
+  private ReportReader reader;
+  private ProcPublisher publisher;
+  private ActorCheck actors;
 
   ProcStrategy(ControllerContext scope) {
-    super(scope);
-    this.lost = new LostNodes(scope.lease());
+    super(scope, Policy.Kind.PROCS);
+    this.survey = new HostSurvey(scope, () -> mesh == null ? 0 : mesh.runner.now());
   }
 
   @Override
   Saved save() {
-    return new Saved(placement(), Map.copyOf(restarted), ended, 0);
+    return new Saved(allowed, List.of(), 0);
   }
 
   @Override
   void restore(Saved saved) {
-    super.restore(saved);
-    restarted.putAll(saved.incarnations());
-    ended = saved.ended();
+    allowed = saved.hosts();
   }
 
   @Override
-  Future<Placement> findPlacement() {
-    return scope.spec().on().isPresent()
-        ? meshBelow(scope.spec().on().get(), MeshKind.HOSTS).compose(this::placeOn)
-        : hosts(scope.spec().hosts())
-            .map(hosts -> placement(Extent.of(DIMENSION, hosts.size()), hosts));
-  }
-
-  private Future<Placement> placeOn(MeshRecord hostMesh) {
-    Region slice = slice(hostMesh);
-    return hosts(membersIn(slice, hostMesh)).map(hosts -> placement(slice.extent(), hosts));
-  }
-
-  private Placement placement(Extent below, List<HostRecord> hosts) {
-    return Placement.of(below, scope.spec().extent(), members(hosts));
+  void attach(ControlledMesh controlled) {
+    super.attach(controlled);
+    reader = new ReportReader(controlled);
+    publisher = new ProcPublisher(controlled);
+    actors = new ActorCheck(controlled, publisher);
   }
 
   @Override
-  Future<List<Update>> launch(Member host, Ranks ranks, long incarnation) {
-    if (incarnation != FIRST_INCARNATION) {
-      ranks.stream().forEach(rank -> restarted.put(rank, incarnation));
+  void close() {
+    actors.close();
+  }
+
+  // Shapes
+
+  @Override
+  Future<Shape> findShape() {
+    SpawnMesh spec = scope.spec();
+    if (spec.on().isEmpty()) {
+      return lookup.hosts(spec.hosts()).compose(enough -> shapeOn(Optional.empty(), enough));
     }
-    ended = ended.minus(ranks);
-    return scope
-        .client()
-        .tell(
-            host.address(),
-            Action.SPAWN_PROCS,
-            order(ranks, incarnation, scope.order().split(ranks).get(0).order()),
-            spawnIdle())
-        .map(List.of(Update.observed(ranks, Status.INITIALIZING, Optional.empty())));
+    return lookup
+        .meshBelow(spec.on().get(), MeshKind.HOSTS)
+        .compose(
+            below -> {
+              Region slice = lookup.slice(below);
+              allowed = MemberLookup.membersIn(slice, below);
+              return lookup
+                  .hosts(allowed)
+                  .compose(hosts -> shapeOn(Optional.of(slice.extent()), hosts));
+            });
   }
 
-  private SpawnProcs order(Ranks ranks, long incarnation, SpawnMesh order) {
-    return new SpawnProcs(
-        scope.mesh(),
-        scope.epoch(),
-        scope.address(),
-        scope.lease(),
-        placement().extent(),
-        ranks,
-        incarnation,
-        order.classPath(),
-        order.jvmOptions(),
-        settings());
-  }
-
-  /** Hosts that have none of its ranks yet. */
-  @Override
-  Future<List<Member>> moreMembers(int count) {
-    return (scope.spec().on().isPresent()
-            ? Future.<List<HostRecord>>succeededFuture(List.of())
-            : hosts(0))
+  private Future<Shape> shapeOn(Optional<Extent> slice, List<HostRecord> hosts) {
+    SpawnMesh spec = scope.spec();
+    if (spec.replicas().isPresent()) {
+      return spread(spec.replicas().get());
+    }
+    Extent extent = slice.orElse(Extent.of("hosts", hosts.size())).concat(spec.extent());
+    int each = spec.extent().ranks();
+    Function<List<String>, Shape> shape =
+        homes -> new Shape(extent, extent.ranks(), each, homes, false, "");
+    if (spec.hosts() == 0) {
+      survey.assume(hosts);
+      return Future.succeededFuture(shape.apply(hosts.stream().map(HostRecord::name).toList()));
+    }
+    // A host without room is still asked if there are no others, because it can say why.
+    return survey
+        .refresh(allowed, spec)
         .map(
-            all -> {
-              List<HostRecord> others =
-                  all.stream().filter(host -> find(host.name()).isEmpty()).limit(count).toList();
-              if (others.size() < count) {
-                throw ErrorCode.UNAVAILABLE.because(
-                    "it needs %s more hosts, and can use %s".formatted(count, others.size()));
+            all ->
+                Stream.concat(
+                        Placer.homes(all, List.of(), hosts.size(), each, true).stream(),
+                        all.stream().map(host -> host.member().name()))
+                    .distinct()
+                    .limit(hosts.size())
+                    .sorted()
+                    .toList())
+        .map(homes -> shape.apply(require(homes, hosts.size(), "hosts")));
+  }
+
+  private Future<Shape> spread(int replicas) {
+    if (replicas == 0) {
+      throw ErrorCode.BAD_REQUEST.because(
+          "a new mesh needs at least 1 replica; it can be scaled to 0 afterwards");
+    }
+    Extent extent = Extent.of("replicas", replicas);
+    return survey
+        .refresh(allowed, scope.spec())
+        .map(all -> require(Placer.homes(all, List.of(), replicas, 1, false), replicas, "procs"))
+        .map(homes -> new Shape(extent, replicas, 1, homes, true, ""));
+  }
+
+  private static List<String> require(List<String> homes, int count, String what) {
+    if (homes.size() < count) {
+      throw noRoom(count + " " + what, homes.size());
+    }
+    return homes;
+  }
+
+  private static RuntimeException noRoom(String needed, int available) {
+    return ErrorCode.UNAVAILABLE.because(
+        "it needs %s, and can use %s: start more hosts, or raise %s"
+            .formatted(needed, available, MeshSettings.HOST_MAX_PROCS));
+  }
+
+  @Override
+  Future<List<String>> homesFor(Shape present, Shape next) {
+    if (next.size() <= present.size()) {
+      List<String> kept = present.homes().stream().limit(next.size() / next.blockSize()).toList();
+      return requireUnused(present.ranks().minus(next.ranks())).map(kept);
+    }
+    return survey
+        .refresh(allowed, mesh.spec())
+        .map(
+            hosts -> {
+              int room =
+                  hosts.stream()
+                      .filter(Host::accepting)
+                      .mapToInt(host -> Math.max(0, host.capacity() - host.load()))
+                      .sum();
+              int more = next.size() - present.size();
+              if (more > room) {
+                throw noRoom(more + " more procs", room);
               }
-              int first = placement().members().size();
-              return IntStream.range(0, count)
-                  .mapToObj(index -> member(first + index, others.get(index)))
-                  .toList();
+              int blocks = next.blocks() - present.homes().size();
+              List<String> added =
+                  Placer.homes(hosts, present.homes(), blocks, next.blockSize(), !next.spread());
+              require(added, blocks, next.spread() ? "more procs" : "more hosts");
+              return Stream.concat(present.homes().stream(), added.stream()).toList();
+            });
+  }
+
+  /** Actors would stop with their procs. */
+  private Future<Void> requireUnused(Ranks surplus) {
+    List<String> ids = surplus.stream().mapToObj(rank -> id(rank, 1)).toList();
+    Predicate<String> isSurplus =
+        proc -> ids.stream().anyMatch(id -> proc.equals(id) || proc.startsWith(id + "."));
+    return actors
+        .meshes()
+        .map(
+            meshes -> {
+              for (MeshRecord other : meshes) {
+                if (!other.status().equals(Phase.ENDED.text())
+                    && other.perMember() > 0
+                    && other.members().stream().anyMatch(isSurplus)) {
+                  throw ErrorCode.CONFLICT.because(
+                      "mesh '"
+                          + other.name()
+                          + "' runs on procs that would stop: scale that first");
+                }
+              }
+              return null;
             });
   }
 
   @Override
-  boolean canOverlap() {
-    return true;
+  Future<HealthGate.Rules> gateFor(SpawnMesh spec) {
+    return actors.rules(spec);
+  }
+
+  // Observations
+
+  @Override
+  Hosts hosts() {
+    return survey.hosts();
   }
 
   @Override
-  Future<Void> replace(int rank, long incarnation) {
-    Successor successor = new Successor(incarnation, scope.now());
-    successors.put(rank, successor);
+  Check check() {
+    return actors.take();
+  }
+
+  @Override
+  void onPlan(Plan plan) {
+    actors.onPlan(publisher.update());
+    if (plan.needsHosts() && !survey.hosts().fresh() && !survey.isPending()) {
+      survey
+          .refresh(allowed, mesh.spec())
+          .onComplete(
+              hosts -> mesh.runner.run(), failure -> scope.after(SURVEY_RETRY, mesh.runner::run));
+    }
+  }
+
+  @Override
+  void onMembership() {
+    survey.invalidate();
+  }
+
+  @Override
+  List<PollRequest> polls() {
+    List<PollRequest> polls = new ArrayList<>();
+    Duration timeout = scope.stateTimeout();
+    pollable()
+        .forEach(
+            (host, ranks) ->
+                polls.add(
+                    PollRequest.ofHost(
+                        host.name(), addressOf(host), scope.mesh(), ranks, timeout)));
+    // A lease begins with the JVM, which a host of an earlier release reports late.
+    long overdue = mesh.runner.now() - scope.lease().toMillis() / 3;
+    for (Assignment one : assignments().slots()) {
+      Slot slot = one.slot();
+      renew(one.ranks(), slot.current(), true, false, polls);
+      boolean slow = slot.change().filter(change -> change.since() < overdue).isPresent();
+      slot.replacement().ifPresent(next -> renew(one.ranks(), next, false, slow, polls));
+    }
+    return polls;
+  }
+
+  private void renew(
+      Ranks ranks, Instance proc, boolean decides, boolean always, List<PollRequest> polls) {
+    boolean up = proc.status() == Status.RUNNING || proc.status() == Status.STOPPING;
+    if (!proc.isAlive() || !(up || always)) {
+      return;
+    }
+    for (int rank : ranks.stream().toArray()) {
+      String id = id(rank, proc.incarnation());
+      polls.add(
+          new PollRequest(
+              "proc " + id,
+              Addresses.proc(id),
+              scope.mesh(),
+              true,
+              false,
+              decides,
+              Ranks.of(rank),
+              scope.stateTimeout()));
+    }
+  }
+
+  @Override
+  void read(StateReport report, Optional<ReportReader.Poll> poll) {
+    reader.read(report, poll);
+  }
+
+  // Steps
+
+  @Override
+  Future<List<Report>> start(Placed placed) {
+    Instance proc = placed.instance();
+    SpawnProcs request =
+        SpawnProcs.of(
+            specOf(proc),
+            scope.epoch(),
+            scope.address(),
+            scope.lease(),
+            assignments().extent(),
+            placed.ranks(),
+            proc.incarnation(),
+            settings());
+    String host = addressOf(proc.member());
+    List<Report> accepted = List.of(Reports.of(placed, Status.INITIALIZING));
+    Supplier<Future<Void>> spawn =
+        () -> scope.client().tell(host, Action.SPAWN_PROCS, request, attemptTimeout());
+    Optional<Slot> replaced = replacedBy(assignments(), placed);
+    if (replaced.isEmpty()) {
+      return spawn.get().map(accepted);
+    }
     return scope
         .client()
-        .tell(
-            placement().memberOf(rank).address(),
-            Action.REPLACE_PROCS,
-            order(Ranks.of(rank), incarnation, scope.spec()),
-            LONGEST_REPLACEMENT)
-        .onSuccess(replaced -> restarted.merge(rank, incarnation, Math::max))
-        .onComplete(over -> successors.remove(rank, successor))
-        .mapEmpty();
+        .tell(host, Action.SPAWN_BESIDE, request, attemptTimeout())
+        .recover(
+            failure -> {
+              if (!EventBusClient.isOlder(failure)) {
+                return Future.failedFuture(failure);
+              }
+              return replaced.get().current().member().equals(proc.member())
+                  ? scope.client().tell(host, Action.REPLACE_PROCS, request, LONGEST_REPLACEMENT)
+                  : spawn.get();
+            })
+        .map(accepted);
+  }
+
+  /** A host of an earlier release must get each replacement in a request of its own. */
+  @Override
+  List<Ranks> startedTogether(Ranks ranks) {
+    return mesh.phase() == Phase.STARTING
+        ? List.of(ranks)
+        : ranks.stream().mapToObj(Ranks::of).toList();
   }
 
   /**
-   * Procs that may be started elsewhere end at once when they thaw after their lease. Those that
-   * are restarted also end if an event loop is blocked, or memory has run out: the next actors
+   * Procs that may be started elsewhere exit at once when they resume after their lease. Those that
+   * are restarted also exit if an event loop is blocked, or memory has run out: the next actors
    * would suffer from it too.
    */
   private Map<String, String> settings() {
     Map<String, String> settings = new HashMap<>();
-    if (scope.spec().restart().filter(Restart::isEnabled).isPresent()) {
+    if (policy().relocates()) {
       settings.put(MeshSettings.LEASE_GRACE.name(), "false");
+    }
+    if (policy().restart().isEnabled()) {
       settings.put(MeshSettings.HANG_ACTION.name(), "end-proc");
     }
     String limit = MeshSettings.PROC_SPAWN_MAX_IDLE.name();
@@ -186,235 +365,131 @@ final class ProcStrategy extends MeshStrategy {
     return settings;
   }
 
-  /** By their host, which starts a few at a time. */
   @Override
-  boolean areStartsLimited() {
-    return true;
+  Future<List<Report>> stop(Placed placed) {
+    boolean kill = placed.instance().stop().orElseThrow().kill();
+    return sendStop(placed, kill ? Action.KILL_PROCS : Action.STOP_PROCS);
   }
 
-  private String id(int rank) {
-    return id(rank, restarted.getOrDefault(rank, FIRST_INCARNATION));
+  /** A conflict is a host that is stopping or full. */
+  @Override
+  Evidence refusal(Member host, Throwable failure) {
+    survey.invalidate();
+    ErrorCode code = ErrorCode.of(failure).orElse(ErrorCode.UNAVAILABLE);
+    return code == ErrorCode.UNAVAILABLE || code == ErrorCode.CONFLICT
+        ? Evidence.UNAVAILABLE
+        : Evidence.REFUSED;
   }
+
+  // Members
 
   private String id(int rank, long incarnation) {
-    return InternalNames.proc(scope.mesh(), rank, scope.epoch(), incarnation);
+    return InternalNames.proc(scope.mesh(), rank, scope.epoch(), Math.max(1, incarnation));
   }
 
   @Override
-  List<Update> nodeEnded(String node) {
-    lost.add(node, scope.now());
-    return super.nodeEnded(node);
+  String addressOf(Member member) {
+    return Addresses.host(member.name());
   }
 
-  /** Their next lives may begin before the present ones end: only actors must never run twice. */
   @Override
-  Ranks leave(String procMesh, String host) {
-    Optional<Member> left = find(host).filter(known -> procMesh.equals(scope.mesh()));
-    Ranks ranks = left.map(placement()::ranksOf).orElseGet(Ranks::none);
-    left.map(Member::node).ifPresent(leaving::add);
-    ended = ended.union(ranks);
-    return ranks;
+  String agentOf(int rank, Slot slot) {
+    return id(rank, ProcPublisher.listed(slot).incarnation());
   }
 
-  /** On their own host, or on another one if that is gone or ends its procs. */
   @Override
-  Future<Startable> startable(Ranks due) {
-    return unavailable()
-        .compose(
-            away -> {
-              Ranks homeless = placement().ranksOf(host -> away.contains(host.node()));
-              return homeless.intersects(due)
-                  ? Future.all(scope.registry().hosts().list(), scope.registry().procs().list())
-                      .map(read -> move(due, away, read.resultAt(0), read.resultAt(1)))
-                      .map(obstacle -> startable(due, away, obstacle))
-                  : Future.succeededFuture(startable(due, away, Optional.empty()));
-            });
+  List<String> listing(Shape shape) {
+    return IntStream.range(0, shape.extent().ranks())
+        .mapToObj(
+            rank ->
+                mesh == null
+                    ? id(rank, 1)
+                    : agentOf(rank, assignments().slotOf(rank).orElseThrow()))
+        .toList();
   }
 
-  private Startable startable(Ranks due, Set<String> away, Optional<String> obstacle) {
-    Ranks housed = placement().ranksOf(host -> !away.contains(host.node())).intersect(due);
-    return new Startable(housed.stream().mapToObj(Ranks::of).toList(), Map.of(), obstacle);
+  @Override
+  List<Place> places() {
+    return assignments().ranks().stream()
+        .mapToObj(
+            rank -> {
+              String id = agentOf(rank, assignments().slotOf(rank).orElseThrow());
+              return new Place(id, Addresses.proc(id), Ranks.of(rank));
+            })
+        .toList();
   }
 
-  /** The nodes of hosts that are gone, or end their procs. */
-  private Future<Set<String>> unavailable() {
-    Set<String> away = new HashSet<>();
-    Set<String> nodes = Set.copyOf(scope.registry().membership().nodes());
-    lost.back(nodes);
-    placement().members().stream()
-        .map(Member::node)
-        .filter(node -> !nodes.contains(node))
-        .forEach(away::add);
-    leaving.retainAll(nodes);
-    List<Future<?>> asked =
-        placement().members().stream()
-            .filter(host -> leaving.contains(host.node()))
-            .<Future<?>>map(
-                host ->
-                    scope
-                        .client()
-                        .ask(
-                            host.address(),
-                            Action.DESCRIBE_HOST,
-                            new MeshQuery(scope.mesh()),
-                            HostState.class,
-                            scope.stateTimeout())
-                        .onSuccess(
-                            state -> {
-                              if (!state.stopping()) {
-                                leaving.remove(host.node());
-                              }
-                            }))
-            .toList();
-    return Future.join(asked)
-        .transform(
-            known -> {
-              away.addAll(leaving);
-              return Future.succeededFuture(away);
-            });
+  @Override
+  Subject subject(Member member) {
+    return host(member.name());
   }
 
-  /**
-   * Moves ranks from hosts that are away to those with the most room.
-   *
-   * @return why some of them have to wait
-   */
-  private Optional<String> move(
-      Ranks due, Set<String> away, List<HostRecord> all, List<ProcRecord> procs) {
-    Set<String> nodes = Set.copyOf(scope.registry().membership().nodes());
-    List<HostRecord> hosts =
-        all.stream()
-            .filter(host -> nodes.contains(host.node()) && !away.contains(host.node()))
-            .toList();
-    Map<String, Integer> room = new HashMap<>();
-    hosts.forEach(host -> room.put(host.name(), host.maxProcs()));
-    procs.forEach(proc -> room.computeIfPresent(proc.host(), (name, free) -> free - 1));
-    Optional<String> obstacle = Optional.empty();
-    for (Member gone : placement().members()) {
-      Ranks homeless = placement().ranksOf(gone).intersect(due);
-      if (!away.contains(gone.node()) || homeless.isEmpty()) {
-        continue;
-      }
-      Optional<HostRecord> back =
-          hosts.stream().filter(host -> host.name().equals(gone.name())).findFirst();
-      if (back.isPresent()) {
-        place(placement().with(member(gone.index(), back.get())));
-        continue;
-      }
-      Ranks movable = ended.intersect(homeless);
-      if (!movable.containsAll(homeless)) {
-        obstacle = mayLiveOn(gone);
-        movable = obstacle.isPresent() ? movable : homeless;
-      }
-      for (int rank : movable.stream().toArray()) {
-        Optional<HostRecord> roomiest =
-            hosts.stream()
-                .filter(this::isAllowed)
-                .filter(host -> room.get(host.name()) > 0)
-                .max(Comparator.comparing(host -> room.get(host.name())));
-        if (roomiest.isEmpty()) {
-          return Optional.of(
-              "host %s is away, and no other has room (%s)"
-                  .formatted(gone.name(), MeshSettings.HOST_MAX_PROCS));
-        }
-        room.merge(roomiest.get().name(), -1, Integer::sum);
-        move(rank, roomiest.get());
-      }
+  @Override
+  Subject subject(Placed placed) {
+    return proc(id(placed.ranks().first(), placed.instance().incarnation()));
+  }
+
+  @Override
+  void serve(Endpoint endpoint) {
+    endpoint
+        .on(Action.LIST_PROCS, ProcListing.Query.class, publisher::onQuery)
+        .on(Action.LEAVE_HOST, LeaveHost.class, this::onLeaveHost);
+  }
+
+  // Drains
+
+  /** Answered once the procs have left the host; refused if some could, and did not. */
+  private Future<Ack> onLeaveHost(LeaveHost request) {
+    if (!policy().relocates() || !request.mesh().equals(scope.mesh())) {
+      return Future.succeededFuture(Ack.YES);
     }
-    return obstacle;
+    // The host must have the answer before its own deadline.
+    Duration patience = request.deadline().minus(request.deadline().dividedBy(20));
+    long now = mesh.runner.now();
+    Drain drain =
+        new Drain(
+            request.reason(), now, now + patience.toMillis(), request.stopDeadline().toMillis());
+    mesh.runner.drains().put(request.host(), drain);
+    survey.invalidate();
+    return mesh.runner
+        .await(failures -> remaining(request.host()).minus(blocked(false)).isEmpty(), patience)
+        .map(
+            over -> {
+              Ranks left = remaining(request.host()).minus(blocked(true));
+              if (!left.isEmpty() && mesh.phase() == Phase.RUNNING) {
+                throw ErrorCode.CONFLICT.because(
+                    "mesh %s, %s: %s".formatted(scope.mesh(), left.named(), whyLeft(left)));
+              }
+              return Ack.YES;
+            })
+        .andThen(done -> mesh.runner.drains().remove(request.host(), drain));
   }
 
-  /** Procs may outlive their host by their lease; until then there could be two of one rank. */
-  private Optional<String> mayLiveOn(Member gone) {
-    if (scope.lease().isZero()) {
-      return Optional.of(
-          "host " + gone.name() + " is gone, and without a lease its procs may live on");
-    }
-    return lost.isOver(gone.node(), scope.now())
-        ? Optional.empty()
-        : Optional.of(
-            "host " + gone.name() + " is gone, and the lease of its procs has not lapsed");
+  private Ranks remaining(String host) {
+    return assignments()
+        .ranks(
+            slot ->
+                slot.current().isAlive()
+                    && slot.current().stop().isEmpty()
+                    && slot.current().member().name().equals(host));
   }
 
-  @Override
-  void outvoted() {
-    lost.outvoted();
+  /** The ranks that have nowhere to go; if {@code alone}, only because there is no other host. */
+  private Ranks blocked(boolean alone) {
+    return mesh.runner.waiting().stream()
+        .filter(
+            one ->
+                one.obstacle() == Obstacle.NO_HOST
+                    || (!alone && one.obstacle() == Obstacle.UNSUITABLE))
+        .map(Waiting::ranks)
+        .reduce(Ranks.none(), Ranks::union);
   }
 
-  @Override
-  void frozen(Duration late) {
-    lost.frozen(late, scope.now());
-  }
-
-  /** Whether the mesh may use it: if it stands on a mesh of hosts, only those of its slice. */
-  private boolean isAllowed(HostRecord host) {
-    return scope.spec().on().isEmpty() || find(host.name()).isPresent();
-  }
-
-  private Optional<Member> find(String host) {
-    return placement().members().stream().filter(one -> one.name().equals(host)).findFirst();
-  }
-
-  private void move(int rank, HostRecord host) {
-    int index = find(host.name()).map(Member::index).orElse(placement().members().size());
-    Member member = member(index, host);
-    place(placement().with(member).move(Ranks.of(rank), member));
-  }
-
-  @Override
-  List<Poller.PollRequest> polls() {
-    List<Poller.PollRequest> polls = new ArrayList<>();
-    Duration timeout = scope.stateTimeout();
-    for (Member host : placement().members()) {
-      Ranks ranks = placement().ranksOf(host);
-      polls.add(
-          Poller.PollRequest.ofHost(host.name(), host.address(), scope.mesh(), ranks, timeout));
-    }
-    for (int rank = 0; rank < placement().ranks(); rank++) {
-      polls.add(renewal(rank, id(rank), true, timeout));
-    }
-    // A lease begins with its JVM, which does not answer while it starts.
-    Duration soon = scope.now().minus(scope.lease().dividedBy(3));
-    successors.forEach(
-        (rank, next) -> {
-          if (next.begun().compareTo(soon) < 0) {
-            polls.add(renewal(rank, id(rank, next.incarnation()), false, timeout));
-          }
-        });
-    return polls;
-  }
-
-  private Poller.PollRequest renewal(int rank, String id, boolean decides, Duration timeout) {
-    Ranks ranks = Ranks.of(rank);
-    return new Poller.PollRequest(
-        "proc " + id, Addresses.proc(id), scope.mesh(), true, false, decides, ranks, timeout);
-  }
-
-  @Override
-  List<Update> read(StateReport report) {
-    if (isMine(report)) {
-      report.states().forEach(state -> note(report.agent(), state));
-    }
-    return readStarted(report);
-  }
-
-  private void note(String host, RankReport report) {
-    Ranks present = report.ranks().intersect(placement().ranksOf(one -> one.name().equals(host)));
-    if (report.state().status().isTerminated()) {
-      ended = ended.union(present);
-    }
-    if (report.state().event().flatMap(MeshEvent::next).filter(Next.MOVING::equals).isPresent()) {
-      find(host).map(Member::node).ifPresent(leaving::add);
-    }
-  }
-
-  @Override
-  Subject subject(int rank) {
-    return proc(id(rank));
-  }
-
-  @Override
-  List<String> listing() {
-    return IntStream.range(0, placement().ranks()).mapToObj(this::id).toList();
+  private String whyLeft(Ranks left) {
+    return mesh.runner.waiting().stream()
+        .filter(one -> one.ranks().intersects(left))
+        .map(Waiting::reason)
+        .findFirst()
+        .orElse("the migration did not complete in time; try a longer deadline");
   }
 }

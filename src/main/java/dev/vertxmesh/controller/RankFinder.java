@@ -1,8 +1,8 @@
 package dev.vertxmesh.controller;
 
 import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;
-import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.GetStates;
@@ -11,7 +11,8 @@ import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks.Running;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.MeshState.Place;
+import dev.vertxmesh.reconciler.Assignments.Assignment;
+import dev.vertxmesh.reconciler.Instance;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -28,7 +29,6 @@ final class RankFinder {
 
   private final ControlledMesh mesh;
   private final ControllerContext scope;
-  private final RankStates states;
   private final EventLog log;
   private final Set<Search> searches = new LinkedHashSet<>();
 
@@ -48,7 +48,6 @@ final class RankFinder {
   RankFinder(ControlledMesh mesh) {
     this.mesh = mesh;
     this.scope = mesh.scope;
-    this.states = mesh.states;
     this.log = mesh.publisher.log();
   }
 
@@ -105,21 +104,23 @@ final class RankFinder {
   /** What is known for certain of some ranks. */
   private Optional<FoundRanks> look(Search search) {
     List<Running> running = new ArrayList<>();
-    Ranks coming = coming(search.query.ranks());
-    for (Place place : mesh.strategy.places()) {
-      Ranks its = place.ranks().intersect(search.query.ranks()).minus(coming);
-      if (!its.isEmpty() && search.gone.filter(place.agent()::equals).isEmpty()) {
-        states
-            .lives(its, Status.RUNNING::equals)
-            .forEach(
-                (incarnation, ranks) -> {
-                  if (incarnation > search.query.after()) {
-                    running.add(new Running(place.agent(), ranks, incarnation));
-                  }
-                });
+    Ranks asked = search.query.ranks();
+    for (Assignment one : mesh.runner.assignments().slots()) {
+      Instance current = one.slot().current();
+      if (current.isServing() && current.incarnation() > search.query.after()) {
+        Ranks ranks = one.ranks().intersect(asked);
+        for (Ranks left = ranks; !left.isEmpty(); ) {
+          Ranks part = scope.spec().kind() == MeshKind.ACTORS ? left : Ranks.of(left.first());
+          String agent = mesh.strategy.agentOf(part.first(), one.slot());
+          if (search.gone.filter(agent::equals).isEmpty()) {
+            running.add(new Running(agent, part, current.incarnation()));
+          }
+          left = left.minus(part);
+        }
       }
     }
-    Ranks over = states.ranksThat(search.query.ranks(), Status::isTerminated).minus(coming);
+    Ranks coming = coming(asked);
+    Ranks over = terminated(asked).minus(coming);
     List<MeshEvent> ended = over.isEmpty() ? List.of() : log.ends(over);
     return running.isEmpty() && ended.isEmpty()
         ? Optional.empty()
@@ -127,15 +128,15 @@ final class RankFinder {
   }
 
   private Ranks coming(Ranks ranks) {
-    return mesh.restarter
-        .pending()
-        .intersect(ranks)
-        .union(states.ranksThat(ranks, Status.INITIALIZING::equals));
+    return new MeshStatus(mesh).pending().intersect(ranks);
+  }
+
+  private Ranks terminated(Ranks ranks) {
+    return mesh.runner.assignments().ranks(slot -> slot.status().isTerminated()).intersect(ranks);
   }
 
   private FoundRanks endsOf(Ranks ranks) {
-    Ranks ended = states.ranksThat(ranks, Status::isTerminated);
-    return new FoundRanks(List.of(), log.ends(ended), coming(ranks));
+    return new FoundRanks(List.of(), log.ends(terminated(ranks)), coming(ranks));
   }
 
   /** Whoever waits is to ask another host. */

@@ -1,7 +1,5 @@
 package dev.vertxmesh.controller;
 
-import dev.vertxmesh.controller.Placement.Member;
-import dev.vertxmesh.controller.RankStates.Update;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
@@ -10,13 +8,16 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.reconciler.Assignments.Placed;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Waits until all is prepared and every rank runs, or one has ended, or does not come up. */
@@ -28,7 +29,6 @@ final class StartupBarrier {
   private final ControllerContext scope;
   private final MeshStrategy strategy;
   private final Duration idle;
-  private final RankStates states;
   private final Promise<Void> passed = Promise.promise();
   private final List<MeshEvent> refusals = new ArrayList<>();
 
@@ -40,8 +40,6 @@ final class StartupBarrier {
     this.scope = mesh.scope;
     this.strategy = mesh.strategy;
     this.idle = strategy.spawnIdle();
-    this.states = mesh.states;
-    restartIdleTimer();
   }
 
   Future<Void> passed() {
@@ -55,10 +53,13 @@ final class StartupBarrier {
 
   void onChange() {
     scope.scheduler().cancel(idleTimer);
-    if (prepared && states.count(Status.RUNNING) == states.ranks()) {
+    Ranks ended = ranks(Status::isTerminating);
+    if (passed.future().isComplete()) {
+      return;
+    }
+    if (prepared && ranks(status -> status != Status.RUNNING).isEmpty()) {
       passed.tryComplete();
-    } else if (states.isAny(Status::isTerminating)) {
-      Ranks ended = states.ranksThat(Status::isTerminating);
+    } else if (!ended.isEmpty()) {
       fail(
           ErrorCode.FAILED.because(
               "mesh '%s' did not come up: %s stopped while starting"
@@ -68,23 +69,17 @@ final class StartupBarrier {
     }
   }
 
-  /**
-   * A member did not accept the order to start its ranks.
-   *
-   * @return what is known of them by that: they have ended, if it has started nothing for certain
-   */
-  List<Update> refused(Member member, Throwable failure) {
-    Ranks ranks = strategy.placement().ranksOf(member);
-    Subject subject = strategy.subject(member);
-    Update lost =
-        MeshStrategy.lost(
-            ranks, subject, Cause.of(DetectedBy.START, EventBusClient.describe(failure)));
-    refusals.add(new MeshEvent(scope.mesh(), ranks, lost.state().event().orElseThrow()));
+  private Ranks ranks(Predicate<Status> test) {
+    return mesh.runner.assignments().ranks(slot -> test.test(slot.status()));
+  }
+
+  /** A member did not accept the request to start its ranks. */
+  void refused(Placed placed, Throwable failure) {
+    Subject subject = strategy.subject(placed.instance().member());
+    Cause cause = Cause.of(DetectedBy.START, EventBusClient.describe(failure));
+    MeshEvent event = MeshEvent.ended(subject, Status.FAILED, cause, Instant.now());
+    refusals.add(new MeshEvent(scope.mesh(), placed.ranks(), event));
     fail(refusal(subject, failure));
-    boolean startedNothing =
-        EventBusClient.isNobodyThere(failure)
-            || ErrorCode.of(failure).filter(code -> code != ErrorCode.FAILED).isPresent();
-    return startedNothing ? List.of(lost) : List.of();
   }
 
   void fail(Throwable reason) {
@@ -104,7 +99,10 @@ final class StartupBarrier {
    */
   Throwable explain(Throwable reason, List<MeshEvent> failures) {
     List<MeshEvent> all = new ArrayList<>(refusals);
-    failures.stream().filter(failure -> !failure.isForced()).forEach(all::add);
+    Ranks refused = refusals.stream().map(MeshEvent::ranks).reduce(Ranks.none(), Ranks::union);
+    failures.stream()
+        .filter(failure -> !failure.isForced() && !refused.containsAll(failure.ranks()))
+        .forEach(all::add);
     List<MeshEvent> causes = together(all);
     ErrorCode code = ErrorCode.of(reason).orElse(ErrorCode.FAILED);
     return causes.isEmpty() || code == ErrorCode.CONFLICT
@@ -162,12 +160,12 @@ final class StartupBarrier {
   }
 
   private void onIdle() {
-    boolean isAccepted = states.count(Status.NOT_EXIST) == 0;
-    if (!mesh.health.mayJudge() || (isAccepted && strategy.areStartsLimited())) {
+    boolean sent = mesh.runner.waiting().isEmpty();
+    if (!mesh.health.mayJudge() || (sent && strategy.areStartsLimited())) {
       restartIdleTimer();
       return;
     }
-    Ranks missing = states.ranksThat(status -> status != Status.RUNNING);
+    Ranks missing = ranks(status -> status != Status.RUNNING);
     fail(
         ErrorCode.FAILED.because(
             "mesh '%s' did not come up: nothing changed for %s ms; %s not run. Raise %s if they need longer"

@@ -1,15 +1,19 @@
 package dev.vertxmesh.controller;
 
+import dev.vertxmesh.controller.ControlledMesh.Phase;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
+import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,41 +37,44 @@ final class Succession {
   private Promise<Void> known = Promise.promise();
   private boolean closed;
   private Future<?> lastWrite = Future.succeededFuture();
+  private Future<Void> removal = Future.succeededFuture();
 
-  Succession(ControlledMesh mesh) {
+  /** The next write, while it waits for the one before it. */
+  private Optional<Future<Void>> queued = Optional.empty();
+
+  /** The revision that is durable, and the highest that a write may have left somewhere. */
+  private long stored;
+
+  private long used;
+
+  Succession(ControlledMesh mesh, long revision) {
     this.mesh = mesh;
     this.scope = mesh.scope;
+    this.stored = revision;
+    this.used = revision;
   }
 
-  /** Whether the mesh has come up, and is not being stopped. */
-  private boolean isRunning() {
-    return mesh.phase() == ControlledMesh.Phase.RUNNING;
-  }
-
-  private SavedMesh save() {
+  private SavedMesh save(PlanRunner.Saved plan, long revision) {
     return new SavedMesh(
-        scope.order().save(),
-        isRunning(),
-        mesh.strategy.save(),
-        mesh.states.save(),
-        mesh.restarter.save(),
-        mesh.strength.released(),
+        new SavedMesh.State(
+            revision, plan, mesh.strategy.save(), mesh.gate.baselines(), mesh.isExhausted()),
         List.copyOf(mesh.publisher.subscribers().all()),
         mesh.publisher.log().save(MOST_EVENTS, scope.now()));
   }
 
-  /** Goes on where the controller before this one has stopped. */
+  /** Continues the events of the controller before this one. */
   void restore(SavedMesh saved) {
-    scope.order().restore(saved.order());
-    saved.states().forEach(report -> mesh.states.apply(report.ranks(), report.state()));
-    mesh.strength.onStop(saved.released(), false);
     mesh.publisher.restore(saved.subscribers(), saved.events(), UNSAVED_NOTICES);
-    mesh.restarter.restore(saved.restarts());
   }
 
-  /** Something has changed that a successor needs; completes once it would know. */
+  /** A mesh that is still being spawned does not fail over. */
+  private boolean isStored() {
+    return scope.resident() && mesh.isUp() && !closed;
+  }
+
+  /** Something has changed that a successor should know; completes once it would. */
   Future<?> changed() {
-    if (!scope.resident() || closed) {
+    if (!isStored()) {
       return lastWrite;
     }
     if (timer == NONE) {
@@ -78,44 +85,146 @@ final class Succession {
               TOGETHER,
               () -> {
                 timer = NONE;
-                write().onComplete(done -> next.tryComplete());
+                inTurn(() -> put(mesh.runner.save(), stored))
+                    .onFailure(this::warn)
+                    .onComplete(done -> next.tryComplete());
               });
     }
     return known.future();
   }
 
-  /** Completes also if the registry does not take it: then the next change writes it. */
-  Future<?> write() {
-    if (!scope.resident() || closed) {
-      return lastWrite;
+  /**
+   * Writes the state as it is when its turn comes. If the disks of a persistent mesh fail, the
+   * registry alone has to do, so that its ranks are still restarted.
+   */
+  Future<Void> write() {
+    if (!isStored()) {
+      return Future.succeededFuture();
     }
-    SavedMesh saved = save();
-    lastWrite =
-        lastWrite.compose(
-            before ->
-                scope
-                    .registry()
-                    .save(scope.term(), saved)
-                    .onFailure(
-                        failure ->
-                            LOG.warn(
-                                "{}: no other host could go on with it now: {}",
-                                scope.mesh(),
-                                failure.getMessage()))
-                    .otherwise(false));
+    if (queued.isPresent()) {
+      return queued.get();
+    }
+    boolean waits = !lastWrite.isComplete();
+    Future<Void> written =
+        inTurn(
+                () -> {
+                  queued = Optional.empty();
+                  return put(mesh.runner.save(), ++used)
+                      .recover(
+                          failure -> {
+                            if (!mesh.runner.policy().persistent()) {
+                              return Future.failedFuture(failure);
+                            }
+                            warn(failure);
+                            return put(mesh.runner.save(), stored);
+                          });
+                })
+            .onFailure(this::warn);
+    queued = Optional.of(written).filter(any -> waits);
+    return written;
+  }
+
+  /** Writes a state durably, and runs {@code apply} before anything else is written. */
+  Future<Void> commit(Supplier<PlanRunner.Saved> state, Runnable apply) {
+    return inTurn(
+        () ->
+            (isStored()
+                    ? put(state.get(), ++used).compose(done -> confirm())
+                    : Future.<Void>succeededFuture())
+                .recover(failure -> Future.failedFuture(notStored(failure)))
+                .map(
+                    written -> {
+                      apply.run();
+                      return null;
+                    }));
+  }
+
+  /** What was written on the minority side of a partition is lost in the merge. */
+  private Future<Void> confirm() {
+    Quorum quorum = scope.node().quorum();
+    Promise<Boolean> confirmed = Promise.promise();
+    quorum.confirm().onSuccess(holds -> scope.scheduler().execute(() -> confirmed.complete(holds)));
+    return confirmed
+        .future()
+        .compose(
+            holds ->
+                holds
+                    ? Future.succeededFuture()
+                    : Future.failedFuture("no quorum, " + quorum.reason()));
+  }
+
+  private Throwable notStored(Throwable failure) {
+    return ErrorCode.of(failure).equals(Optional.of(ErrorCode.STALE_EPOCH))
+        ? failure
+        : ErrorCode.of(failure)
+            .orElse(ErrorCode.UNAVAILABLE)
+            .because(
+                "mesh '%s' cannot be stored: %s"
+                    .formatted(scope.mesh(), EventBusClient.describe(failure)));
+  }
+
+  private Future<Void> inTurn(Supplier<Future<Void>> write) {
+    Promise<Void> done = Promise.promise();
+    Future<?> before = lastWrite;
+    Promise<Void> turn = Promise.promise();
+    lastWrite = turn.future();
+    before
+        .transform(any -> write.get())
+        .onComplete(
+            written -> {
+              turn.complete();
+              done.handle(written);
+            });
+    return done.future();
+  }
+
+  private Future<Void> put(PlanRunner.Saved plan, long revision) {
+    return scope
+        .registry()
+        .save(scope.term(), save(plan, revision))
+        .map(
+            ours -> {
+              if (!ours) {
+                mesh.onSuperseded("the registry has the state of a later controller");
+                throw ErrorCode.STALE_EPOCH.because("another host takes over mesh " + scope.mesh());
+              }
+              stored = revision;
+              return null;
+            });
+  }
+
+  private void warn(Throwable failure) {
+    LOG.warn("mesh {}: its state was not stored: {}", scope.mesh(), failure.getMessage());
+  }
+
+  /** The mesh has ended: nobody is to take it over. */
+  Future<?> remove() {
+    if (isStored()) {
+      close();
+      removal =
+          inTurn(
+              () ->
+                  scope
+                      .registry()
+                      .delete(scope.term(), save(mesh.runner.save(), stored))
+                      .mapEmpty());
+    }
     return lastWrite;
   }
 
-  /** The mesh has ended: nobody is to go on with it. */
-  Future<?> remove() {
-    if (!scope.resident() || closed) {
-      return lastWrite;
+  /** Fails if a mesh that has ended may return: from a disk, or from behind a partition. */
+  Future<Void> requireRemoved() {
+    if (!scope.resident()) {
+      return Future.succeededFuture();
     }
-    SavedMesh saved = save();
-    close();
-    lastWrite =
-        lastWrite.compose(before -> scope.registry().delete(scope.term(), saved)).otherwise(false);
-    return lastWrite;
+    return (mesh.runner.policy().persistent() ? removal : Future.<Void>succeededFuture())
+        .compose(done -> confirm())
+        .recover(
+            failure ->
+                Future.failedFuture(
+                    ErrorCode.UNAVAILABLE.because(
+                        "mesh '%s' has stopped here, but other hosts may keep it: %s"
+                            .formatted(scope.mesh(), EventBusClient.describe(failure)))));
   }
 
   void close() {
@@ -126,7 +235,7 @@ final class Succession {
 
   /** The node that can go on with the mesh when this one ends; none if the mesh ends as well. */
   Future<Optional<String>> successor() {
-    if (!scope.resident() || !isRunning()) {
+    if (!scope.resident() || mesh.phase() != Phase.RUNNING) {
       return Future.succeededFuture(Optional.empty());
     }
     String here = scope.registry().membership().localNode();

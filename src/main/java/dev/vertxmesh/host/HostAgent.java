@@ -282,7 +282,7 @@ public final class HostAgent extends AgentVerticle {
               vertx, archives, directory::attach, procs, heartbeats, diagnostics, settings);
       ProcReplacer replacer =
           new ProcReplacer(scheduler, transport, directory, procs, runner, settings);
-      this.requests = new ProcRequests(record, procs, runner, replacer, this::plan);
+      this.requests = new ProcRequests(scheduler, record, procs, runner, replacer, this::plan);
       this.logs = new ProcLogs(vertx, procs, options.logs(), settings);
       this.registration = new HostRegistration(vertx, directory, record, consumer(), settings);
     }
@@ -396,7 +396,9 @@ public final class HostAgent extends AgentVerticle {
           procs.describe(),
           leftovers,
           directory.hasQuorum(),
-          directory.unreachableHosts());
+          directory.unreachableHosts(),
+          Optional.of(requests.isDrained()),
+          Optional.of(requests.readyFor()));
     }
 
     /** Ends all procs for good, and takes none any more. */
@@ -409,7 +411,9 @@ public final class HostAgent extends AgentVerticle {
       Duration limit = settings.get(MeshSettings.CLEANUP_TIMEOUT);
       Duration grace = settings.get(MeshSettings.PROCESS_EXIT_TIMEOUT);
       Future<HostStopped> ends =
-          diagnostics.close().compose(thawed -> requests.shutDown(new StopAll(GOODBYE, grace)));
+          diagnostics
+              .close()
+              .compose(thawed -> requests.shutDown(new StopAll(GOODBYE, grace), limit));
       return Deadlines.within(vertx, limit, "ending the procs of " + record.name(), ends)
           .<Void>mapEmpty()
           .recover(late -> killAll())

@@ -33,6 +33,7 @@ final class LaunchedProc {
   private boolean ready;
   private boolean givenUp;
   private boolean moving;
+  private boolean paired;
   private Optional<LaunchedProcess> process = Optional.empty();
   private Optional<String> stopReason = Optional.empty();
   private Optional<String> lastWords = Optional.empty();
@@ -154,6 +155,15 @@ final class LaunchedProc {
 
   boolean isMoving() {
     return moving;
+  }
+
+  /** It runs beside another proc of its rank, by the request of their controller. */
+  void pair() {
+    paired = true;
+  }
+
+  boolean isPaired() {
+    return paired;
   }
 
   void isGoneNow() {

@@ -1,13 +1,11 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.host.LaunchPlanner.ProcPlan;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.LeaveHost;
 import dev.vertxmesh.protocol.AgentMessages.LeaveHost.Successor;
-import dev.vertxmesh.protocol.AgentMessages.StopAll;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.Transport;
@@ -16,10 +14,13 @@ import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -168,33 +169,33 @@ final class ProcReplacer {
   }
 
   /**
-   * Lets controllers start elsewhere what can go on: first procs, then what runs on them. What has
-   * not moved in time ends with its proc.
+   * Asks the controllers to migrate the procs of this host. The controllers of their actors are
+   * asked afterwards, because those of earlier releases do not follow by themselves.
+   *
+   * @return why procs cannot migrate, by mesh
    */
-  Future<Void> moveOut(List<LaunchedProc> live, StopAll request) {
-    Duration patience = Deadlines.forAnswers(request.deadline());
-    List<Future<Void>> moves =
-        live.stream()
-            .map(proc -> proc.plan().mesh())
-            .distinct()
-            .map(
-                mesh -> {
-                  LeaveHost leave =
-                      new LeaveHost(
-                          mesh, procs.host(), request.reason(), patience, Optional.empty());
-                  return moveOut(Addresses.controller(mesh), leave)
-                      .compose(
-                          moved ->
-                              Future.join(
-                                  controllersOn(mesh).stream()
-                                      .map(controller -> moveOut(controller, leave))
-                                      .toList()))
-                      .<Void>mapEmpty();
-                })
-            .toList();
+  Future<Map<String, String>> moveOut(List<LaunchedProc> live, String reason, Duration patience) {
+    Map<String, String> refusals = new TreeMap<>();
+    List<Future<?>> moves = new ArrayList<>();
+    for (String mesh : live.stream().map(proc -> proc.plan().mesh()).distinct().toList()) {
+      LeaveHost leave = new LeaveHost(mesh, procs.host(), reason, patience, Optional.empty());
+      moves.add(
+          moveOut(Addresses.controller(mesh), leave)
+              .transform(
+                  moved -> {
+                    if (ErrorCode.of(moved.cause()).equals(Optional.of(ErrorCode.CONFLICT))) {
+                      refusals.put(mesh, moved.cause().getMessage());
+                      return Future.succeededFuture();
+                    }
+                    return Future.join(
+                        controllersOn(mesh).stream()
+                            .map(actors -> moveOut(actors, leave))
+                            .toList());
+                  }));
+    }
     return scheduler
-        .within(patience, "moving out", Future.join(moves).<Void>mapEmpty())
-        .otherwiseEmpty();
+        .within(patience, "moving out", Future.join(moves))
+        .transform(over -> Future.succeededFuture(new TreeMap<>(refusals)));
   }
 
   private Future<Void> moveOut(String controller, LeaveHost leave) {
@@ -202,9 +203,8 @@ final class ProcReplacer {
         .onFailure(
             failure ->
                 LOG.info(
-                    "{}: what it runs here does not move: {}",
+                    "{}: its ranks do not migrate: {}",
                     controller,
-                    EventBusClient.describe(failure)))
-        .otherwiseEmpty();
+                    EventBusClient.describe(failure)));
   }
 }

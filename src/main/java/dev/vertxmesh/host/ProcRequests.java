@@ -1,14 +1,18 @@
 package dev.vertxmesh.host;
 
+import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.agent.PendingSpawns;
+import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.host.LaunchPlanner.ProcPlan;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.AgentMessages.GetStates;
+import dev.vertxmesh.protocol.AgentMessages.LeaveHost;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.AgentMessages.StopAll;
 import dev.vertxmesh.protocol.AgentMessages.StopRanks;
 import dev.vertxmesh.protocol.AgentMessages.StreamStates;
+import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.HostStopped;
@@ -16,10 +20,14 @@ import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +37,7 @@ final class ProcRequests {
 
   private static final Logger LOG = LoggerFactory.getLogger(HostAgent.class);
 
+  private final Scheduler scheduler;
   private final HostRecord record;
   private final Procs procs;
   private final ProcLauncher runner;
@@ -37,14 +46,19 @@ final class ProcRequests {
   private final PendingSpawns pending = new PendingSpawns();
   private Optional<Future<HostStopped>> stop = Optional.empty();
   private boolean closing;
+  private boolean drained;
+  private Duration readySince;
 
   /** {@code planner} fails for a request that this host cannot run. */
   ProcRequests(
+      Scheduler scheduler,
       HostRecord record,
       Procs procs,
       ProcLauncher runner,
       ProcReplacer replacer,
       Function<SpawnProcs, Future<List<ProcPlan>>> planner) {
+    this.scheduler = scheduler;
+    this.readySince = scheduler.now();
     this.record = record;
     this.procs = procs;
     this.runner = runner;
@@ -55,7 +69,9 @@ final class ProcRequests {
   /** Adds the handlers to {@code endpoint}, and returns it. */
   <E extends Endpoint> E serve(E endpoint) {
     endpoint
-        .on(Action.SPAWN_PROCS, SpawnProcs.class, this::onSpawn)
+        .on(Action.SPAWN_PROCS, SpawnProcs.class, request -> onSpawn(request, this::accept))
+        .on(Action.SPAWN_BESIDE, SpawnProcs.class, request -> onSpawn(request, this::acceptBeside))
+        .on(Action.REBALANCE, MeshQuery.class, request -> onRebalance())
         .on(Action.REPLACE_PROCS, SpawnProcs.class, this::onReplace)
         .on(Action.STOP_PROCS, StopRanks.class, this::onStopProcs)
         .on(Action.KILL_PROCS, StopRanks.class, this::onKillProcs)
@@ -65,13 +81,31 @@ final class ProcRequests {
     return endpoint;
   }
 
-  /** Migrates or stops all procs, and accepts none afterwards. */
-  Future<HostStopped> shutDown(StopAll request) {
+  /** Migrates procs, stops the rest within {@code limit}, and accepts none afterwards. */
+  Future<HostStopped> shutDown(StopAll request, Duration limit) {
     closing = true;
-    return endAll(request);
+    Duration grace = request.deadline();
+    Duration patience =
+        Collections.max(
+            List.of(Deadlines.forAnswers(grace), Deadlines.forThoseBelow(limit.minus(grace))));
+    return endAll(request, patience);
   }
 
-  private Future<Ack> onSpawn(SpawnProcs request) {
+  boolean isDrained() {
+    return drained;
+  }
+
+  /** For how long this host has been eligible for rebalancing, unless it is drained. */
+  Duration readyFor() {
+    return scheduler.now().minus(readySince);
+  }
+
+  private Future<Ack> onRebalance() {
+    drained = false;
+    return Future.succeededFuture(Ack.YES);
+  }
+
+  private Future<Ack> onSpawn(SpawnProcs request, BiConsumer<SpawnProcs, List<ProcPlan>> start) {
     refuseWhileStopping();
     procs.requireEpoch(request.mesh(), request.epoch());
     if (request.ranks().size() > record.maxProcs()) {
@@ -84,10 +118,16 @@ final class ProcRequests {
             request.incarnation(),
             request.ranks(),
             planner.apply(request))
-        .map(sound -> accept(request, sound));
+        .map(
+            plans -> {
+              refuseWhileStopping();
+              procs.requireEpoch(request.mesh(), request.epoch());
+              start.accept(request, plans);
+              return Ack.YES;
+            });
   }
 
-  /** There may be more procs than the limit meanwhile, by those that are to be replaced. */
+  /** Controllers of earlier releases leave the whole replacement to the host. */
   private Future<Ack> onReplace(SpawnProcs request) {
     refuseWhileStopping();
     procs.requireEpoch(request.mesh(), request.epoch());
@@ -100,9 +140,18 @@ final class ProcRequests {
             });
   }
 
-  private Ack accept(SpawnProcs request, List<ProcPlan> plans) {
-    refuseWhileStopping();
-    procs.requireEpoch(request.mesh(), request.epoch());
+  /** A proc that replaces one on this host may exceed the limit until that one has exited. */
+  private void acceptBeside(SpawnProcs request, List<ProcPlan> plans) {
+    for (ProcPlan plan : plans) {
+      if (procs.find(plan.id()).isEmpty() && !procs.isThere(plan)) {
+        requireRoom(procs.replacedBy(plan).isEmpty() ? 1 : 0, procs.live().size());
+        procs.reporter().open(request.mesh(), request.controller());
+        runner.start(procs.admitPaired(plan));
+      }
+    }
+  }
+
+  private void accept(SpawnProcs request, List<ProcPlan> plans) {
     List<ProcPlan> missing = plans.stream().filter(plan -> !procs.isThere(plan)).toList();
     Set<LaunchedProc> replaced = new LinkedHashSet<>();
     missing.forEach(plan -> replaced.addAll(procs.replacedBy(plan)));
@@ -119,7 +168,6 @@ final class ProcRequests {
     plans.stream()
         .filter(plan -> !missing.contains(plan))
         .forEach(plan -> procs.repeat(plan.mesh(), plan.rank()));
-    return Ack.YES;
   }
 
   private void refuseWhileStopping() {
@@ -145,56 +193,82 @@ final class ProcRequests {
   }
 
   private Future<Ack> onStopProcs(StopRanks request) {
-    procs.requireEpoch(request.mesh(), request.epoch());
-    pending.stop(request);
     runner
-        .end(procs.live(request.mesh(), request.ranks()), request.reason(), request.deadline())
+        .end(covered(request), request.reason(), request.deadline())
         .onFailure(failure -> LOG.error("stopping {} went wrong", request.mesh(), failure));
     return Future.succeededFuture(Ack.YES);
   }
 
   /** Sends KILL at once, whatever the deadline. */
   private Future<Ack> onKillProcs(StopRanks request) {
+    covered(request).forEach(proc -> runner.kill(proc, request.reason()));
+    return Future.succeededFuture(Ack.YES);
+  }
+
+  private List<LaunchedProc> covered(StopRanks request) {
     procs.requireEpoch(request.mesh(), request.epoch());
     pending.stop(request);
-    procs
-        .live(request.mesh(), request.ranks())
-        .forEach(proc -> runner.kill(proc, request.reason()));
-    return Future.succeededFuture(Ack.YES);
+    List<LaunchedProc> covered =
+        procs.live(request.mesh(), request.ranks()).stream()
+            .filter(proc -> request.covers(proc.plan().epoch(), proc.plan().incarnation()))
+            .toList();
+    if (request.moving().orElse(false)) {
+      covered.stream().filter(LaunchedProc::isWanted).forEach(LaunchedProc::move);
+    }
+    return covered;
   }
 
   private Future<HostStopped> onStopHost(StopAll request) {
     if (stop.isEmpty()) {
-      Future<HostStopped> stopped = endAll(request).map(this::afterStop);
+      Duration patience = Deadlines.forAnswers(request.deadline()).plus(LeaveHost.START_ALLOWANCE);
+      Future<HostStopped> stopped = endAll(request, patience).andThen(done -> afterDrain());
       stop = Optional.of(stopped).filter(future -> !future.isComplete());
       return stopped;
     }
     return stop.get();
   }
 
-  /** It takes procs again, unless it ends. */
-  private HostStopped afterStop(HostStopped result) {
+  /** It takes procs again, unless it is shutting down. */
+  private void afterDrain() {
     stop = Optional.empty();
     if (!closing) {
-      LOG.info("host {}: stopping → running: its procs have ended", record.name());
+      LOG.info("host {}: stopping → running: the drain is over", record.name());
+      drained = true;
+      readySince = scheduler.now();
       procs.hostRuns();
     }
-    return result;
   }
 
-  private Future<HostStopped> endAll(StopAll request) {
+  /** A drain leaves the procs that cannot migrate running, and fails with the reason. */
+  private Future<HostStopped> endAll(StopAll request, Duration patience) {
     procs.hostStops();
     List<LaunchedProc> live = procs.live();
-    live.stream().filter(LaunchedProc::isWanted).forEach(LaunchedProc::move);
     LOG.info(
-        "host {}: running → stopping: {}; it ends its {} procs",
+        "host {}: running → stopping: {}; it migrates or stops its {} procs",
         record.name(),
         request.reason(),
         live.size());
     return replacer
-        .moveOut(live, request)
-        .compose(moved -> runner.end(live, request.reason(), request.deadline()))
-        .map(ok -> new HostStopped(live.size(), ok, live.size() - ok));
+        .moveOut(live, request.reason(), patience)
+        .compose(
+            refusals -> {
+              Map<String, String> staying = closing ? Map.of() : refusals;
+              List<LaunchedProc> ending =
+                  live.stream().filter(proc -> !staying.containsKey(proc.plan().mesh())).toList();
+              ending.stream().filter(LaunchedProc::isWanted).forEach(LaunchedProc::move);
+              return runner
+                  .end(ending, request.reason(), request.deadline())
+                  .map(ok -> result(live.size(), ok, staying));
+            });
+  }
+
+  private HostStopped result(int attempted, int ok, Map<String, String> staying) {
+    if (!staying.isEmpty()) {
+      throw ErrorCode.CONFLICT.because(
+          "host %s still runs procs that cannot migrate: %s"
+              .formatted(record.name(), String.join("; ", staying.values())));
+    }
+    return new HostStopped(attempted, ok, attempted - ok);
   }
 
   private Future<StateReport> onGetStates(GetStates question) {

@@ -24,6 +24,7 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -251,7 +252,7 @@ final class ProcRunner implements ProcLauncher {
         .tell(
             Addresses.proc(proc.id()),
             Action.STOP_ALL,
-            new StopAll(reason, Deadlines.forThoseBelow(grace)),
+            new StopAll(reason, Deadlines.forThoseBelow(grace), Optional.of(proc.isMoving())),
             grace)
         .recover(
             failure ->

@@ -145,7 +145,28 @@ final class Procs {
     return proc;
   }
 
-  /** A new proc that is not reported yet: the present one of its rank may go on. */
+  /** A new proc that leaves the others of its rank running, and is the latest once they stop. */
+  LaunchedProc admitPaired(ProcPlan plan) {
+    List<LaunchedProc> present = live(plan.mesh(), Ranks.of(plan.rank()));
+    present.forEach(LaunchedProc::pair);
+    if (latest(plan.mesh(), plan.rank()).filter(Procs::serves).isEmpty()) {
+      return admit(plan);
+    }
+    LaunchedProc proc = admitBeside(plan);
+    proc.pair();
+    publish(proc, Status.NOT_EXIST);
+    return proc;
+  }
+
+  private static boolean serves(LaunchedProc proc) {
+    return !proc.state().state().status().isTerminating();
+  }
+
+  private boolean isLatest(LaunchedProc proc) {
+    return latest(proc.plan().mesh(), proc.plan().rank()).filter(proc::equals).isPresent();
+  }
+
+  /** A new proc that is not the latest of its rank yet: the present one may continue. */
   LaunchedProc admitBeside(ProcPlan plan) {
     LaunchedProc proc = new LaunchedProc(plan);
     procs.put(proc.id(), proc);
@@ -203,7 +224,13 @@ final class Procs {
   /** Requests that wait for it are answered before it is logged. */
   private void publish(LaunchedProc proc, Status before) {
     ProcPlan plan = proc.plan();
-    if (latest(plan.mesh(), plan.rank()).filter(proc::equals).isPresent()) {
+    if (proc.isPaired() && isLatest(proc) && !serves(proc)) {
+      live(plan.mesh(), Ranks.of(plan.rank())).stream()
+          .filter(other -> other.isPaired() && serves(other))
+          .filter(other -> other.plan().incarnation() > plan.incarnation())
+          .forEach(this::promote);
+    }
+    if (isLatest(proc) || proc.isPaired()) {
       repeat(plan.mesh(), plan.rank());
     }
     Status now = proc.state().state().status();
@@ -278,12 +305,23 @@ final class Procs {
     }
     Collection<LaunchedProc> all = latestByRank.getOrDefault(mesh, Map.of()).values();
     Optional<Long> epoch = all.stream().map(proc -> proc.plan().epoch()).max(Long::compare);
-    Stream<RankReport> states =
-        all.stream()
-            .filter(proc -> epoch.filter(latest -> latest == proc.plan().epoch()).isPresent())
-            .filter(reported)
-            .map(proc -> proc.state().report());
-    return new StateReport(mesh, host, epoch, true, RankReport.together(states));
+    Predicate<LaunchedProc> included =
+        reported.and(proc -> epoch.filter(latest -> latest == proc.plan().epoch()).isPresent());
+    Stream<LaunchedProc> others =
+        procs.values().stream()
+            .filter(proc -> proc.isPaired() || !proc.isGone())
+            .filter(proc -> proc.plan().mesh().equals(mesh) && !isLatest(proc));
+    return new StateReport(
+        mesh,
+        host,
+        epoch,
+        true,
+        reports(all.stream().filter(included)),
+        Optional.of(reports(others.filter(included))).filter(list -> !list.isEmpty()));
+  }
+
+  private static List<RankReport> reports(Stream<LaunchedProc> procs) {
+    return RankReport.together(procs.map(proc -> proc.state().report()));
   }
 
   List<HostState.Proc> describe() {

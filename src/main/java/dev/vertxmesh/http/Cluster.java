@@ -264,7 +264,7 @@ class Cluster {
   }
 
   Future<MeshState> spawn(SpawnMesh order, Duration timeout) {
-    return client.ask(Addresses.spawn(), Action.SPAWN_MESH, order, MeshState.class, timeout);
+    return new ControllerClient(vertx).spawn(order, timeout);
   }
 
   /** Stops ranks of a listed mesh; all if none are given. */

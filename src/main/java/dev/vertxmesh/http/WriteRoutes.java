@@ -3,6 +3,7 @@ package dev.vertxmesh.http;
 import dev.vertxmesh.http.HttpProblem.Kind;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
 import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.protocol.Audit;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
@@ -189,7 +190,14 @@ final class WriteRoutes {
         .put("mesh", state.mesh())
         .put("kind", UserText.of(state.kind()))
         .put("extent", state.extent().toString())
-        .put("ranks", state.extent().ranks());
+        .put("ranks", isScaledToZero(state) ? 0 : state.extent().ranks());
+  }
+
+  /** An extent has at least one rank. */
+  private static boolean isScaledToZero(MeshState state) {
+    return state.status() == Status.STOPPED
+        && state.message().isEmpty()
+        && state.desired().filter(desired -> desired.ranks() == 0).isPresent();
   }
 
   /** Answered once the new ranks run, or those that are too many have ended. */

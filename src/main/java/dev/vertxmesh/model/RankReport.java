@@ -19,6 +19,20 @@ public record RankReport(Ranks ranks, ResourceState state) {
     }
   }
 
+  /** The same report, in which a requested stop is a part of a migration. */
+  public RankReport moving() {
+    Optional<MeshEvent> event =
+        state
+            .event()
+            .map(
+                end ->
+                    end.cause().learned() == Cause.DetectedBy.REQUEST
+                        ? end.followedBy(MeshEvent.Next.MOVING)
+                        : end);
+    return new RankReport(
+        ranks, new ResourceState(state.status(), state.incarnation(), state.generation(), event));
+  }
+
   /** The same states in as few reports as possible. */
   public static List<RankReport> together(Stream<RankReport> reports) {
     Map<ResourceState, Ranks> shared = new LinkedHashMap<>();

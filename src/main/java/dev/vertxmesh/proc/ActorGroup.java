@@ -75,6 +75,9 @@ final class ActorGroup {
   StateReport report(Ranks ranks) {
     List<RankReport> states = new ArrayList<>();
     spawns.forEach(spawn -> states.addAll(spawn.report(ranks)));
+    if (host.isMigrating()) {
+      states.replaceAll(RankReport::moving);
+    }
     return new StateReport(mesh, agent.proc(), Optional.of(epoch), true, states);
   }
 

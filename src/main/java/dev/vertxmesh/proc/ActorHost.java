@@ -49,6 +49,7 @@ final class ActorHost {
   private Optional<String> closed = Optional.empty();
   private final Promise<String> fatalError = Promise.promise();
   private boolean anyFailed;
+  private boolean migrating;
 
   /**
    * No actors yet.
@@ -105,7 +106,20 @@ final class ActorHost {
     groups.values().forEach(ActorGroup::stopReports);
   }
 
+  /** Another proc follows this one: the actors that stop from now on are to start there. */
+  void migrate() {
+    migrating = true;
+  }
+
+  boolean isMigrating() {
+    return migrating;
+  }
+
   // Spawning
+
+  Future<?> spawnsSettled(String mesh) {
+    return pending.settled(mesh);
+  }
 
   Future<Ack> spawn(SpawnActors spawn) {
     return accept(spawn, type -> Future.succeededFuture(start(spawn, type)));

@@ -288,6 +288,9 @@ public final class ProcAgent extends AgentVerticle {
   }
 
   private void onStopAll(StopAll stop) {
+    if (stop.moving().orElse(false)) {
+      actors.migrate();
+    }
     stopActors(Stop.graceful(Stop.requested(stop.reason()), stop.deadline()));
   }
 
@@ -322,7 +325,10 @@ public final class ProcAgent extends AgentVerticle {
       return Future.succeededFuture(ownState());
     }
     query.renewal().ifPresent(renewal -> actors.renew(mesh, renewal));
-    return Future.succeededFuture(actors.report(mesh, query.ended().orElseGet(Ranks::none)));
+    // A controller that has taken over must learn of everything that its predecessor has started.
+    return actors
+        .spawnsSettled(mesh)
+        .map(settled -> actors.report(mesh, query.ended().orElseGet(Ranks::none)));
   }
 
   private Future<StateReport> onStreamStates(StreamStates stream) {

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 public enum Action {
   // to host agents
   SPAWN_PROCS,
+  SPAWN_BESIDE,
   REPLACE_PROCS,
   STOP_PROCS,
   KILL_PROCS,
@@ -60,6 +61,8 @@ public enum Action {
   ROLL,
   SCALE,
   LEAVE_HOST,
+  LIST_PROCS,
+  FOLLOW_PROCS,
   // to spawn services
   SPAWN_MESH,
   TAKE_OVER,

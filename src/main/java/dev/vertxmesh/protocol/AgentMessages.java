@@ -8,8 +8,8 @@ import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Audit.Order;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** What host agents and proc agents have in common. */
 public final class AgentMessages {
@@ -75,14 +75,34 @@ public final class AgentMessages {
    * @param epoch the controller's term in which the ranks were started or taken over: an earlier
    *     mesh may have had the same name; absent if the agent cannot tell
    * @param states of those ranks; in a report only what changed
+   * @param others from a host, further procs of these ranks: one that runs beside the proc in
+   *     {@code states}, or did; absent if there are none
    */
   public record StateReport(
-      String mesh, String agent, Optional<Long> epoch, boolean known, List<RankReport> states) {
+      String mesh,
+      String agent,
+      Optional<Long> epoch,
+      boolean known,
+      List<RankReport> states,
+      Optional<List<RankReport>> others) {
 
     public StateReport {
       NameRules.require("mesh", mesh);
       agent = Checks.require("agent", agent);
       states = List.copyOf(Checks.orElse(states, List.of()));
+    }
+
+    /** A report with one instance for each rank. */
+    public StateReport(
+        String mesh, String agent, Optional<Long> epoch, boolean known, List<RankReport> states) {
+      this(mesh, agent, epoch, known, states, Optional.empty());
+    }
+
+    /** The states of all instances. */
+    public List<RankReport> all() {
+      return others
+          .map(more -> Stream.concat(more.stream(), states.stream()).toList())
+          .orElse(states);
     }
 
     /** A report of an agent that cannot tell the epoch. */
@@ -97,13 +117,20 @@ public final class AgentMessages {
 
     /** The same, and nothing of {@code ranks}. */
     public StateReport without(Ranks ranks) {
-      List<RankReport> others =
-          states.stream()
-              .map(report -> Map.entry(report.ranks().minus(ranks), report.state()))
-              .filter(report -> !report.getKey().isEmpty())
-              .map(report -> new RankReport(report.getKey(), report.getValue()))
-              .toList();
-      return new StateReport(mesh, agent, epoch, known, others);
+      return new StateReport(
+          mesh,
+          agent,
+          epoch,
+          known,
+          without(states, ranks),
+          others.map(all -> without(all, ranks)));
+    }
+
+    private static List<RankReport> without(List<RankReport> reports, Ranks ranks) {
+      return reports.stream()
+          .filter(report -> !ranks.containsAll(report.ranks()))
+          .map(report -> new RankReport(report.ranks().minus(ranks), report.state()))
+          .toList();
     }
 
     /** The answer of an agent that has no rank of {@code mesh}. */
@@ -141,6 +168,14 @@ public final class AgentMessages {
       }
     }
 
+    /** What a drain adds to its deadline for the start of new procs. */
+    public static final Duration START_ALLOWANCE = Duration.ofSeconds(20);
+
+    /** How long actors may take to finish their requests. */
+    public Duration stopDeadline() {
+      return deadline.compareTo(START_ALLOWANCE) > 0 ? deadline.minus(START_ALLOWANCE) : deadline;
+    }
+
     public LeaveHost {
       NameRules.require("mesh", mesh);
       host = Checks.require("host", host);
@@ -152,9 +187,16 @@ public final class AgentMessages {
   /**
    * Anyone → proc agent or host agent: stop all that runs there. A proc agent of a proc then ends
    * its JVM, with code 0 if no actor failed and 1 otherwise.
+   *
+   * @param moving from a host to its proc: another proc follows, so the actors are to start there
    */
-  public record StopAll(String reason, @JsonProperty("deadline-ms") Duration deadline)
+  public record StopAll(
+      String reason, @JsonProperty("deadline-ms") Duration deadline, Optional<Boolean> moving)
       implements Order {
+
+    public StopAll(String reason, Duration deadline) {
+      this(reason, deadline, Optional.empty());
+    }
 
     public StopAll {
       reason = Checks.line("reason", Checks.orElse(reason, "no reason given"));
@@ -166,8 +208,9 @@ public final class AgentMessages {
    * Controller → agent: stop these ranks. Answered at once; each end is reported.
    *
    * @param ranks which of its ranks; ranks that the agent does not have are ignored
-   * @param incarnation the highest incarnation to stop, so that a late or duplicated request spares
-   *     newer instances; all if absent
+   * @param incarnation the one to stop, so that a late or duplicated request spares other
+   *     instances; all if absent
+   * @param moving for procs: whether another proc follows, so that their actors are to start there
    */
   public record StopRanks(
       String mesh,
@@ -175,7 +218,8 @@ public final class AgentMessages {
       Ranks ranks,
       String reason,
       @JsonProperty("deadline-ms") Duration deadline,
-      Optional<Long> incarnation)
+      Optional<Long> incarnation,
+      Optional<Boolean> moving)
       implements Order {
 
     public StopRanks {
@@ -187,13 +231,13 @@ public final class AgentMessages {
 
     /** Creates a request that stops every incarnation of the ranks. */
     public StopRanks(String mesh, long epoch, Ranks ranks, String reason, Duration deadline) {
-      this(mesh, epoch, ranks, reason, deadline, Optional.empty());
+      this(mesh, epoch, ranks, reason, deadline, Optional.empty(), Optional.empty());
     }
 
     /** Whether this request applies to an instance of the given epoch and incarnation. */
     public boolean covers(long instanceEpoch, long instanceIncarnation) {
       return instanceEpoch == epoch
-          ? instanceIncarnation <= incarnation.orElse(Long.MAX_VALUE)
+          ? instanceIncarnation == incarnation.orElse(instanceIncarnation)
           : instanceEpoch < epoch;
     }
   }

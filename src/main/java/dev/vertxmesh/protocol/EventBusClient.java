@@ -164,7 +164,7 @@ public final class EventBusClient implements Transport {
   }
 
   /** A record of ours has no unknown action or field, unless the receiver is older. */
-  private static boolean isOlder(Throwable failure) {
+  public static boolean isOlder(Throwable failure) {
     return ErrorCode.of(failure).filter(ErrorCode.BAD_REQUEST::equals).isPresent()
         && String.valueOf(failure.getMessage()).contains("; known here: ");
   }

@@ -49,6 +49,8 @@ public final class HostMessages {
    * @param majority whether it may take over controllers, and go on with those that others could
    *     take over; true unless said otherwise
    * @param silent the hosts that left without a goodbye, and may live on
+   * @param drained whether it was drained since its start or the last rebalancing
+   * @param readyFor for how long it has taken procs; absent from hosts of earlier releases
    */
   public record HostState(
       String name,
@@ -63,7 +65,9 @@ public final class HostMessages {
       List<Proc> procs,
       Integer leftovers,
       Boolean majority,
-      List<String> silent) {
+      List<String> silent,
+      Optional<Boolean> drained,
+      @JsonProperty("ready-for-ms") Optional<Duration> readyFor) {
 
     public record Proc(
         String id,

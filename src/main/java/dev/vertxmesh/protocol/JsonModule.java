@@ -27,6 +27,7 @@ import dev.vertxmesh.model.UpdateOrder;
 import dev.vertxmesh.protocol.HostMessages.Drill;
 import dev.vertxmesh.protocol.HostMessages.LogStream;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.reconciler.Observed.Target;
 import dev.vertxmesh.settings.EscapeAction;
 import dev.vertxmesh.settings.UserText;
 import io.vertx.core.json.EncodeException;
@@ -248,6 +249,7 @@ final class JsonModule {
     constants(module, Subject.Kind.class, () -> Subject.Kind.CONTROLLER);
     constants(module, MeshEvent.Kind.class, () -> MeshEvent.Kind.OTHER);
     constants(module, MeshEvent.Next.class, () -> null);
+    constants(module, Target.State.class, () -> Target.State.PENDING);
     constants(module, ControllerMessages.Form.class, null);
     constants(module, SpawnActors.Threading.class, null);
     constants(module, EscapeAction.class, null);

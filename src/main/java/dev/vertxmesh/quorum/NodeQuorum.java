@@ -115,6 +115,11 @@ public final class NodeQuorum implements Quorum, Shareable {
   }
 
   @Override
+  public Future<Boolean> confirm() {
+    return rule().confirm();
+  }
+
+  @Override
   public String reason() {
     return rule().reason();
   }

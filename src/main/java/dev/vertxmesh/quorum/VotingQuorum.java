@@ -53,6 +53,7 @@ public final class VotingQuorum implements Quorum {
   private final PeriodicTask ticks;
   private final List<Runnable> listeners = new ArrayList<>();
   private final List<Runnable> awaitingDisk = new ArrayList<>();
+  private final List<Confirmation> confirmations = new ArrayList<>();
   private final Set<String> greeted = new HashSet<>();
 
   /** The node on which each host name last voted, so that a removed host can be forgotten. */
@@ -65,6 +66,9 @@ public final class VotingQuorum implements Quorum {
   private String storedDigest = "";
   private boolean saving;
   private boolean diskFailed;
+
+  /** A caller that waits until the quorum lasts until {@code deadline}. */
+  private record Confirmation(Duration deadline, Promise<Boolean> result) {}
 
   /** Listeners are called when one of these changes. */
   private record Answers(boolean holds, String digest, List<String> voters, List<String> fenced) {}
@@ -134,6 +138,7 @@ public final class VotingQuorum implements Quorum {
 
   private synchronized Future<Void> stop() {
     ticks.stop();
+    answerConfirmations();
     return endpoint.close();
   }
 
@@ -263,6 +268,17 @@ public final class VotingQuorum implements Quorum {
     if (!state.deadline().equals(before)) {
       scheduler.execute(onExtended);
     }
+    answerConfirmations();
+  }
+
+  private void answerConfirmations() {
+    for (Confirmation waiting : List.copyOf(confirmations)) {
+      boolean holds = state.holds();
+      if (!holds || !ticks.isRunning() || state.deadline().compareTo(waiting.deadline()) >= 0) {
+        confirmations.remove(waiting);
+        scheduler.execute(() -> waiting.result().complete(holds));
+      }
+    }
   }
 
   private void publish() {
@@ -365,6 +381,17 @@ public final class VotingQuorum implements Quorum {
   @Override
   public synchronized boolean holds() {
     return state().holds();
+  }
+
+  @Override
+  public synchronized Future<Boolean> confirm() {
+    if (!ticks.isRunning()) {
+      return Future.succeededFuture(holds());
+    }
+    Promise<Boolean> result = Promise.promise();
+    confirmations.add(new Confirmation(scheduler.now().plus(self.timeout()), result));
+    scheduler.execute(this::tick);
+    return result.future();
   }
 
   @Override

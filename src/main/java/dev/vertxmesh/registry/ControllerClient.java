@@ -4,6 +4,7 @@ import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.MeshState;
@@ -11,7 +12,10 @@ import dev.vertxmesh.protocol.MeshState.DesiredState;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Sends requests to the controller of a mesh, wherever it runs. */
@@ -40,6 +44,28 @@ public final class ControllerClient {
             FAILOVER,
             () ->
                 client.ask(Addresses.controller(mesh), action, request, MeshState.class, timeout));
+  }
+
+  /**
+   * Spawns a resident mesh on any host. The address that all hosts share is only the second choice,
+   * because it may still lead to one that has just crashed.
+   */
+  public Future<MeshState> spawn(SpawnMesh request, Duration timeout) {
+    Registry registry = Registry.of(vertx);
+    Function<String, Future<MeshState>> ask =
+        address -> client.ask(address, Action.SPAWN_MESH, request, MeshState.class, timeout);
+    List<String> nodes = registry.membership().dataNodes();
+    if (nodes.isEmpty()) {
+      return ask.apply(Addresses.spawn());
+    }
+    String node = nodes.get(ThreadLocalRandom.current().nextInt(nodes.size()));
+    return registry
+        .whilePresent(node, request.mesh(), ask.apply(Addresses.spawn(node)))
+        .recover(
+            failure ->
+                EventBusClient.isNobodyThere(failure) || EventBusClient.isOlder(failure)
+                    ? ask.apply(Addresses.spawn())
+                    : Future.failedFuture(failure));
   }
 
   public Future<MeshState> state(String mesh) {

@@ -20,7 +20,7 @@ import java.util.Optional;
  * @param owner the node or the address of its owner, for display; "" if it is resident
  * @param on the mesh below, "" for none
  * @param members host names or proc ids in rank order
- * @param perMember how many ranks each member has
+ * @param perMember how many ranks each member has; 0 while the mesh is scaled to zero
  * @param type the class of its actors; "" for hosts and procs
  * @param status starting, running, stopping or ended
  * @param startedAt when it was spawned, by its controller's clock

@@ -12,6 +12,14 @@ public interface Quorum {
   /** Whether this node is on the side that may. */
   boolean holds();
 
+  /**
+   * Whether a majority confirms this node after the call, which proves that it was not cut off when
+   * it made its earlier writes. May complete on another context.
+   */
+  default Future<Boolean> confirm() {
+    return Future.succeededFuture(holds());
+  }
+
   /** Names the hosts that are unreachable; empty if there are none. */
   String reason();
 

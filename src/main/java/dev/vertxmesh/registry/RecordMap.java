@@ -473,4 +473,12 @@ public final class RecordMap<R> implements Records<R> {
       return new Term(Long.MIN_VALUE, 0);
     }
   }
+
+  static long generation(HazelcastJsonValue value) {
+    try {
+      return new JsonObject(value.getValue()).getLong("generation", 0L);
+    } catch (DecodeException | ClassCastException e) {
+      return 0;
+    }
+  }
 }

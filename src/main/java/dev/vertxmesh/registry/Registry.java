@@ -239,19 +239,20 @@ public final class Registry implements Shareable {
                     known,
                     patience,
                     EventBusClient::isNobodyThere,
-                    now -> whilePresent(now, ask.get())));
+                    now -> whilePresent(now.node(), mesh, ask.get())));
   }
 
-  private <T> Future<T> whilePresent(MeshRecord mesh, Future<T> answer) {
+  /** Fails as soon as {@code node}, which controls {@code mesh}, leaves the cluster. */
+  <T> Future<T> whilePresent(String node, String mesh, Future<T> answer) {
     Promise<T> promise = Promise.promise();
     Membership.Registration watch =
         membership.watch(
             change -> {
-              if (!membership.isPresent(mesh.node())) {
+              if (!membership.isPresent(node)) {
                 promise.tryFail(
                     ErrorCode.UNAVAILABLE.because(
                         "the node that controls mesh '%s' has just left the cluster"
-                            .formatted(mesh.name())));
+                            .formatted(mesh)));
               }
             });
     answer.onComplete(promise::tryComplete, promise::tryFail);

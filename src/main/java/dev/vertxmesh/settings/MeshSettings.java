@@ -226,6 +226,12 @@ public final class MeshSettings {
               "How often a host or proc checks that the cluster still lists it.",
               "Short: more reads. Long: after a partition it stays unreachable for longer.");
 
+  public static final Setting<Boolean> REBALANCE =
+      declare("mesh.rebalance", bool(), "true")
+          .means(
+              "Whether displaced procs with a restart policy migrate back to a host that is ready.",
+              "Off: after hosts have restarted, procs stay where they have migrated to.");
+
   // Failures of actors
   public static final Setting<Duration> HANG_TIMEOUT =
       declare("mesh.hang-timeout", durationOrOff(), "10s")

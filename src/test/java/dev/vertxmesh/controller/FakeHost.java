@@ -11,6 +11,7 @@ import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.StopAll;
 import dev.vertxmesh.protocol.AgentMessages.StopRanks;
+import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.InternalNames;
 import io.vertx.core.Future;
@@ -28,6 +29,7 @@ public final class FakeHost extends FakeAgent {
   private final ProcStart procStart;
   private final List<SpawnProcs> spawns = new ArrayList<>();
   private final List<StopAll> ends = new ArrayList<>();
+  private final Promise<Void> replacement = Promise.promise();
 
   /** Makes a worker reachable. */
   interface ProcStart {
@@ -111,10 +113,14 @@ public final class FakeHost extends FakeAgent {
         () -> request.ranks().stream().forEach(rank -> start(request, rank)));
   }
 
-  /** Never answers: a test ends the rank meanwhile. */
+  /** Answers the pending request to replace a proc, as a host of an earlier release does. */
+  public void failsReplacement(String reason) {
+    replacement.fail(ErrorCode.FAILED.because(reason));
+  }
+
   private synchronized Future<?> onReplaceProcs(SpawnProcs request) {
     spawns.add(request);
-    return Promise.promise().future();
+    return replacement.future();
   }
 
   private void start(SpawnProcs request, int rank) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class HostLostTest {
 
   private static final String NEVER = "10m";
-  private static final String WHY = "host beta failed: it left the cluster without a goodbye";
+  private static final String WHY = "host beta failed: it left the cluster unexpectedly";
 
   @RegisterExtension final ControllerTestSupport mesh = new ControllerTestSupport();
 
@@ -47,7 +47,7 @@ class HostLostTest {
 
     ControllerTestSupport.await("the failure").until(spawn::isComplete);
     assertThat(spawn.cause())
-        .hasMessageContaining("rank 1: host beta: it left the cluster without a goodbye");
+        .hasMessageContaining("rank 1: host beta: it left the cluster unexpectedly");
     assertThat(mesh.registered("crew")).isEmpty();
   }
 

@@ -115,7 +115,7 @@ class LostControllerTest {
     TestCluster.await(spawn("scores"));
     proc.stopsNothing();
     Future<MeshState> stopped = mesh.stopping("scores", Duration.ofMinutes(1));
-    awaitSaved(saved -> !saved.running());
+    awaitSaved(saved -> saved.state().plan().desired().terminating());
     proc.behaves();
 
     goOn(first, mesh.vertx());
@@ -135,7 +135,12 @@ class LostControllerTest {
     hub.awaits(Kind.RESTARTED);
     proc.fails("scores", 0, "the second fault");
     awaitSaved(
-        saved -> saved.restarts().begun().stream().anyMatch(one -> !one.waiting().isEmpty()));
+        saved ->
+            saved
+                .state()
+                .plan()
+                .assignments()
+                .anyMatch(slot -> slot.isPending() && slot.history().consecutive() == 2));
     ControllerRecord early = left();
     ControllerTestSupport.await("its third life").until(() -> proc.spawns().size() == 3);
 
@@ -147,7 +152,7 @@ class LostControllerTest {
   }
 
   @Test
-  @DisplayName("while a rank is rolled: it gets its new version, the rest stays, and it is told")
+  @DisplayName("during a rolling update: its successor completes it, and starts nothing twice")
   void rolling() {
     TestCluster.await(spawn("scores"));
     FakeSubscriber hub = mesh.hub();
@@ -162,7 +167,7 @@ class LostControllerTest {
             Duration.ofMinutes(1));
     ControllerTestSupport.await("the order").until(() -> proc.spawns().size() == 2);
     awaitSaved(
-        saved -> saved.restarts().begun().stream().anyMatch(one -> !one.starting().isEmpty()));
+        saved -> saved.state().plan().assignments().anyMatch(slot -> slot.current().isStarting()));
 
     goOn(first, mesh.vertx());
 
@@ -170,11 +175,9 @@ class LostControllerTest {
     proc.says("scores", Ranks.of(0), Status.RUNNING);
     MeshEvent moved = hub.awaits(Kind.MOVED);
     assertThat(moved.ranks()).isEqualTo(Ranks.of(0));
+    ControllerTestSupport.await("the update").until(() -> mesh.state("scores").roll().isEmpty());
     assertThat(proc.spawns())
         .extracting(SpawnActors::type)
-        .as("nothing is started twice")
-        .containsExactly("com.example.Scorer", TYPE);
-    assertThat(mesh.state("scores").roll().orElseThrow().message())
-        .startsWith("half rolled: rank 0 has " + TYPE + ", ranks 1-2 have com.example.Scorer");
+        .containsExactly("com.example.Scorer", TYPE, TYPE, TYPE);
   }
 }

@@ -13,9 +13,6 @@ class LostNodesTest {
   @ParameterizedTest(name = "lease of {0} s: after {1} s")
   @CsvSource({"60, 90", "30, 45", "10, 25", "1, 16"})
   void isOver(int lease, int over) {
-    LostNodes lost = new LostNodes(Duration.ofSeconds(lease));
-    lost.add("beta", Duration.ofSeconds(100));
-    assertThat(lost.isOver("beta", Duration.ofSeconds(100 + over - 1))).isFalse();
-    assertThat(lost.isOver("beta", Duration.ofSeconds(100 + over))).isTrue();
+    assertThat(LostNodes.waitAfter(Duration.ofSeconds(lease))).hasSeconds(over);
   }
 }

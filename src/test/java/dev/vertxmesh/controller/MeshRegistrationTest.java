@@ -7,6 +7,7 @@ import dev.vertxmesh.controller.ControlledMesh.Phase;
 import dev.vertxmesh.controller.ControllerContext.Order;
 import dev.vertxmesh.node.TestCluster;
 import dev.vertxmesh.protocol.Term;
+import dev.vertxmesh.reconciler.Shape;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Registry;
 import io.vertx.core.Vertx;
@@ -31,14 +32,14 @@ class MeshRegistrationTest {
           ControllerContext.of(
               new VertxNode(client), Order.from(Optional.empty(), config), new Term(1, 0));
       MeshStrategy strategy = MeshStrategy.of(scope);
-      await(strategy.place());
-      MeshRegistration registration = new MeshRegistration(scope, strategy, Instant.now());
+      Shape shape = await(strategy.findShape());
+      MeshRegistration registration = new MeshRegistration(scope, strategy, shape, Instant.now());
       await(registration.claim());
-      await(registration.write(Phase.RUNNING));
+      await(registration.write(Phase.RUNNING, shape));
 
       cluster.close(cluster.node(0));
       Awaitility.await().until(() -> !registry.membership().hasData());
-      await(registration.write(Phase.ENDED));
+      await(registration.write(Phase.ENDED, shape));
 
       assertThat(registration.record().status()).isEqualTo("ended");
     }

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -65,7 +66,7 @@ class PollerTest implements Poller.Listener {
                 new VertxNode(mesh.vertx()).registry()),
             new EventBusClient(mesh.vertx()),
             mesh.settings(),
-            new MeshOrder(Order.actors("scores", "workers").spec()),
+            Order.actors("scores", "workers").spec(),
             Optional.empty(),
             new Term(7, 0),
             false,
@@ -196,8 +197,8 @@ class PollerTest implements Poller.Listener {
   }
 
   @Override
-  public void onStates(Poller.PollRequest request, StateReport report) {
-    heard.add("states");
+  public Consumer<StateReport> reader(Poller.PollRequest request) {
+    return report -> heard.add("states");
   }
 
   @Override

@@ -255,7 +255,7 @@ class ProcMeshTest {
         .allSatisfy(
             failure -> {
               assertThat(failure.event().toString())
-                  .isEqualTo("host beta failed: it left the cluster without a goodbye");
+                  .isEqualTo("host beta failed: it left the cluster unexpectedly");
               assertThat(failure.status()).isEqualTo(Status.FAILED);
             })
         .extracting(failure -> failure.mesh() + " " + failure.ranks())

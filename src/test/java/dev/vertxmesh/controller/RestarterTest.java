@@ -4,19 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Kind;
-import dev.vertxmesh.model.RankReport;
-import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.node.TestCluster;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.LeaveHost;
-import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
-import dev.vertxmesh.protocol.Term;
+import dev.vertxmesh.reconciler.Assignments;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryContext;
@@ -201,51 +198,6 @@ class RestarterTest {
     assertThat(hub.awaits(Kind.RESTARTED).ranks()).isEqualTo(Ranks.of(0));
   }
 
-  /** How the controller of actors on the procs of "crew" sees them. */
-  private MeshStrategy scoresOnCrew() {
-    mesh.spawn(Order.procs("crew"));
-    ControllerContext scope =
-        ControllerContext.of(
-            new VertxNode(mesh.vertx()),
-            new ControllerContext.Order(
-                Order.actors("scores", "crew").spec(), mesh.settings(), Optional.empty(), false),
-            new Term(9, 0));
-    MeshStrategy scores = MeshStrategy.of(scope);
-    TestCluster.await(scores.place());
-    return scores;
-  }
-
-  private static StateReport reportOfCrew(String host, int rank, Status status, long incarnation) {
-    RankReport one = new RankReport(Ranks.of(rank), ResourceState.of(status, incarnation, 1));
-    return new StateReport("crew", host, true, List.of(one));
-  }
-
-  @Test
-  @DisplayName("a rank that has moved stays where it is when its lost old host comes back")
-  void oldHostReturns() {
-    mesh.host("beta");
-    MeshStrategy scores = scoresOnCrew();
-    scores.read(reportOfCrew("beta", 1, Status.FAILED, 1));
-    scores.read(reportOfCrew("alpha", 1, Status.RUNNING, 2));
-
-    assertThat(scores.read(StateReport.unknown("crew", "beta"))).isEmpty();
-
-    assertThat(TestCluster.await(scores.startable(Ranks.of(1))).groups())
-        .containsExactly(Ranks.of(1));
-  }
-
-  @Test
-  @DisplayName("a host that was only cut off comes back with its procs: actors start there again")
-  void cutOff() {
-    MeshStrategy scores = scoresOnCrew();
-
-    scores.nodeEnded(ControllerTestSupport.nodeOf(mesh.vertx()));
-
-    assertThat(TestCluster.await(scores.startable(Ranks.of(0))).groups())
-        .containsExactly(Ranks.of(0));
-    assertThat(mesh.worker(0).kills()).as("what still runs there").hasSize(1);
-  }
-
   @Test
   @DisplayName("the mesh of their procs is spawned again: the actors have ended, and stay so")
   void procsSpawnedAgain() {
@@ -341,7 +293,7 @@ class RestarterTest {
 
     MeshEvent end = actors.awaits(Kind.GAVE_UP);
     assertThat(end.ranks()).isEqualTo(Ranks.of(0));
-    assertThat(end.cause().message()).contains("has ended, and is not restarted");
+    assertThat(end.cause().message()).contains("has terminated, and is not restarted");
     assertThat(mesh.statuses("scores")).containsExactly(Status.FAILED, Status.RUNNING);
   }
 
@@ -384,6 +336,13 @@ class RestarterTest {
         .until(() -> actors.failures(Kind.RESTARTED).size() == 1);
   }
 
+  private static Ranks ranksOn(String host, SavedMesh saved) {
+    return saved.state().plan().assignments().instances().stream()
+        .filter(placed -> placed.instance().member().name().equals(host))
+        .map(Assignments.Placed::ranks)
+        .reduce(Ranks.none(), Ranks::union);
+  }
+
   @Test
   @DisplayName("where a rank moves is known to a successor before it begins there")
   void movesAreSaved() {
@@ -397,7 +356,7 @@ class RestarterTest {
                 .controllers()
                 .get("crew")
                 .map(left -> Json.readNews(SavedMesh.class, left.orElseThrow().state()))
-                .onSuccess(saved -> savedOnAlpha.add(saved.where().placement().held().get(0)))
+                .onSuccess(saved -> savedOnAlpha.add(ranksOn("alpha", saved)))
                 .onComplete(read -> delivery.next());
           } else {
             delivery.next();

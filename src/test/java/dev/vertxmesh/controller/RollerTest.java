@@ -111,15 +111,17 @@ class RollerTest {
   }
 
   @Test
-  @DisplayName("a proc that crashes while its successor starts ends the roll, and is restarted")
+  @DisplayName(
+      "a proc that crashes while an older host replaces it fails the update, and is restarted")
   void crash() {
     mesh.spawn(Order.procs("crew").put("restart", "on-failure"));
     Future<MeshState> rolled = roll("crew", new JsonObject().put("jvm-options", "big"));
     ControllerTestSupport.await("the order").until(() -> host.spawns().size() == 2);
     assertThat(mesh.state("crew").roll().orElseThrow().message())
-        .startsWith("rolling: 0 of 1 ranks have JVM options big; rank 0 on the way for ");
+        .isEqualTo("rolling: 0 of 1 ranks have JVM options big; updating rank 0");
 
     host.sawExit("crew", 0, mesh.worker(0).name(), 137);
+    host.failsReplacement("it ended while its successor started");
 
     assertThat(failure(rolled)).hasMessageContaining("ended while its successor started");
     ControllerTestSupport.await("its next life").until(() -> host.spawns().size() == 3);

@@ -39,17 +39,23 @@ class StopTest {
   @DisplayName("A stop or kill of an earlier incarnation spares the current one")
   void lateStop() {
     bench.running(ProcBench.spawn(Obedient.class, 1));
-    stopUpTo(Action.STOP_ACTORS, 0);
-    stopUpTo(Action.KILL_ACTORS, 0);
+    stopIncarnation(Action.STOP_ACTORS, 0);
+    stopIncarnation(Action.KILL_ACTORS, 0);
     assertThat(bench.state(1).status()).isEqualTo(Status.RUNNING);
-    stopUpTo(Action.STOP_ACTORS, 1);
+    stopIncarnation(Action.STOP_ACTORS, 1);
     bench.awaitStatus(1, Status.STOPPED);
   }
 
-  private void stopUpTo(Action action, long incarnation) {
+  private void stopIncarnation(Action action, long incarnation) {
     StopRanks stop =
         new StopRanks(
-            ProcBench.MESH, 7, Ranks.of(1), "late", ProcBench.PATIENCE, Optional.of(incarnation));
+            ProcBench.MESH,
+            7,
+            Ranks.of(1),
+            "late",
+            ProcBench.PATIENCE,
+            Optional.of(incarnation),
+            Optional.empty());
     ProcBench.get(bench.ask(action, stop, Ack.class));
   }
 

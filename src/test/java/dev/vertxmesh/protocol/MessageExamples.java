@@ -64,6 +64,9 @@ import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcBootstrap;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.reconciler.Observed.Fault;
+import dev.vertxmesh.reconciler.Observed.Target;
 import dev.vertxmesh.settings.EscapeAction;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -118,6 +121,17 @@ public final class MessageExamples {
         new Example("spawn-actors", spawnActors()),
         new Example(
             "stop-ranks", new StopRanks(MESH, 3, Ranks.parse("2-3"), "scaled down", DEADLINE)),
+        new Example(
+            "stop-moving",
+            new StopRanks(
+                "workers",
+                2,
+                Ranks.of(2),
+                "it was replaced",
+                DEADLINE,
+                Optional.of(1L),
+                Optional.of(true))),
+        new Example("stop-all-moving", new StopAll("it was replaced", DEADLINE, Optional.of(true))),
         new Example("stop-all", new StopAll("maintenance", DEADLINE)),
         new Example(
             "get-states",
@@ -191,6 +205,8 @@ public final class MessageExamples {
             "scale", new ScaleMesh(MESH, Optional.of("procs"), 12, "more customers", DEADLINE)),
         new Example(
             "find-ranks", new FindRanks(MESH, Ranks.parse("2-3"), 1L, "workers.1.e3", DEADLINE)),
+        new Example("list-procs", new ProcListing.Query("workers", 0, 6, DEADLINE)),
+        new Example("follow-procs", procListing()),
         new Example("replay", new ReplayQuery(MESH, 41)));
   }
 
@@ -207,6 +223,25 @@ public final class MessageExamples {
                 true,
                 List.of(
                     new RankReport(Ranks.of(2), failed), new RankReport(Ranks.of(3), running)))),
+        new Example(
+            "report-with-others",
+            new StateReport(
+                "workers",
+                "beta",
+                Optional.of(2L),
+                true,
+                List.of(new RankReport(Ranks.of(2), running)),
+                Optional.of(
+                    List.of(
+                        new RankReport(
+                            Ranks.of(2), ResourceState.of(Status.INITIALIZING, 2, 1)))))),
+        new Example(
+            "follow-progress",
+            new ProcListing.Progress(
+                Ranks.of(0),
+                List.of(new Fault(Ranks.of(0), 2, "scores[0] failed: no model")),
+                true,
+                Optional.of(DEADLINE))),
         new Example("notice", new Notice(MESH, 3, 42, false, List.of(crash()))),
         new Example("heartbeat", new Notice(MESH, 3, 42, false, List.of())),
         new Example(
@@ -248,6 +283,19 @@ public final class MessageExamples {
                 List.of(Refused.stopping(MESH, Ranks.of(3))),
                 List.of(crash()))),
         new Example("ask-reply", askReply()));
+  }
+
+  private static ProcListing procListing() {
+    Member proc = new Member("workers.0.e2.2", "beta", "node-b", 0, 2);
+    Target target =
+        new Target(proc, Target.State.TRIAL, 0, "alpha: maintenance", DEADLINE.toMillis());
+    return new ProcListing(
+        "workers",
+        2,
+        0,
+        7,
+        false,
+        List.of(new ProcListing.Proc(target, List.of("node-a", "node-b"))));
   }
 
   private static SpawnProcs spawnProcs() {
@@ -372,7 +420,9 @@ public final class MessageExamples {
                 Optional.of(new Usage(List.of(93, 4), List.of(81_788_928L, 86_933_504L), 31)))),
         1,
         true,
-        List.of("gamma"));
+        List.of("gamma"),
+        Optional.of(false),
+        Optional.of(Duration.ofMinutes(5)));
   }
 
   private static ProcBootstrap procBootstrap() {

@@ -139,6 +139,8 @@ class RollIT {
 
     RollOptions back = new RollOptions().back().atMost(2);
     await(procs.roll(back).compose(done -> actors.roll(back)));
+    assertAllAnswer("v2+");
+    await(procs.roll(back).compose(done -> actors.roll(back)));
     assertAllAnswer("v1");
 
     assertThat(awaitFailure(procs.resize(1, "at night"))).hasMessageContaining("'readers' runs on");

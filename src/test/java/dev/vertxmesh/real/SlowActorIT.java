@@ -13,6 +13,7 @@ import dev.vertxmesh.ProcMesh;
 import dev.vertxmesh.ProcSpec;
 import dev.vertxmesh.Threading;
 import dev.vertxmesh.model.MeshEvent.Kind;
+import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.real.RealActors.Obedient;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -52,11 +53,9 @@ class SlowActorIT {
     return ActorSpec.of(name, Slow.class).threading(Threading.WORKER);
   }
 
-  private static CastResult fill(ActorMesh slow, ReceivedEvents procs) {
+  private static CastResult fill(ActorMesh slow) {
     CastResult result = await(slow.cast(MESSAGE));
-    for (int sent = 1;
-        sent < MOST && result.isComplete() && procs.of(Kind.FAILED).isEmpty();
-        sent++) {
+    for (int sent = 1; sent < MOST && result.isComplete(); sent++) {
       result = await(slow.cast(MESSAGE));
     }
     return result;
@@ -64,28 +63,22 @@ class SlowActorIT {
 
   @Test
   @DisplayName(
-      "fills the memory of its proc, whose other actors end with it, unless it has a limit")
+      "refuses casts before they fill the memory of its proc, and earlier if it has a limit")
   void memory() {
     ReceivedEvents events = new ReceivedEvents();
     ProcSpec spec = ProcSpec.named("small").jvmOptions("small").onFailure(events);
     ProcMesh procs = await(HOSTS.slice("hosts", 0, 1).spawn(spec));
-    await(procs.spawn(ActorSpec.of("neighbours", Obedient.class)));
-    fill(await(procs.spawn(slow("unlimited"))), events);
-    events.await(Kind.FAILED);
-    assertThat(events.of(Kind.FAILED).get(0).toString()).contains("memory");
+    ActorMesh neighbours = await(procs.spawn(ActorSpec.of("neighbours", Obedient.class)));
+    ActorMesh limited = await(procs.spawn(slow("limited").inbox(5)));
+    ActorMesh unlimited = await(procs.spawn(slow("unlimited")));
 
-    ReceivedEvents later = new ReceivedEvents();
-    ProcMesh others =
-        await(
-            HOSTS
-                .slice("hosts", 0, 1)
-                .spawn(ProcSpec.named("small-2").jvmOptions("small").onFailure(later)));
-    ActorMesh neighbours = await(others.spawn(ActorSpec.of("neighbours-2", Obedient.class)));
-    ActorMesh limited = await(others.spawn(slow("limited").inbox(5)));
-    assertThat(fill(limited, later).missed().get(0).problem())
+    assertThat(fill(limited).missed().get(0).problem())
         .isEqualTo("rank 0 of limited is busy: 5 messages are already queued");
+    assertThat(fill(unlimited).missed().get(0).problem())
+        .endsWith("its queued casts have reached the memory limit of its proc");
+
     assertThat(await(neighbours.ask("who")).values()).allMatch(Answer::succeeded);
-    assertThat(later.of(Kind.FAILED)).isEmpty();
-    await(others.stop("the test is over"));
+    assertThat(events.of(Kind.FAILED)).isEmpty();
+    await(procs.kill(Ranks.of(0), "the test is over", RealCluster.GENEROUS));
   }
 }

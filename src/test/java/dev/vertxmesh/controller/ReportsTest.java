@@ -3,11 +3,9 @@ package dev.vertxmesh.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.agent.Samples;
-import dev.vertxmesh.controller.RankStates.Update;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.RankReport.ResourceState;
-import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
@@ -16,10 +14,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 
-class UpdateTest {
+@DisplayName("the event of a termination")
+class ReportsTest {
 
   private static Optional<MeshEvent> eventOf(ResourceState state) {
-    return new Update(Ranks.of(0), state, true).end(() -> Samples.ACTOR, Samples.NOON);
+    return Reports.end(state, () -> Samples.ACTOR);
   }
 
   @ParameterizedTest(name = "{0}")
@@ -29,7 +28,7 @@ class UpdateTest {
     "TIMEOUT,   FAILED,  TIMEOUT, its status is timeout; it may have been killed",
     "FAILED,    FAILED,  FAILED,  its status is failed; it may have been killed"
   })
-  @DisplayName("an end without an event makes one, on the expected actor")
+  @DisplayName("it is made up if the agent reports none")
   void synthetic(Status status, MeshEvent.Kind kind, Status verdict, String message) {
     MeshEvent event = eventOf(ResourceState.of(status, 1, 2)).orElseThrow();
     assertThat(event.kind()).isEqualTo(kind);
@@ -37,14 +36,13 @@ class UpdateTest {
     assertThat(event.subject()).isEqualTo(Samples.ACTOR);
     assertThat(event.cause().message()).isEqualTo(message);
     assertThat(event.cause().learned()).isEqualTo(DetectedBy.POLL);
-    assertThat(event.time()).isEqualTo(Samples.NOON);
   }
 
   @ParameterizedTest
   @EnumSource(
       value = Status.class,
       names = {"STOPPED", "FAILED", "TIMEOUT", "NOT_EXIST"})
-  @DisplayName("the event that came with the state is the one")
+  @DisplayName("the event of the agent is kept")
   void reported(Status status) {
     MeshEvent event = Samples.ended(Status.FAILED, "no model");
     assertThat(eventOf(new ResourceState(status, 1, 2, Optional.of(event)))).contains(event);
@@ -55,7 +53,7 @@ class UpdateTest {
       value = Status.class,
       names = {"STOPPED", "FAILED", "TIMEOUT", "NOT_EXIST"},
       mode = Mode.EXCLUDE)
-  @DisplayName("a rank that has not ended makes none")
+  @DisplayName("a rank that has not terminated has none")
   void none(Status status) {
     assertThat(eventOf(ResourceState.of(status, 1, 2))).isEmpty();
   }

@@ -1,0 +1,352 @@
+package dev.vertxmesh.controller;
+
+import dev.vertxmesh.agent.Deadlines;
+import dev.vertxmesh.controller.ControlledMesh.Phase;
+import dev.vertxmesh.controller.PlanRunner.Intent;
+import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.MeshKind;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.ControllerMessages.RestartRanks;
+import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
+import dev.vertxmesh.protocol.ControllerMessages.ScaleMesh;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.reconciler.Assignments;
+import dev.vertxmesh.reconciler.Assignments.Assignment;
+import dev.vertxmesh.reconciler.Change.Reason;
+import dev.vertxmesh.reconciler.Desired;
+import dev.vertxmesh.reconciler.Plan;
+import dev.vertxmesh.reconciler.Plan.Obstacle;
+import dev.vertxmesh.reconciler.Rollout;
+import dev.vertxmesh.reconciler.Shape;
+import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.reconciler.Stop;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.slf4j.event.Level;
+
+/**
+ * The commands that change a mesh. Each validates its request, stores a new desired state, and
+ * completes when the reconciler has reached it, or at its deadline.
+ */
+final class MeshCommands {
+
+  private static final Duration LONGEST_SCALING = Duration.ofMinutes(10);
+
+  private final ControlledMesh mesh;
+  private final ControllerContext scope;
+  private final MeshStrategy strategy;
+  private final PlanRunner runner;
+
+  MeshCommands(ControlledMesh mesh) {
+    this.mesh = mesh;
+    this.scope = mesh.scope;
+    this.strategy = mesh.strategy;
+    this.runner = mesh.runner;
+  }
+
+  private Future<Void> edit(UnaryOperator<Desired> change) {
+    return runner.edit(intent -> new Intent(change.apply(intent.desired()), intent.versions()));
+  }
+
+  private void requireStartable(String purpose) {
+    requireRunning();
+    if (strategy.whyNotKillable().isPresent()) {
+      throw ErrorCode.BAD_REQUEST.because(
+          "'" + scope.mesh() + "' did not start its ranks, and so cannot " + purpose);
+    }
+    requireQuorum();
+  }
+
+  private void requireQuorum() {
+    mesh.noQuorum()
+        .ifPresent(
+            reason -> {
+              throw ErrorCode.UNAVAILABLE.because(
+                  "'" + scope.mesh() + "' cannot change: " + reason);
+            });
+  }
+
+  private void requireRunning() {
+    if (mesh.phase() != Phase.RUNNING) {
+      String is = mesh.phase() == Phase.ENDED ? "over" : "starting or stopping";
+      throw ErrorCode.CONFLICT.because("'" + scope.mesh() + "' is " + is);
+    }
+  }
+
+  private Ranks orAll(Ranks ranks) {
+    return ranks.isEmpty() ? runner.assignments().ranks() : ranks;
+  }
+
+  private Ranks ranks(Predicate<Slot> test) {
+    return runner.assignments().ranks(test);
+  }
+
+  private RuntimeException unfinished(String what, Ranks ranks) {
+    String reason =
+        runner.waiting().stream()
+            .filter(waiting -> waiting.ranks().intersects(ranks))
+            .map(waiting -> ": " + waiting.reason())
+            .findFirst()
+            .orElse("");
+    return ErrorCode.FAILED.because(
+        "the %s of %s, %s, has not completed in time, and continues%s"
+            .formatted(what, scope.mesh(), ranks.named(), reason));
+  }
+
+  private static void requireNone(List<Plan.Failure> failures, Reason reason, Ranks ranks) {
+    for (Plan.Failure failure : failures) {
+      if (failure.reason() == reason && failure.ranks().intersects(ranks)) {
+        throw ErrorCode.FAILED.because(failure.cause(), failure.events());
+      }
+    }
+  }
+
+  // Stop
+
+  Future<?> stop(StopMesh request, boolean kill) {
+    if (kill && strategy.whyNotKillable().isPresent()) {
+      throw ErrorCode.BAD_REQUEST.because(strategy.whyNotKillable().get());
+    }
+    Ranks ranks = orAll(request.ranks());
+    Duration deadline = Optional.ofNullable(request.deadline()).orElseGet(strategy::stopDeadline);
+    Stop stop = new Stop(request.reason(), deadline.toMillis(), kill, false);
+    if (ranks.equals(runner.assignments().ranks())) {
+      return mesh.stop(stop, request.byOwner()).compose(ended -> mesh.succession.requireRemoved());
+    }
+    if (mesh.phase() == Phase.STARTING) {
+      throw ErrorCode.CONFLICT.because(
+          "'" + scope.mesh() + "' is still coming up; stop all of it, or wait");
+    }
+    requireQuorum();
+    mesh.publisher.logLater(Level.INFO, ranks.named() + ": running → stopping: " + stop.reason());
+    return edit(desired ->
+            desired.stop(
+                new Desired.StopRequest(
+                    ranks.intersect(desired.shape().ranks()), stop, request.byOwner())))
+        .compose(
+            stored ->
+                runner.await(
+                    any -> !mesh.alive().union(runner.unverified()).intersects(ranks), deadline));
+  }
+
+  // Restart
+
+  Future<?> restart(RestartRanks request) {
+    requireStartable("restart them");
+    Ranks ranks = orAll(request.ranks());
+    Optional<Duration> given = Optional.ofNullable(request.deadline());
+    Duration deadline = given.orElseGet(() -> strategy.stopDeadline().plus(strategy.spawnIdle()));
+    long stopDeadline = given.map(Deadlines::forAnswers).map(Duration::toMillis).orElse(0L);
+    mesh.publisher.logLater(Level.INFO, ranks.named() + ": restart: " + request.reason());
+    Supplier<Ranks> unfinished =
+        () -> runner.desired().restarting().union(ranks(Slot::isPending)).intersect(ranks);
+    return edit(desired ->
+            desired.restart(
+                new Desired.RestartRequest(
+                    ranks.intersect(desired.shape().ranks()),
+                    runner.assignments().incarnation(),
+                    request.reason(),
+                    stopDeadline)))
+        .compose(
+            stored ->
+                runner.await(
+                    failures -> {
+                      boolean over = unfinished.get().isEmpty();
+                      if (over) {
+                        requireNone(failures, Reason.REQUEST, ranks);
+                      }
+                      return over;
+                    },
+                    deadline))
+        .map(
+            over -> {
+              // The state shows ranks that are down, but not old instances that still run.
+              Ranks old =
+                  unfinished.get().intersect(ranks(slot -> slot.status() == Status.RUNNING));
+              if (!old.isEmpty()) {
+                throw unfinished("restart", old);
+              }
+              return null;
+            });
+  }
+
+  // Rolling update
+
+  Future<?> roll(RollMesh request) {
+    requireStartable("start other versions");
+    if (scope.spec().kind() == MeshKind.ACTORS && request.ofProcs()) {
+      throw ErrorCode.BAD_REQUEST.because(
+          "'%s' consists of actors, which have the classes and the JVM of their procs: roll '%s', and they move along"
+              .formatted(scope.mesh(), scope.spec().on().orElse("")));
+    }
+    if (request.back() && runner.desired().rollout().backTarget() == 0) {
+      throw ErrorCode.CONFLICT.because(
+          "'" + scope.mesh() + "' was not rolled: there is nothing to go back to");
+    }
+    long[] id = {0};
+    return (request.back()
+            ? Future.succeededFuture(new HealthGate.Rules(Duration.ZERO, false))
+            : strategy.gateFor(mesh.spec().with(request)))
+        .compose(
+            rules -> {
+              requireRunning();
+              mesh.publisher.logLater(Level.INFO, "a rolling update begins: " + request.reason());
+              return runner.edit(
+                  intent -> {
+                    id[0] = intent.desired().generation() + 1;
+                    return roll(intent, request, terms(id[0], request, rules));
+                  });
+            })
+        .compose(stored -> runner.await(any -> hasEnded(id[0]), request.deadline()))
+        .recover(failure -> Future.failedFuture(request.back() ? notRepeatable(failure) : failure))
+        .map(
+            over -> {
+              requireRunning();
+              return null;
+            });
+  }
+
+  private static Rollout.Terms terms(long id, RollMesh request, HealthGate.Rules rules) {
+    return new Rollout.Terms(
+        id,
+        request.reason(),
+        request.atMost(),
+        request.stopDeadline().map(Duration::toMillis).orElse(0L),
+        rules.minHealthy().toMillis(),
+        rules.reverts());
+  }
+
+  private Intent roll(Intent intent, RollMesh request, Rollout.Terms terms) {
+    Desired desired = intent.desired();
+    Rollout rollout = desired.rollout();
+    Assignments assignments = runner.assignments();
+    if (request.back()) {
+      return new Intent(
+          desired.roll(rollout.backward(assignments.incarnation(), terms)), intent.versions());
+    }
+    Set<Integer> used =
+        new HashSet<>(List.of(rollout.target(), rollout.lastGood(), rollout.previous()));
+    for (Assignment one : assignments.slots()) {
+      used.add(one.slot().version());
+      used.add(one.slot().current().version());
+      one.slot().change().ifPresent(change -> used.add(change.version()));
+    }
+    SpawnMesh spec = intent.versions().get(rollout.target()).spec().with(request);
+    Versions versions = intent.versions().add(spec, used);
+    return new Intent(
+        desired.roll(rollout.forward(versions.latest(), assignments.incarnation(), terms)),
+        versions);
+  }
+
+  /** A failed update is reported once the ranks that it has touched are back, or blocked. */
+  private boolean hasEnded(long id) {
+    Rollout rollout = runner.desired().rollout();
+    if (rollout.terms().id() != id) {
+      throw ErrorCode.CONFLICT.because(
+          "the update of %s was superseded by another: %s"
+              .formatted(scope.mesh(), rollout.terms().reason()));
+    }
+    if (rollout.failure().isEmpty()) {
+      return !rollout.isRunning();
+    }
+    boolean busy =
+        rollout.isRunning()
+            || runner
+                .assignments()
+                .anyMatch(slot -> slot.is(Reason.UPDATE) || slot.is(Reason.RESTORE));
+    if (busy && runner.waiting().stream().allMatch(one -> one.obstacle() == Obstacle.TEMPORARY)) {
+      return false;
+    }
+    String state =
+        rollout.state() == Rollout.State.COMPLETE
+            ? "was rolled back, and no rank has moved"
+            : "has halted, " + new MeshStatus(mesh).progress();
+    throw ErrorCode.FAILED.because("the update " + state + ": " + rollout.failure());
+  }
+
+  /** A client repeats a request that is referred to a successor, and two rollbacks cancel out. */
+  private static Throwable notRepeatable(Throwable failure) {
+    return ErrorCode.of(failure).equals(Optional.of(ErrorCode.STALE_EPOCH))
+        ? ErrorCode.UNAVAILABLE.because(failure.getMessage() + ", and continues the rollback")
+        : failure;
+  }
+
+  // Scaling
+
+  Future<?> scale(ScaleMesh request) {
+    requireStartable("start more");
+    Shape present = runner.desired().shape();
+    Shape resized = resized(present, request);
+    Duration deadline = Optional.ofNullable(request.deadline()).orElse(LONGEST_SCALING);
+    Future<Void> stored =
+        resized.size() == present.size()
+            ? Future.succeededFuture()
+            : strategy
+                .homesFor(present, resized)
+                .compose(homes -> edit(desired -> scale(desired, present, resized.with(homes))));
+    Ranks added = resized.ranks().minus(runner.assignments().announced().ranks());
+    return stored
+        .compose(done -> runner.await(failures -> hasScaled(resized, added, failures), deadline))
+        .map(
+            over -> {
+              requireRunning();
+              if (!over) {
+                throw unfinished("scaling", added.union(mesh.alive().minus(resized.ranks())));
+              }
+              return null;
+            });
+  }
+
+  private Shape resized(Shape present, ScaleMesh request) {
+    String dimension =
+        request
+            .dimension()
+            .or(() -> Optional.of(present.dimension()).filter(last -> !last.isEmpty()))
+            .orElseGet(present.extent()::largest);
+    boolean zero = request.size() == 0 && dimension.equals("replicas");
+    Extent extent = present.extent().resized(dimension, zero ? 1 : request.size());
+    strategy.lookup.requireAllowed(extent);
+    List<String> labels = extent.labels();
+    boolean inner =
+        labels.indexOf(dimension) >= labels.size() - scope.spec().extent().labels().size();
+    return new Shape(
+        extent,
+        zero ? 0 : extent.ranks(),
+        inner ? extent.ranks() : present.blockSize(),
+        present.homes(),
+        present.spread(),
+        dimension);
+  }
+
+  private Desired scale(Desired desired, Shape validated, Shape next) {
+    if (!desired.shape().equals(validated)) {
+      throw ErrorCode.CONFLICT.because("'" + scope.mesh() + "' was scaled meanwhile: try again");
+    }
+    return desired.scale(next);
+  }
+
+  private boolean hasScaled(Shape wanted, Ranks added, List<Plan.Failure> failures) {
+    Shape shape = runner.desired().shape();
+    Assignments assignments = runner.assignments();
+    boolean reached =
+        assignments.announced().equals(shape)
+            && assignments.extent().equals(shape.extent())
+            && shape.ranks().containsAll(mesh.alive());
+    boolean same = shape.size() == wanted.size() && shape.extent().equals(wanted.extent());
+    if (!same && (reached || failures.isEmpty())) {
+      requireNone(failures, Reason.SCALE, added);
+      throw ErrorCode.CONFLICT.because("'" + scope.mesh() + "' was scaled again meanwhile");
+    }
+    return reached;
+  }
+}

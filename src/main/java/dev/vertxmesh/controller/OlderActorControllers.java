@@ -1,0 +1,107 @@
+package dev.vertxmesh.controller;
+
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.AgentMessages.LeaveHost;
+import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.InternalNames;
+import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.ProcListing;
+import dev.vertxmesh.reconciler.Assignments.Assignment;
+import dev.vertxmesh.reconciler.Change.Stage;
+import dev.vertxmesh.reconciler.Instance;
+import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.reconciler.Observed.Fault;
+import dev.vertxmesh.reconciler.Slot;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Moves the actors of controllers that know no {@link ProcListing}, as their hosts would. */
+final class OlderActorControllers {
+
+  private static final Duration LONGEST_MOVE = Duration.ofMinutes(5);
+
+  private final ControlledMesh mesh;
+  private final ControllerContext scope;
+  private final Map<Move, Future<Void>> moves = new HashMap<>();
+
+  private record Move(String actors, Member from, Member to) {}
+
+  OlderActorControllers(ControlledMesh mesh) {
+    this.mesh = mesh;
+    this.scope = mesh.scope;
+  }
+
+  Future<ProcListing.Progress> follow(String actors, ProcListing listing) {
+    List<Move> due = new ArrayList<>();
+    for (Assignment one : mesh.runner.assignments().slots()) {
+      Slot slot = one.slot();
+      if (slot.replacement().isPresent() && !slot.is(Stage.STARTING)) {
+        Instance other = slot.is(Stage.REVERTING) ? slot.replacement().get() : slot.current();
+        for (int rank : one.ranks().stream().toArray()) {
+          Move move =
+              new Move(actors, proc(rank, other), listing.procs().get(rank).target().member());
+          moves.computeIfAbsent(move, first -> send(move, !other.isAlive()));
+          due.add(move);
+        }
+      }
+    }
+    moves.keySet().removeIf(move -> move.actors().equals(actors) && !due.contains(move));
+    MeshQuery query = new MeshQuery(actors);
+    return scope
+        .client()
+        .ask(
+            Addresses.controller(actors),
+            Action.GET_STATE,
+            query,
+            MeshState.class,
+            scope.stateTimeout())
+        .map(state -> progress(due, state));
+  }
+
+  private Member proc(int rank, Instance instance) {
+    String id = InternalNames.proc(scope.mesh(), rank, scope.epoch(), instance.incarnation());
+    Member host = instance.member();
+    return new Member(id, host.name(), host.node(), rank, instance.incarnation());
+  }
+
+  /** On another host, such a controller finds the new proc in the state of this mesh. */
+  private Future<Void> send(Move move, boolean ended) {
+    Member to = move.to();
+    Optional<LeaveHost.Successor> successor =
+        Optional.of(new LeaveHost.Successor(to.name(), to.rank(), to.incarnation(), ended))
+            .filter(same -> to.host().equals(move.from().host()));
+    LeaveHost leave =
+        new LeaveHost(
+            scope.mesh(), move.from().host(), "its proc is replaced", LONGEST_MOVE, successor);
+    return scope
+        .client()
+        .tell(Addresses.controller(move.actors()), Action.LEAVE_HOST, leave, LONGEST_MOVE);
+  }
+
+  private ProcListing.Progress progress(List<Move> due, MeshState state) {
+    Ranks.Builder busy = Ranks.builder();
+    List<Fault> faults = new ArrayList<>();
+    for (Move move : due) {
+      Future<Void> answer = moves.get(move);
+      Member to = move.to();
+      boolean left =
+          !to.host().equals(move.from().host())
+              && state.agents().stream()
+                  .noneMatch(place -> place.agent().equals(move.from().name()));
+      if (answer == null || (!answer.isComplete() && !left)) {
+        busy.add(to.rank());
+      } else if (ErrorCode.of(answer.cause()).equals(Optional.of(ErrorCode.FAILED))) {
+        faults.add(new Fault(Ranks.of(to.rank()), to.incarnation(), answer.cause().getMessage()));
+      }
+    }
+    return ProcListing.Progress.of(busy.build(), faults);
+  }
+}

@@ -1,0 +1,123 @@
+package dev.vertxmesh.controller;
+
+import dev.vertxmesh.controller.ControlledMesh.Phase;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.ProcListing;
+import dev.vertxmesh.reconciler.Assignments;
+import dev.vertxmesh.reconciler.Assignments.Assignment;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Change;
+import dev.vertxmesh.reconciler.Change.Stage;
+import dev.vertxmesh.reconciler.Instance;
+import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.reconciler.Observed.Target;
+import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.reconciler.Slot.Outcome;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/** Keeps the {@link ProcListing} of a proc mesh, from which its actor meshes learn where to run. */
+final class ProcPublisher {
+
+  private final ControlledMesh mesh;
+  private final ControllerContext scope;
+  private ProcListing listing;
+
+  ProcPublisher(ControlledMesh mesh) {
+    this.mesh = mesh;
+    this.scope = mesh.scope;
+    this.listing =
+        new ProcListing(scope.mesh(), scope.epoch(), scope.term().takeovers(), 0, false, List.of());
+  }
+
+  /** The proc on which the actors of a rank belong. */
+  static Instance listed(Slot slot) {
+    return isOnTrial(slot) ? slot.replacement().orElseThrow() : slot.current();
+  }
+
+  private static boolean isOnTrial(Slot slot) {
+    return slot.replacement().isPresent() && (slot.is(Stage.MIGRATING) || slot.is(Stage.VERIFYING));
+  }
+
+  ProcListing listing() {
+    return listing;
+  }
+
+  /** Brings the listing up to date, and returns the ranks whose entries have changed. */
+  Ranks update() {
+    Assignments assignments = mesh.runner.assignments();
+    ProcListing.Proc[] procs = new ProcListing.Proc[assignments.extent().ranks()];
+    Ranks.Builder changed = Ranks.builder();
+    for (Assignment one : assignments.slots()) {
+      for (int rank : one.ranks().stream().toArray()) {
+        procs[rank] = new ProcListing.Proc(target(rank, one.slot()), nodes(rank, one.slot()));
+        if (rank >= listing.procs().size() || !procs[rank].equals(listing.procs().get(rank))) {
+          changed.add(rank);
+        }
+      }
+    }
+    boolean terminated = mesh.runner.desired().terminating() || mesh.phase() == Phase.ENDED;
+    if (!List.of(procs).equals(listing.procs()) || terminated != listing.terminated()) {
+      listing =
+          new ProcListing(
+              listing.mesh(),
+              listing.epoch(),
+              listing.takeovers(),
+              listing.sequence() + 1,
+              terminated,
+              List.of(procs));
+    }
+    return changed.build();
+  }
+
+  private Target target(int rank, Slot slot) {
+    Instance proc = listed(slot);
+    String id = mesh.strategy.agentOf(rank, slot);
+    Member member =
+        new Member(id, proc.member().name(), proc.member().node(), rank, proc.incarnation());
+    Optional<Change> change = slot.change();
+    boolean renewed =
+        slot.candidate().filter(proc::equals).isPresent() && change.orElseThrow().reason().renews();
+    Target target =
+        new Target(
+            member,
+            isOnTrial(slot) ? Target.State.TRIAL : Target.State.READY,
+            renewed ? proc.incarnation() : slot.renewedAt(),
+            change.filter(any -> !slot.is(Stage.STARTING)).map(Change::message).orElse(""),
+            change.filter(any -> !slot.is(Stage.STARTING)).map(Change::stopDeadline).orElse(0L));
+    if (mesh.runner.unverified().contains(rank)) {
+      return target.with(Target.State.PENDING, "");
+    }
+    if (proc.isServing()) {
+      return target;
+    }
+    return slot.outcome() == Outcome.NONE || mesh.runner.desired().restarting().contains(rank)
+        ? target.with(Target.State.PENDING, "")
+        : target.with(Target.State.ENDED, "proc " + id + " has terminated, and is not restarted");
+  }
+
+  private List<String> nodes(int rank, Slot slot) {
+    Stream<Instance> leftovers =
+        mesh.runner.assignments().leftovers().stream()
+            .filter(leftover -> leftover.ranks().contains(rank))
+            .map(Placed::instance);
+    return Stream.of(Stream.of(slot.current()), slot.replacement().stream(), leftovers)
+        .flatMap(instances -> instances)
+        .map(instance -> instance.member().node())
+        .distinct()
+        .toList();
+  }
+
+  Future<ProcListing> onQuery(ProcListing.Query query) {
+    BooleanSupplier isNew = () -> listing.isAfter(query.takeovers(), query.sequence());
+    if (mesh.phase() == Phase.ENDED || listing.sequence() == 0) {
+      update();
+    }
+    return isNew.getAsBoolean() || query.patience().isZero()
+        ? Future.succeededFuture(listing)
+        : mesh.runner.await(failures -> isNew.getAsBoolean(), query.patience()).map(any -> listing);
+  }
+}

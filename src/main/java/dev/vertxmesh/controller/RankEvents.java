@@ -1,0 +1,222 @@
+package dev.vertxmesh.controller;
+
+import dev.vertxmesh.agent.Traces;
+import dev.vertxmesh.controller.ControlledMesh.Phase;
+import dev.vertxmesh.controller.Poller.PollRequest;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Kind;
+import dev.vertxmesh.model.Notice;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.MeshState.Place;
+import dev.vertxmesh.reconciler.Assignments;
+import dev.vertxmesh.reconciler.Change.Reason;
+import dev.vertxmesh.reconciler.Desired;
+import dev.vertxmesh.reconciler.Plan;
+import dev.vertxmesh.reconciler.Rollout;
+import dev.vertxmesh.reconciler.Slot;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Locale;
+import java.util.Optional;
+import org.slf4j.event.Level;
+
+/** Turns what happens to ranks into events for the subscribers and the owner, and log lines. */
+final class RankEvents {
+
+  private final ControlledMesh mesh;
+  private final ControllerContext scope;
+  private final EventPublisher publisher;
+
+  /** When restarts were decided recently. */
+  private final Deque<Duration> restarts = new ArrayDeque<>();
+
+  private Ranks unreachable = Ranks.none();
+  private Ranks forced = Ranks.none();
+
+  /** The trace in which a rank has terminated last. */
+  private Optional<String> trace = Optional.empty();
+
+  RankEvents(ControlledMesh mesh) {
+    this.mesh = mesh;
+    this.scope = mesh.scope;
+    this.publisher = mesh.publisher;
+  }
+
+  Ranks unreachable() {
+    return unreachable;
+  }
+
+  /** The ranks that were asked to stop, did not, and were killed or given up. */
+  Ranks forced() {
+    return forced;
+  }
+
+  /** How many restarts there were within the window of the restart policy. */
+  int recentRestarts() {
+    Duration window = mesh.runner.policy().restart().window();
+    restarts.removeIf(time -> scope.now().minus(time).compareTo(window) > 0);
+    return restarts.size();
+  }
+
+  void publish(Plan plan, Assignments before, Rollout rollout) {
+    plan.ends().forEach(this::onEnd);
+    if (mesh.phase() == Phase.ENDED) {
+      return;
+    }
+    for (Plan.Announcement announcement : plan.announcements()) {
+      if (announcement.kind() == Kind.RESIZED) {
+        onResized(announcement, before.announced().ranks());
+      } else {
+        announce(announcement);
+      }
+    }
+    if (!plan.assignments().extent().equals(before.extent())) {
+      Ranks removed = before.ranks().minus(plan.assignments().ranks());
+      forced = forced.minus(removed);
+      publisher.log().forget(removed);
+    }
+    logProgress(rollout, plan.desired().rollout());
+  }
+
+  /**
+   * Subscribers get the event, and the owner unless it asked for the stop; while the whole mesh
+   * stops, only failures are events, and before it is up none.
+   */
+  private void onEnd(Plan.End end) {
+    MeshEvent event = new MeshEvent(scope.mesh(), end.event().ranks(), end.event());
+    boolean stopping = publisher.log().stop().isPresent();
+    if (end.published() && mesh.phase() != Phase.ENDED && (!stopping || event.isFailure())) {
+      if (!mesh.isUp()) {
+        publisher.log().record(event, scope.now());
+      } else {
+        Notice notice = publisher.publish(event);
+        Desired desired = mesh.runner.desired();
+        if (!stopping
+            && !desired.isStoppedByOwner(event.ranks().intersect(desired.shape().ranks()))) {
+          mesh.owner.send(notice);
+        }
+      }
+    }
+    trace = event.cause().trace();
+    unreachable = unreachable.minus(event.ranks());
+    forced = event.isForced() ? forced.union(event.ranks()) : forced;
+    if (event.isFailure()) {
+      scope.meters().failed(event.cause().learned(), event.ranks().size());
+    }
+    publisher.logEnd(event, end.before(), stopping);
+  }
+
+  private void announce(Plan.Announcement announcement) {
+    Kind kind = announcement.kind();
+    Ranks ranks = announcement.ranks();
+    if (announcement.away() >= 0) {
+      Duration away = Duration.ofMillis(announcement.away());
+      scope.meters().restarted(away);
+      Traces.restarted(scope.mesh(), ranks.toString(), away, trace);
+    }
+    Optional<Slot> slot = mesh.runner.assignments().slotOf(ranks.first());
+    if (kind == Kind.RESTARTING && slot.filter(one -> one.is(Reason.FAILURE)).isPresent()) {
+      recentRestarts();
+      restarts.addLast(scope.now());
+    }
+    boolean back = kind == Kind.RESTARTED || kind == Kind.MOVED;
+    if (back) {
+      unreachable = unreachable.minus(ranks);
+      forced = forced.minus(ranks);
+    }
+    Status status =
+        back ? Status.RUNNING : kind == Kind.GAVE_UP ? Status.FAILED : Status.INITIALIZING;
+    long incarnation = kind == Kind.MOVED ? latestIncarnation(ranks) : 0;
+    String what = kind.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    publisher.logLater(Level.INFO, ranks.named() + ": " + what + ": " + announcement.message());
+    Notice notice = publisher.announce(kind, status, ranks, incarnation, announcement.message());
+    if (!mesh.runner.desired().isStoppedByOwner(ranks)) {
+      mesh.owner.send(notice);
+    }
+  }
+
+  private long latestIncarnation(Ranks ranks) {
+    return mesh.runner.assignments().slots().stream()
+        .filter(one -> one.ranks().intersects(ranks))
+        .mapToLong(one -> one.slot().current().incarnation())
+        .max()
+        .orElse(0);
+  }
+
+  /** Clients read the new shape from the registry, and have it before surplus ranks stop. */
+  private void onResized(Plan.Announcement resized, Ranks before) {
+    publisher
+        .log()
+        .forget(mesh.runner.assignments().ranks(slot -> slot.current().isServing()).minus(before));
+    publisher.logLater(Level.INFO, "it has " + resized.message());
+    mesh.runner.hold(
+        mesh.register()
+            .compose(
+                written -> {
+                  publisher.announce(
+                      Kind.RESIZED, Status.RUNNING, resized.ranks(), resized.message());
+                  return publisher.delivered();
+                }));
+  }
+
+  private void logProgress(Rollout before, Rollout after) {
+    if (!after.failure().equals(before.failure()) && !after.failure().isEmpty()) {
+      publisher.logLater(Level.WARN, "the rolling update has failed: " + after.failure());
+    }
+    if (before.isRunning() && after.state() == Rollout.State.COMPLETE) {
+      publisher.logLater(Level.INFO, "all ranks have version " + after.target());
+    }
+  }
+
+  /** Publishes what an agent reports about ranks that keep running. */
+  void warn(MeshEvent event, Ranks reported) {
+    Ranks ranks = reported.intersect(alive());
+    if (mesh.isUp() && mesh.phase() != Phase.ENDED && !ranks.isEmpty()) {
+      MeshEvent warning = new MeshEvent(scope.mesh(), ranks, event);
+      Notice notice = publisher.publish(warning);
+      if (warning.kind() == Kind.THREW) {
+        scope.meters().escaped(ranks.size());
+        mesh.owner.send(notice);
+      }
+      publisher.logLater(Level.WARN, warning.toString());
+    }
+  }
+
+  private Ranks alive() {
+    return mesh.runner.assignments().ranks(slot -> slot.current().isAlive());
+  }
+
+  void onUnreachable(PollRequest request, Throwable failure) {
+    String message = "cannot reach " + request.agent() + ": " + EventBusClient.describe(failure);
+    publisher.logLater(Level.WARN, request.ranks().named() + ": " + message);
+    Ranks lost = servedBy(request).minus(unreachable);
+    if (!lost.isEmpty() && mesh.phase() != Phase.ENDED) {
+      unreachable = unreachable.union(lost);
+      mesh.measure();
+      publisher.announce(Kind.OUT_OF_REACH, Status.UNKNOWN, lost, message);
+    }
+  }
+
+  void onReachable(PollRequest request) {
+    Ranks found = servedBy(request).intersect(unreachable);
+    if (!found.isEmpty() && mesh.phase() != Phase.ENDED) {
+      String message = request.agent() + " answers again";
+      unreachable = unreachable.minus(found);
+      mesh.measure();
+      publisher.logLater(Level.INFO, found.named() + ": " + message);
+      publisher.announce(Kind.BACK_IN_REACH, Status.RUNNING, found, message);
+    }
+  }
+
+  /** The ranks that are unreachable if the polled agent is. */
+  private Ranks servedBy(PollRequest request) {
+    return mesh.strategy.places().stream()
+        .filter(place -> request.decides() && place.address().equals(request.address()))
+        .map(Place::ranks)
+        .reduce(Ranks.none(), Ranks::union)
+        .intersect(alive());
+  }
+}

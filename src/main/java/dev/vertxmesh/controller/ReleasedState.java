@@ -1,0 +1,270 @@
+package dev.vertxmesh.controller;
+
+import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.MeshKind;
+import dev.vertxmesh.model.RankReport;
+import dev.vertxmesh.model.RankReport.ResourceState;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.reconciler.Assignments;
+import dev.vertxmesh.reconciler.Assignments.Assignment;
+import dev.vertxmesh.reconciler.Desired;
+import dev.vertxmesh.reconciler.Instance;
+import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.reconciler.Observed.Target;
+import dev.vertxmesh.reconciler.Rollout;
+import dev.vertxmesh.reconciler.Shape;
+import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.reconciler.Slot.Outcome;
+import dev.vertxmesh.reconciler.Stop;
+import dev.vertxmesh.registry.ControllerRecord;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+
+/**
+ * Format 1 of a {@link SavedMesh}, which the controllers of the second release read and write. It
+ * has no rollout: an update that is running when such a controller takes over, or is taken over,
+ * halts. Restart limits begin anew.
+ */
+record ReleasedState(
+    Order order,
+    boolean running,
+    Where where,
+    List<RankReport> states,
+    Restarts restarts,
+    Ranks released) {
+
+  /** Such a controller may have used so many incarnations since its last write. */
+  private static final long UNSAVED_INCARNATIONS = 1_000;
+
+  record Order(Version latest, Version before, List<Part> earlier) {}
+
+  record Version(int number, SpawnMesh order) {}
+
+  record Part(Version version, Ranks ranks) {}
+
+  /** {@code incarnations} are by rank for procs, and those of their procs by member for actors. */
+  record Where(Placement placement, Map<Integer, Long> incarnations, Ranks ended, long below) {}
+
+  record Placement(Extent extent, List<Holder> members, List<Ranks> held) {}
+
+  record Holder(int index, String name, String address, String node, Machine host, int below) {}
+
+  record Machine(String name, String address, String node) {}
+
+  record Restarts(List<JsonObject> spent, List<Begun> begun, Ranks stopped, Ranks givenUp) {}
+
+  record Begun(Ranks waiting, Ranks starting, boolean moves, Duration away) {}
+
+  // Reading
+
+  static SavedMesh.State read(ControllerRecord record) {
+    return Json.readNews(ReleasedState.class, record.state()).toState(record.generation());
+  }
+
+  private SavedMesh.State toState(long revision) {
+    SpawnMesh spec = order.latest().order();
+    List<Member> members = where.placement().members().stream().map(this::member).toList();
+    boolean started = startsProcs(spec);
+    Extent extent = where.placement().extent();
+    int blockSize = spec.kind() == MeshKind.ACTORS || started ? spec.extent().ranks() : 1;
+    List<String> hosts = started ? members.stream().map(Member::name).toList() : List.of();
+    List<String> homes = hosts.stream().limit(extent.ranks() / blockSize).toList();
+    Shape shape = new Shape(extent, extent.ranks(), blockSize, homes, false, "");
+    long incarnation =
+        UNSAVED_INCARNATIONS
+            + Stream.concat(
+                    states.stream().map(report -> report.state().incarnation()),
+                    started ? where.incarnations().values().stream() : Stream.empty())
+                .reduce(0L, Math::max);
+    Ranks restarting =
+        restarts.begun().stream()
+            .map(begun -> begun.waiting().union(begun.starting()))
+            .reduce(Ranks.none(), Ranks::union);
+    Assignments assignments = Assignments.adopted(shape, slots(members), restarting, incarnation);
+    return new SavedMesh.State(
+        revision,
+        new PlanRunner.Saved(versions(), desired(shape), assignments, incarnation, 0),
+        new MeshStrategy.Saved(
+            spec.on().isPresent() ? hosts : List.of(),
+            started ? List.of() : members.stream().map(Target::of).toList(),
+            where.below()),
+        List.of(),
+        false);
+  }
+
+  private static boolean startsProcs(SpawnMesh spec) {
+    return spec.kind() == MeshKind.PROCS && spec.members().isEmpty();
+  }
+
+  private Member member(Holder holder) {
+    Machine host = holder.host();
+    if (holder.name().equals(host.name()) && holder.address().equals(host.address())) {
+      return Member.host(host.name(), host.node());
+    }
+    return new Member(
+        holder.name(),
+        host.name(),
+        host.name().isEmpty() ? holder.node() : host.node(),
+        holder.below(),
+        where.incarnations().getOrDefault(holder.index(), 1L));
+  }
+
+  private Versions versions() {
+    Map<Integer, Versions.Version> all = new TreeMap<>();
+    Stream.concat(
+            Stream.of(order.latest(), order.before()), order.earlier().stream().map(Part::version))
+        .forEach(
+            one ->
+                all.put(
+                    one.number(),
+                    new Versions.Version(one.number(), one.order(), Instant.now(), "")));
+    return new Versions(List.copyOf(all.values()));
+  }
+
+  private Desired desired(Shape shape) {
+    Rollout rollout =
+        Rollout.adopted(
+            order.latest().number(), order.before().number(), order.earlier().isEmpty());
+    Stop stop = new Stop("it was stopped before the controller failed over", 10_000, false, false);
+    Desired desired =
+        Desired.of(shape)
+            .roll(rollout)
+            .stop(
+                new Desired.StopRequest(restarts.stopped().intersect(shape.ranks()), stop, false));
+    return running ? desired : desired.terminate(stop, true);
+  }
+
+  private List<Assignment> slots(List<Member> members) {
+    List<Part> parts = new ArrayList<>(order.earlier());
+    Ranks all = Ranks.range(0, where.placement().extent().ranks());
+    parts.add(new Part(order.latest(), parts.stream().map(Part::ranks).reduce(all, Ranks::minus)));
+    List<Assignment> slots = new ArrayList<>();
+    for (int index = 0; index < members.size(); index++) {
+      for (RankReport report : states) {
+        for (Part part : parts) {
+          Ranks ranks =
+              where.placement().held().get(index).intersect(report.ranks()).intersect(part.ranks());
+          ResourceState state = report.state();
+          int version = part.version().number();
+          Instance instance =
+              new Instance(
+                  members.get(index),
+                  version,
+                  state.incarnation(),
+                  state.status(),
+                  Optional.empty());
+          if (instance.isAlive()) {
+            slots.add(new Assignment(ranks, Slot.of(version, instance, Outcome.NONE)));
+          } else {
+            Ranks givenUp = ranks.intersect(restarts.givenUp());
+            Ranks finished = ranks.intersect(released).minus(givenUp);
+            slots.add(new Assignment(givenUp, Slot.of(version, instance, Outcome.GIVEN_UP)));
+            slots.add(new Assignment(finished, Slot.of(version, instance, Outcome.FINISHED)));
+            slots.add(
+                new Assignment(
+                    ranks.minus(givenUp).minus(finished),
+                    Slot.of(version, instance, Outcome.FAILED)));
+          }
+        }
+      }
+    }
+    return slots;
+  }
+
+  // Writing
+
+  static JsonObject write(SavedMesh.State state) {
+    PlanRunner.Saved plan = state.plan();
+    Assignments assignments = plan.assignments();
+    Ranks givenUp = assignments.ranks(slot -> slot.outcome() == Outcome.GIVEN_UP);
+    Ranks waiting = assignments.ranks(slot -> slot.isPending() && slot.candidate().isEmpty());
+    Ranks starting = assignments.ranks(Slot::isPending).minus(waiting);
+    List<Begun> begun =
+        Stream.of(new Begun(waiting, starting, false, Duration.ZERO))
+            .filter(any -> !waiting.union(starting).isEmpty())
+            .toList();
+    List<RankReport> states =
+        RankReport.together(
+            assignments.slots().stream()
+                .map(
+                    one ->
+                        new RankReport(
+                            one.ranks(),
+                            ResourceState.of(
+                                one.slot().status(), one.slot().current().incarnation(), 0))));
+    return Json.toJson(
+        new ReleasedState(
+            order(plan),
+            !plan.desired().terminating() && !state.exhausted(),
+            where(state),
+            states,
+            new Restarts(List.of(), begun, plan.desired().stopped(), givenUp),
+            assignments.ranks(Slot::isResting)));
+  }
+
+  private static Order order(PlanRunner.Saved plan) {
+    Rollout rollout = plan.desired().rollout();
+    IntFunction<Version> version =
+        number -> new Version(number, plan.versions().spec(number, plan.desired().shape()));
+    List<Part> earlier = new ArrayList<>();
+    for (Versions.Version old : plan.versions().all()) {
+      Ranks ranks =
+          plan.assignments().ranks(slot -> !slot.isResting() && slot.version() == old.number());
+      if (old.number() != rollout.target() && !ranks.isEmpty()) {
+        earlier.add(new Part(version.apply(old.number()), ranks));
+      }
+    }
+    int before = rollout.backTarget() == 0 ? rollout.target() : rollout.backTarget();
+    return new Order(version.apply(rollout.target()), version.apply(before), earlier);
+  }
+
+  private static Where where(SavedMesh.State state) {
+    SpawnMesh spec = state.plan().spec();
+    Assignments assignments = state.plan().assignments();
+    Shape shape = state.plan().desired().shape();
+    Map<Member, Ranks> held = new LinkedHashMap<>();
+    Map<Integer, Long> incarnations = new TreeMap<>();
+    if (startsProcs(spec)) {
+      for (int rank : assignments.ranks().stream().toArray()) {
+        Instance proc = assignments.slotOf(rank).orElseThrow().current();
+        held.merge(proc.member(), Ranks.of(rank), Ranks::union);
+        incarnations.put(rank, Math.max(1, proc.incarnation()));
+      }
+    } else {
+      for (Ranks left = assignments.ranks(); !left.isEmpty(); ) {
+        Ranks block = left.intersect(shape.block(shape.blockOf(left.first())));
+        Member member = assignments.slotOf(left.first()).orElseThrow().current().member();
+        held.merge(member, block, Ranks::union);
+        incarnations.put(List.copyOf(held.keySet()).indexOf(member), member.incarnation());
+        left = left.minus(block);
+      }
+    }
+    List<Holder> holders = new ArrayList<>();
+    held.keySet().forEach(member -> holders.add(holder(holders.size(), member)));
+    Placement placement = new Placement(assignments.extent(), holders, List.copyOf(held.values()));
+    return new Where(placement, incarnations, Ranks.none(), state.members().procEpoch());
+  }
+
+  private static Holder holder(int index, Member member) {
+    boolean isHost = member.name().equals(member.host());
+    Machine host =
+        member.host().isEmpty()
+            ? new Machine("", "", "")
+            : new Machine(member.host(), Addresses.host(member.host()), member.node());
+    String address = isHost ? host.address() : Addresses.proc(member.name());
+    return new Holder(
+        index, member.name(), address, member.node(), host, isHost ? index : member.rank());
+  }
+}
