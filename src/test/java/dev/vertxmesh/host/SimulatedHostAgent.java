@@ -1,0 +1,152 @@
+package dev.vertxmesh.host;
+
+import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.model.Exit;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.AgentMessages.StopAll;
+import dev.vertxmesh.protocol.AgentMessages.WaitStatus;
+import dev.vertxmesh.protocol.Endpoint;
+import dev.vertxmesh.protocol.HostMessages.HostState;
+import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
+import dev.vertxmesh.protocol.QuorumLease;
+import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Setting;
+import dev.vertxmesh.settings.Settings;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** The shipped parts of a {@link HostAgent} over simulated processes. */
+public final class SimulatedHostAgent {
+
+  private static final String SHUTDOWN = "its host is stopping";
+
+  /** The process of a proc. Its futures complete on the event loop of the host. */
+  public interface Child {
+    Future<Void> ready();
+
+    Future<Exit> exited();
+
+    /** Enters the proc in the registry. */
+    Future<?> register();
+
+    /** Sends a lease over the control socket. */
+    void send(QuorumLease lease);
+
+    /** Requests a graceful shutdown over the control socket. */
+    void stop(String reason);
+
+    void terminate();
+
+    void kill();
+  }
+
+  /** What the host provides. */
+  public interface Environment {
+    Scheduler scheduler();
+
+    Transport transport(long takeovers);
+
+    Quorum quorum();
+
+    List<String> classPathEntries();
+
+    Child launch(String id, int rank, SpawnProcs request);
+
+    Future<Void> tellController(String mesh, Duration patience, Supplier<Future<Void>> tell);
+  }
+
+  private final Environment host;
+  private final HostRecord record;
+  private final Settings settings;
+  private final Procs procs;
+  private final SimulatedLauncher launcher;
+  private final ProcRequests requests;
+  private final Endpoint endpoint;
+
+  public SimulatedHostAgent(Environment host, HostRecord record, Settings settings) {
+    Scheduler scheduler = host.scheduler();
+    Transport transport = host.transport(0);
+    this.host = host;
+    this.record = record;
+    this.settings = settings;
+    this.procs = new Procs(scheduler, transport, record.name(), settings);
+    this.launcher = new SimulatedLauncher(host, procs, settings);
+    ProcReplacer replacer =
+        new ProcReplacer(scheduler, transport, directory(host), procs, launcher, settings);
+    this.requests = new ProcRequests(scheduler, record, procs, launcher, replacer, launcher::plan);
+    this.endpoint =
+        transport
+            .endpoint(record.address(), Long.MAX_VALUE)
+            .on(Action.DESCRIBE_HOST, Object.class, any -> Future.succeededFuture(describe()))
+            .on(Action.WAIT_STATUS, WaitStatus.class, procs.waiters()::await);
+    requests.serve(endpoint);
+  }
+
+  private static HostRegistration.Directory directory(Environment host) {
+    return new HostRegistration.Directory(null, null) {
+      @Override
+      Future<Void> tellController(String mesh, Duration patience, Supplier<Future<Void>> tell) {
+        return host.tellController(mesh, patience, tell);
+      }
+    };
+  }
+
+  public Future<Void> open() {
+    return endpoint.open();
+  }
+
+  public void onLease(QuorumLease lease) {
+    launcher.fencer().onLease(lease);
+  }
+
+  private HostState describe() {
+    return new HostState(
+        record.name(),
+        record.node(),
+        record.pid(),
+        record.machine(),
+        record.startedAt(),
+        procs.isHostStopping(),
+        record.maxProcs(),
+        host.classPathEntries(),
+        List.of(),
+        procs.describe(),
+        0,
+        host.quorum().holds(),
+        host.quorum().unreachableHosts(),
+        Optional.of(requests.isDrained()),
+        Optional.of(requests.readyFor()));
+  }
+
+  /** Migrates or stops all procs, and reports that the host has stopped. */
+  public Future<Void> shutDown() {
+    StopAll request = new StopAll(SHUTDOWN, settings.get(MeshSettings.PROCESS_EXIT_TIMEOUT));
+    return within(
+            MeshSettings.CLEANUP_TIMEOUT,
+            requests.shutDown(request, settings.get(MeshSettings.CLEANUP_TIMEOUT)))
+        .<Void>mapEmpty()
+        .recover(late -> killAll())
+        .transform(
+            exited -> {
+              procs.hostStopped("it was undeployed");
+              return within(MeshSettings.NOTICE_TIMEOUT, procs.reporter().quiet());
+            })
+        .transform(reported -> endpoint.close())
+        .onComplete(closed -> launcher.fencer().stop());
+  }
+
+  private Future<Void> killAll() {
+    return Future.join(procs.live().stream().map(proc -> launcher.kill(proc, SHUTDOWN)).toList())
+        .mapEmpty();
+  }
+
+  private <T> Future<T> within(Setting<Duration> limit, Future<T> future) {
+    return host.scheduler().within(settings.get(limit), "the shutdown", future);
+  }
+}

@@ -1,0 +1,23 @@
+package dev.vertxmesh.simulation;
+
+import dev.vertxmesh.agent.Deadlines;
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Cause.DetectedBy;
+import java.time.Duration;
+
+/**
+ * How actors are to stop.
+ *
+ * @param forAnswers how long they may spend on open requests
+ */
+record ActorStop(Cause cause, Duration forAnswers) {
+
+  static ActorStop graceful(String reason, Duration deadline) {
+    return new ActorStop(
+        Cause.of(DetectedBy.REQUEST, "asked to stop: " + reason), Deadlines.forAnswers(deadline));
+  }
+
+  static ActorStop atOnce(Cause cause) {
+    return new ActorStop(cause, Duration.ZERO);
+  }
+}

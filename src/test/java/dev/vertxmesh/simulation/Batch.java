@@ -1,0 +1,93 @@
+package dev.vertxmesh.simulation;
+
+import dev.vertxmesh.simulation.Violation.Invariant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.slf4j.LoggerFactory;
+
+/** The violations of many seeds, grouped by invariant and kind. */
+final class Batch {
+
+  private static final int DETAILS = 12;
+  private static final int SEEDS_NAMED = 8;
+
+  private final long seeds;
+  private final List<Failure> failures;
+
+  private record Failure(long seed, Invariant invariant, String summary, long time, String story) {}
+
+  private Batch(long seeds, List<Failure> failures) {
+    this.seeds = seeds;
+    this.failures = failures;
+  }
+
+  /** Runs the seeds from 1 to {@code count} on all processors, without a log. */
+  static Batch of(long count) {
+    return SimulationLog.muted(
+        () ->
+            new Batch(
+                count,
+                LongStream.rangeClosed(1, count)
+                    .parallel()
+                    .mapToObj(seed -> run(seed, new RandomRun(seed, false)))
+                    .flatMap(Optional::stream)
+                    .toList()));
+  }
+
+  /** Runs one seed, and prints all its messages and the log. */
+  static Batch replay(long seed) {
+    RandomRun run = new RandomRun(seed, true);
+    try (SimulationLog log = new SimulationLog(run.world.history)) {
+      log.open();
+      return new Batch(1, run(seed, run).stream().toList());
+    }
+  }
+
+  private static Optional<Failure> run(long seed, RandomRun run) {
+    return run.run().map(violation -> failure(seed, run.world, violation));
+  }
+
+  private static Failure failure(long seed, World world, Violation violation) {
+    if (violation.getCause() != null) {
+      LoggerFactory.getLogger(Batch.class).error("an exception escaped", violation.getCause());
+    }
+    String story =
+        "-Dsimulation.seed=%s\n%s\n=> %s"
+            .formatted(seed, world.history.summary(DETAILS), violation.getMessage());
+    return new Failure(seed, violation.invariant, violation.summary, world.timeline.now(), story);
+  }
+
+  boolean hasFailures() {
+    return !failures.isEmpty();
+  }
+
+  /** An overview of the kinds of violation, and then the shortest example of each. */
+  String report() {
+    StringBuilder overview =
+        new StringBuilder(failures.size() + " of " + seeds + " seeds failed\n");
+    StringBuilder examples = new StringBuilder();
+    for (Invariant invariant : Invariant.values()) {
+      Map<String, List<Failure>> kinds =
+          failures.stream()
+              .filter(failure -> failure.invariant() == invariant)
+              .collect(Collectors.groupingBy(Failure::summary, TreeMap::new, Collectors.toList()));
+      if (!kinds.isEmpty()) {
+        overview.append(invariant.text).append('\n');
+      }
+      kinds.forEach(
+          (summary, alike) -> {
+            List<Long> some = alike.stream().map(Failure::seed).limit(SEEDS_NAMED).toList();
+            Failure shortest = Collections.min(alike, Comparator.comparingLong(Failure::time));
+            overview.append("  %s: %s, seeds %s\n".formatted(summary, alike.size(), some));
+            examples.append('\n').append(shortest.story()).append('\n');
+          });
+    }
+    return overview.append(examples).toString();
+  }
+}

@@ -1,0 +1,189 @@
+package dev.vertxmesh.simulation;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** Splits and merges the membership as Hazelcast does. */
+final class Cluster {
+
+  private static final long HEARTBEAT_TIMEOUT_MILLIS = 20_000;
+  private static final Duration ROUND = Duration.ofSeconds(1);
+  private static final double MERGE_CHANCE_PER_ROUND = 0.25;
+
+  /** The probability with which a call of the registry fails. */
+  double failureRate;
+
+  private final Timeline timeline;
+  private final Network network;
+  private final List<Side> sides = new ArrayList<>();
+  private long wholeAt;
+
+  Cluster(Network network) {
+    this.timeline = network.timeline;
+    this.network = network;
+    timeline.after(ROUND, this::round);
+  }
+
+  boolean isWhole() {
+    return sides.size() == 1 && sides.get(0).members.stream().allMatch(this::reachesItsSide);
+  }
+
+  /** The last round in which the cluster was whole. */
+  long wholeAt() {
+    return wholeAt;
+  }
+
+  /** Adds {@code member} to the largest side that it reaches, or to a new one. */
+  void join(Member member) {
+    sides.stream()
+        .flatMap(side -> side.members.stream())
+        .filter(earlier -> earlier.machine == member.machine)
+        .forEach(earlier -> earlier.portClosed = true);
+    review();
+    Side side =
+        sides.stream()
+            .filter(other -> other.members.stream().anyMatch(peer -> areConnected(member, peer)))
+            .max(Comparator.comparingInt(other -> other.members.size()))
+            .orElseGet(Side::new);
+    if (side.members.isEmpty()) {
+      sides.add(side);
+    }
+    side.add(member);
+    review();
+  }
+
+  /** The process of {@code member} has exited, which those notice at once who can reach it. */
+  void onExit(Member member) {
+    member.portClosed = true;
+    timeline.after(timeline.between(5, 100), this::review);
+  }
+
+  boolean areConnected(Member one, Member other) {
+    return one.jvm.isResponsive() && other.jvm.isResponsive() && isLinked(one, other);
+  }
+
+  boolean reachesItsSide(Member member) {
+    for (Member other : member.side.members) {
+      if (!areConnected(member, other)) {
+        return false;
+      }
+    }
+    return member.isUpToDate();
+  }
+
+  private boolean isLinked(Member one, Member other) {
+    return network.isOpen(one.machine, other.machine) && network.isOpen(other.machine, one.machine);
+  }
+
+  private void round() {
+    sides.forEach(Side::clean);
+    if (sides.size() > 1 && timeline.chance(MERGE_CHANCE_PER_ROUND)) {
+      mergeTwo();
+    }
+    review();
+    wholeAt = isWhole() ? timeline.now() : wholeAt;
+    timeline.after(ROUND, this::round);
+  }
+
+  private void review() {
+    for (Side side : List.copyOf(sides)) {
+      if (exchangeHeartbeats(side)) {
+        split(side);
+      }
+    }
+    for (Side side : sides) {
+      for (Member member : side.members) {
+        if (!member.isUpToDate() && member.jvm.isResponsive() && !isUnaware(member)) {
+          member.updateView();
+        }
+      }
+    }
+  }
+
+  /** Returns whether a member has lost another. */
+  private boolean exchangeHeartbeats(Side side) {
+    boolean lost = false;
+    for (Member one : side.members) {
+      for (Member other : side.members) {
+        if (areConnected(one, other) || !one.heardAt.containsKey(other)) {
+          one.heardAt.put(other, timeline.now());
+        } else {
+          lost |= one != other && hasLost(one, other);
+        }
+      }
+    }
+    return lost;
+  }
+
+  private boolean hasLost(Member one, Member other) {
+    boolean refused =
+        network.rejects(one.machine, other.machine) || (other.portClosed && isLinked(one, other));
+    long heardAt = one.heardAt.getOrDefault(other, timeline.now());
+    return one.jvm.isResponsive()
+        && (refused || timeline.now() - heardAt >= HEARTBEAT_TIMEOUT_MILLIS);
+  }
+
+  private boolean conflict(Member one, Member other) {
+    return one != other && (hasLost(one, other) || hasLost(other, one));
+  }
+
+  /** Forms groups in which nobody has lost anybody, beginning with the best connected members. */
+  private void split(Side side) {
+    List<List<Member>> groups = new ArrayList<>();
+    Comparator<Member> bestConnected =
+        Comparator.comparing((Member member) -> !member.jvm.isResponsive())
+            .thenComparingLong(
+                member -> side.members.stream().filter(other -> conflict(member, other)).count());
+    for (Member member : side.members.stream().sorted(bestConnected).toList()) {
+      groups.stream()
+          .filter(group -> group.stream().noneMatch(other -> conflict(member, other)))
+          .findFirst()
+          .ifPresentOrElse(
+              group -> group.add(member), () -> groups.add(new ArrayList<>(List.of(member))));
+    }
+    groups.removeIf(group -> group.stream().noneMatch(member -> member.jvm.isAlive()));
+    sides.remove(side);
+    for (List<Member> group : groups) {
+      sides.add(side.split(side.members.stream().filter(group::contains).toList()));
+    }
+    network.history.detail(() -> "the cluster splits into " + groups);
+  }
+
+  /** A member that resumes in isolation needs a heartbeat timeout of its own to miss the others. */
+  private boolean isUnaware(Member member) {
+    return timeline.now() - member.jvm.resumesAt() < HEARTBEAT_TIMEOUT_MILLIS
+        && sides.stream()
+            .flatMap(side -> side.members.stream())
+            .filter(other -> other != member)
+            .noneMatch(
+                other ->
+                    areConnected(member, other) || network.rejects(member.machine, other.machine));
+  }
+
+  private void mergeTwo() {
+    sides.removeIf(side -> side.members.stream().noneMatch(member -> member.jvm.isAlive()));
+    sides.sort(Comparator.comparingInt(side -> -side.members.size()));
+    for (int index = 0; index < sides.size(); index++) {
+      Side larger = sides.get(index);
+      for (Side smaller : sides.subList(index + 1, sides.size())) {
+        if (canMerge(larger, smaller)) {
+          sides.remove(smaller);
+          larger.absorb(smaller);
+          smaller.members.forEach(Member::onMerged);
+          network.history.detail(() -> smaller.members + " merge into the cluster");
+          return;
+        }
+      }
+    }
+  }
+
+  private boolean canMerge(Side larger, Side smaller) {
+    return smaller.members.stream()
+        .allMatch(
+            one ->
+                one.isUpToDate()
+                    && larger.members.stream().allMatch(other -> areConnected(one, other)));
+  }
+}

@@ -1,0 +1,131 @@
+package dev.vertxmesh.simulation;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.simulation.Version.Defect;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Drains and graceful shutdowns of hosts, and the rebalancing that follows them. */
+class DrainScenariosTest extends Scenario {
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "c"})
+  void drainOfOneHostAndShutdownOfAnotherKeepAllActors(String shutDown) {
+    deploy(Spec.pool(3));
+    succeeds(operator.drain(world.host("b")));
+
+    shutDown(world.host(shutDown));
+
+    poolConvergesOn(3, V1);
+  }
+
+  @Test
+  void shutdownOfTheHostThatADrainHasFilledKeepsAllActors() {
+    deploy(Spec.pool(3));
+    Instance drained = instance(POOL, 1);
+    succeeds(operator.drain(drained.proc.host));
+
+    shutDown(instance(POOL, 1).proc.host);
+
+    poolConvergesOn(3, V1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void drainSkipsAHostWithoutTheClassPathEntry(int unfit) {
+    drainsToTheOtherHost(V1, unfit, machine -> machine.removeEntry(V1));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void drainSkipsAHostOnWhichTheActorDoesNotStart(int unfit) {
+    drainsToTheOtherHost(
+        new Version(1, Defect.NEEDS_VARIABLE), unfit, machine -> machine.hasVariable = false);
+  }
+
+  private void drainsToTheOtherHost(Version type, int unfit, Consumer<Machine> spoil) {
+    deploy(Spec.pool(1), Spec.actors(SHOP).type(type));
+    Host host = instance(POOL, 0).proc.host;
+    List<Machine> others = faults.others(host.machine);
+    spoil.accept(others.get(unfit));
+
+    succeeds(operator.drain(host));
+
+    convergesOn(SHOP, 1, type);
+    assertThat(hostsOf(SHOP)).containsExactly(others.get(1 - unfit).name);
+  }
+
+  @Test
+  void drainFailsIfNoOtherHostHasTheClassPathEntry() {
+    keepsTheRankWhereItWas(V1, machine -> machine.removeEntry(V1));
+  }
+
+  @Test
+  void drainFailsIfTheActorStartsOnNoOtherHost() {
+    keepsTheRankWhereItWas(
+        new Version(1, Defect.NEEDS_VARIABLE), machine -> machine.hasVariable = false);
+  }
+
+  private void keepsTheRankWhereItWas(Version type, Consumer<Machine> spoil) {
+    deploy(Spec.pool(1), Spec.actors(SHOP).type(type));
+    Host host = instance(POOL, 0).proc.host;
+    faults.others(host.machine).forEach(spoil);
+
+    Command drain = world.await(operator.drain(host));
+
+    assertThat(drain.hasSucceeded()).as("%s", drain).isFalse();
+    convergesOn(SHOP, 1, type);
+    assertThat(hostsOf(SHOP)).containsExactly(host.machine.name);
+  }
+
+  @Test
+  void drainMovesAFewRanksAtATime() {
+    deploy(Spec.pool(1).each("procs", 3));
+    Host host = instance(POOL, 0).proc.host;
+    IntSummaryStatistics serving = watchRunningRanks(SHOP);
+
+    succeeds(operator.drain(host));
+
+    poolConvergesOn(3, V1);
+    assertThat(serving.getMin()).as("the fewest running actors").isPositive();
+    assertThat(hostsOf(SHOP)).doesNotContain(host.machine.name);
+  }
+
+  @Test
+  void ranksSpreadAgainAfterARollingRestartOfTheHosts() {
+    deploy(Spec.pool(3));
+    for (String name : List.of("a", "b", "c")) {
+      shutDown(world.host(name));
+      world.start(name);
+      world.run(ofSeconds(3));
+    }
+    assertThat(hostsOf(POOL)).hasSize(3).doesNotContain("c");
+    IntSummaryStatistics serving = watchRunningRanks(SHOP);
+
+    poolConvergesOn(3, V1);
+
+    assertThat(hostsOf(SHOP)).containsExactlyInAnyOrder("a", "b", "c");
+    assertThat(serving.getMin()).as("the fewest running actors").isGreaterThanOrEqualTo(2);
+  }
+
+  @Test
+  void drainedHostGetsNoRanksUntilItIsRebalanced() {
+    deploy(Spec.pool(3));
+    Host host = world.host("c");
+    succeeds(operator.drain(host));
+    world.run(ofMinutes(3));
+    assertThat(hostsOf(POOL)).hasSize(3).doesNotContain("c");
+
+    assertThat(world.await(operator.rebalance(host)).cause()).isNull();
+
+    poolConvergesOn(3, V1);
+    assertThat(hostsOf(SHOP)).containsExactlyInAnyOrder("a", "b", "c");
+  }
+}

@@ -1,0 +1,207 @@
+package dev.vertxmesh.simulation;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.simulation.Network.Block;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Lost, frozen and partitioned hosts. */
+class FailoverScenariosTest extends Scenario {
+
+  private static final Duration FAST_FAILOVER = ofSeconds(30);
+
+  /** Spawns a singleton whose controllers run on its own host, or on another. */
+  private Instance deploySingleton(boolean besideControllers) {
+    world.start("a", "b", "c");
+    String controllers = besideControllers ? "a" : "b";
+    world.spawn(controllers, Spec.pool(1).fastFailover());
+    world.spawn(controllers, Spec.actors(SHOP));
+    world.run(ofSeconds(30));
+    assertThat(hostsOf(SHOP)).containsExactly("a");
+    return instance(SHOP, 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void fastFailoverTakesAtMostThirtySeconds(boolean besideControllers) {
+    Instance first = deploySingleton(besideControllers);
+
+    faults.powerOff(first.proc.host);
+    world.run(FAST_FAILOVER);
+
+    assertThat(running(SHOP)).singleElement().matches(next -> next.token > first.token);
+    poolConvergesOn(1, V1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void pauseOfTenSecondsCausesNoFailover(boolean besideControllers) {
+    Instance first = deploySingleton(besideControllers);
+    Host controller = world.controllerOf(SHOP);
+
+    faults.freezeMachine(first.proc.host, ofSeconds(10));
+    world.run(ofMinutes(3));
+
+    assertThat(running(SHOP)).containsExactly(first);
+    assertThat(world.controllerOf(SHOP)).isSameAs(controller);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void singletonRunsOnceDuringAPartition(Block block) {
+    Instance first = deploySingleton(true);
+
+    faults.partition(first.machine(), block, ofMinutes(3));
+    world.run(FAST_FAILOVER);
+
+    assertThat(hostsOf(SHOP)).hasSize(1).doesNotContain("a");
+    world.run(faults.remaining());
+    poolConvergesOn(1, V1);
+  }
+
+  @Test
+  void hostThatResumesInAPartitionRunsNoSecondSingleton() {
+    Instance first = deploySingleton(true);
+
+    faults.freezeMachine(first.proc.host, ofSeconds(40));
+    faults.partition(first.machine(), Block.DROP, ofMinutes(3));
+    world.run(ofSeconds(45));
+
+    assertThat(hostsOf(SHOP)).hasSize(1).doesNotContain("a");
+    world.run(faults.remaining());
+    poolConvergesOn(1, V1);
+  }
+
+  @Test
+  void rankThatHasMovedStaysWhenItsOldHostReturns() {
+    Instance first = deploySingleton(false);
+    faults.partition(first.machine(), Block.DROP, ofMinutes(1));
+    world.run(FAST_FAILOVER);
+    Instance moved = running(SHOP).get(0);
+
+    world.run(faults.remaining().plusMinutes(1));
+
+    assertThat(running(SHOP)).containsExactly(moved).doesNotContain(first);
+  }
+
+  @Test
+  void hostThatWasOnlyCutOffKeepsItsRanks() {
+    deploy(Spec.pool(3));
+    List<Instance> before = running(SHOP);
+
+    faults.partition(world.machine("c"), Block.REJECT, ofSeconds(10));
+    world.run(ofMinutes(1));
+
+    poolConvergesOn(3, V1);
+    assertThat(running(SHOP)).isEqualTo(before);
+  }
+
+  @Test
+  void tokensRiseAcrossTakeovers() {
+    deploy(Spec.pool(3));
+    for (int takeover = 0; takeover < 3; takeover++) {
+      Host controller = world.controllerOf(SHOP);
+      FakeActor victim =
+          world.actors().stream()
+              .filter(one -> one.instance.proc.host != controller)
+              .findFirst()
+              .orElseThrow();
+      int rank = victim.instance.rank;
+      faults.fail(victim);
+      world.await(
+          "a restart", () -> world.instances.latest(SHOP, rank).orElseThrow() != victim.instance);
+      // The controller has had no time to store anything about this restart.
+      faults.powerOff(controller);
+      world.instances.latest(SHOP, rank).ifPresent(latest -> faults.kill(latest.proc));
+      world.run(ofMinutes(2));
+      world.start(controller.machine.name);
+      poolConvergesOn(3, V1);
+    }
+
+    for (int rank = 0; rank < 3; rank++) {
+      assertThat(world.instances.of(SHOP, rank).map(actor -> actor.token).toList())
+          .isSorted()
+          .doesNotHaveDuplicates();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "b"})
+  void pausedHostKeepsItsRankWithoutARestartPolicy(String controllers) {
+    world.start("a", "b");
+    world.spawn(controllers, Spec.pool(2).without("restart"));
+    world.spawn(controllers, Spec.actors(SHOP).without("restart"));
+    world.run(ofSeconds(30));
+    List<Instance> before = running(SHOP);
+
+    faults.freezeMachine(world.host(controllers), ofSeconds(30));
+    world.run(ofMinutes(3));
+
+    assertThat(running(SHOP)).isEqualTo(before);
+    assertThat(state(POOL).running()).isEqualTo(Ranks.range(0, 2));
+    assertThat(state(SHOP).running()).isEqualTo(Ranks.range(0, 2));
+  }
+
+  @Test
+  void staleReportDoesNotShortenTheWaitForALease() {
+    deploy(Spec.pool(3));
+    int rank = hostsOf(POOL).indexOf("c");
+    faults.repeat(Action.REPORT, ofSeconds(5));
+    faults.kill(instance(POOL, rank).proc);
+    world.run(ofSeconds(6));
+    Instance restarted = instance(POOL, rank);
+
+    faults.partition(world.machine("c"), Block.DROP, ofMinutes(4));
+    world.await(
+        "a replacement", () -> world.instances.latest(POOL, rank).orElseThrow() != restarted);
+
+    assertThat(restarted.isLive()).as("%s is live beside its replacement", restarted).isFalse();
+    world.run(faults.remaining());
+    poolConvergesOn(3, V1);
+  }
+
+  @Test
+  void allRanksRunWhileTwoHostsCannotReachEachOther() {
+    deploy(Spec.pool(3));
+
+    faults.cutLink(world.machine("a"), world.machine("b"), ofMinutes(5));
+    world.run(ofMinutes(4));
+
+    assertThat(running(SHOP)).map(actor -> actor.rank).containsExactly(0, 1, 2);
+  }
+
+  @Test
+  void meshesSurviveTheCrashOfTwoOfThreeHosts() {
+    deploy(Spec.pool(3));
+    faults.crash(world.host("a"));
+    faults.crash(world.host("b"));
+    world.run(ofMinutes(2));
+
+    world.start("a", "b");
+
+    poolConvergesOn(3, V1);
+  }
+
+  @Test
+  void hostsCanBeReplacedUnderNewNames() {
+    deploy(Spec.pool(3));
+
+    for (String name : List.of("a", "b", "c")) {
+      faults.powerOff(world.host(name));
+      world.start(name + "-new");
+      world.run(ofMinutes(3));
+      assertThat(running(SHOP)).as("the actors after the loss of %s", name).hasSize(3);
+    }
+
+    poolConvergesOn(3, V1);
+  }
+}

@@ -1,0 +1,188 @@
+package dev.vertxmesh.simulation;
+
+import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.controller.SimulatedControllers;
+import dev.vertxmesh.host.SimulatedHostAgent;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
+import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.quorum.Voter;
+import dev.vertxmesh.quorum.VotingQuorum;
+import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Settings;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** One run of a host: the shipped agent, quorum, failover and controllers on a simulated JVM. */
+final class Host implements SimulatedControllers.Environment, SimulatedHostAgent.Environment {
+
+  private static final Duration LEAVE_LIMIT = Duration.ofSeconds(30);
+
+  final Machine machine;
+  final Jvm jvm;
+  final Member member;
+
+  private final World world;
+  private final RegistryClient registry;
+  private final HostRecord record;
+  private final VotingQuorum quorum;
+  private final SimulatedHostAgent agent;
+  private final SimulatedControllers controllers;
+  private final List<Proc> procs = new ArrayList<>();
+  private boolean started;
+  private boolean leaving;
+
+  Host(World world, Machine machine, String node) {
+    Settings settings = world.settings;
+    Instant now = world.timeline.instant();
+    String name = machine.name;
+    this.world = world;
+    this.machine = machine;
+    this.jvm = new Jvm(world.timeline, node);
+    this.member = new Member(node, machine, jvm);
+    this.registry = new RegistryClient(world.timeline, world.cluster, member);
+    this.record = new HostRecord(name, node, Addresses.host(name), 0, now, name, machine.capacity);
+    String seat = machine.disk.map(stored -> stored.host().seat()).orElse(node);
+    Duration timeout = settings.get(MeshSettings.QUORUM_TIMEOUT);
+    Voter voter = new Voter(seat, name, node, name, "", timeout.toMillis(), now);
+    Scheduler heartbeats = new QuorumScheduler(world, jvm, Voter.heartbeatInterval(timeout));
+    this.quorum =
+        new VotingQuorum(
+            voter, heartbeats, transport(0), member::nodes, machine.voterStore(jvm), settings);
+    this.agent = new SimulatedHostAgent(this, record, settings);
+    this.controllers = new SimulatedControllers(this, settings);
+  }
+
+  void start() {
+    world.cluster.join(member);
+    member.side.hosts.removeIf(earlier -> earlier.name().equals(machine.name));
+    member.side.hosts.put(record);
+    quorum.onExtended(() -> agent.onLease(quorum.lease(this::meshesThatMayFailOver)));
+    member.watch(
+        change -> {
+          if (change.data()) {
+            quorum.onMembership(change.addressesForgotten());
+          }
+        });
+    jvm.main
+        .call(
+            () ->
+                agent.open().compose(open -> quorum.start()).compose(voting -> controllers.start()))
+        .onSuccess(done -> started = true);
+  }
+
+  /** Members that miss heartbeats because of the {@link QuorumScheduler} are not suspects. */
+  private List<MeshRecord> meshesThatMayFailOver() {
+    return member.side.meshes.list().stream()
+        .filter(mesh -> !world.isReliable() || !member.isPresent(mesh.node()))
+        .toList();
+  }
+
+  /** Whether it has started, and neither is shutting down nor has exited. */
+  boolean isUp() {
+    return started && !leaving && jvm.isAlive();
+  }
+
+  List<Proc> procs() {
+    return procs.stream().filter(proc -> proc.jvm.isAlive()).toList();
+  }
+
+  Future<MeshState> spawn(SpawnMesh spec) {
+    Promise<MeshState> spawned = Promise.promise();
+    jvm.execute(() -> controllers.spawn(spec).onComplete(spawned));
+    return spawned.future();
+  }
+
+  /** Moves the procs, gives up the vote, hands the controllers over and exits. */
+  void shutDown() {
+    leaving = true;
+    jvm.execute(
+        () ->
+            agent
+                .shutDown()
+                .transform(stopped -> Future.join(registry.hosts().remove(record), quorum.leave()))
+                .transform(left -> stopControllers())
+                .onComplete(stopped -> crash()));
+  }
+
+  private Future<?> stopControllers() {
+    if (quorum.voters().stream().allMatch(member.localNode()::equals)) {
+      world.onShutdownWithoutSuccessor();
+    }
+    return jvm.within(LEAVE_LIMIT, "leaving", controllers.stop());
+  }
+
+  /** Kills the JVM of the host. Its procs notice that, and exit. */
+  void crash() {
+    jvm.exit();
+    world.cluster.onExit(member);
+    procs().forEach(Proc::onHostGone);
+  }
+
+  void powerOff() {
+    jvm.exit();
+    procs().forEach(Proc::kill);
+  }
+
+  /** Declares the unreachable hosts with this name dead, as an operator would. */
+  void forget(String name) {
+    jvm.execute(() -> quorum.forget(name));
+  }
+
+  @Override
+  public Scheduler scheduler() {
+    return jvm;
+  }
+
+  @Override
+  public Transport transport(long takeovers) {
+    return new SimulatedTransport(world.network, jvm, member, takeovers, true);
+  }
+
+  @Override
+  public SimulatedControllers.Storage storage() {
+    return registry;
+  }
+
+  @Override
+  public Quorum quorum() {
+    return quorum;
+  }
+
+  @Override
+  public Context newDeployment() {
+    return new Context(world.timeline, jvm);
+  }
+
+  @Override
+  public List<String> classPathEntries() {
+    return machine.classPathEntries();
+  }
+
+  @Override
+  public Proc launch(String id, int rank, SpawnProcs request) {
+    Proc proc = new Proc(world, this, id, rank, request);
+    procs.add(proc);
+    return proc;
+  }
+
+  @Override
+  public Future<Void> tellController(String mesh, Duration patience, Supplier<Future<Void>> tell) {
+    return registry.askController(mesh, patience, tell);
+  }
+
+  @Override
+  public String toString() {
+    return machine.name;
+  }
+}

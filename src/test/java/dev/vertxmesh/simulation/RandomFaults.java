@@ -1,0 +1,121 @@
+package dev.vertxmesh.simulation;
+
+import dev.vertxmesh.simulation.Network.Block;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Injects random faults, and starts and stops hosts. */
+final class RandomFaults {
+
+  private static final List<String> SPARE_HOSTS = List.of("d", "e");
+
+  private final World world;
+  private final Timeline timeline;
+  private final Faults faults;
+
+  RandomFaults(World world) {
+    this.world = world;
+    this.timeline = world.timeline;
+    this.faults = world.faults;
+  }
+
+  /** A failure of a proc or an actor, or a planned change of the hosts. */
+  void injectMild() {
+    switch (timeline.random.nextInt(6)) {
+      case 0, 1 -> any(procs(), faults::kill);
+      case 2 -> any(world.actors(), faults::fail);
+      case 3, 4 -> remove(faults::shutDown);
+      default -> startHost();
+    }
+  }
+
+  /** A fault that keeps hosts or procs from reaching each other. */
+  void injectSevere() {
+    Machine machine = timeline.pick(world.machines());
+    Duration time =
+        timeline.chance(0.6) ? timeline.between(1_000, 25_000) : timeline.between(25_000, 70_000);
+    switch (timeline.random.nextInt(13)) {
+      case 0, 1 -> remove(faults::crash);
+      case 2, 3 -> remove(faults::powerOff);
+      case 4 -> any(world.hostsUp(), host -> faults.freezeMachine(host, time));
+      case 5 -> any(jvms(), jvm -> faults.freeze(jvm, time));
+      case 6 -> faults.partition(machine, Block.DROP, time);
+      case 7 -> faults.partition(machine, Block.REJECT, time);
+      case 8 -> faults.partitionOneWay(machine, timeline.chance(0.5), time);
+      case 9 -> faults.cutLink(machine, timeline.pick(faults.others(machine)), time);
+      case 10, 11 -> faults.addNoise(new Network.Noise(rate(), rate(), rate()), time);
+      default -> faults.failRegistryCalls(timeline.pick(List.of(0.1, 0.5)), time);
+    }
+  }
+
+  private double rate() {
+    return timeline.pick(List.of(0.0, 0.05, 0.25));
+  }
+
+  private List<Proc> procs() {
+    return world.hosts().stream().flatMap(host -> host.procs().stream()).toList();
+  }
+
+  private List<Jvm> jvms() {
+    return Stream.concat(
+            world.hostsUp().stream().map(host -> host.jvm), procs().stream().map(proc -> proc.jvm))
+        .toList();
+  }
+
+  private <T> void any(List<T> candidates, Consumer<T> fault) {
+    if (!candidates.isEmpty()) {
+      fault.accept(timeline.pick(candidates));
+    }
+  }
+
+  /** Takes a host down, which often returns soon. */
+  private void remove(Consumer<Host> method) {
+    any(
+        world.hostsUp().stream().filter(this::isDispensable).toList(),
+        host -> {
+          method.accept(host);
+          if (timeline.chance(0.6)) {
+            timeline.after(timeline.between(1_000, 40_000), () -> restart(host));
+          }
+        });
+  }
+
+  /**
+   * Meshes that are not persistent are lost with the last host that has their current records. A
+   * restarted host of the majority can also form a quorum with a host that has missed a command.
+   */
+  private boolean isDispensable(Host host) {
+    if (!world.cluster.isWhole()
+        && host.quorum().holds()
+        && world.operator.commands().stream()
+            .anyMatch(one -> one.mayBeActiveSince(world.cluster.wholeAt()))) {
+      return false;
+    }
+    return world.hostsUp().stream()
+        .filter(other -> other != host && other.member.side.meshes.get(Spec.POOL).isPresent())
+        .anyMatch(
+            other ->
+                other.member.side == host.member.side
+                    || (other.quorum().holds() && !host.quorum().holds()));
+  }
+
+  private void startHost() {
+    SPARE_HOSTS.stream()
+        .filter(name -> world.host(name) == null)
+        .findFirst()
+        .ifPresent(world::launch);
+  }
+
+  /** Starts {@code host} again, with or without its disk, if it has exited. */
+  void restart(Host host) {
+    if (!host.jvm.isAlive() && world.host(host.machine.name) == host) {
+      if (timeline.chance(0.25)) {
+        host.machine.disk = Optional.empty();
+      }
+      world.launch(host.machine.name);
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package dev.vertxmesh.simulation;
+
+import java.util.List;
+
+/** Starts three hosts, a proc mesh and one or two actor meshes, with random properties. */
+final class RandomSetup {
+
+  private static final List<String> HOSTS = List.of("a", "b", "c");
+
+  private final World world;
+  private final Timeline timeline;
+  private final long leaseMillis;
+
+  RandomSetup(World world) {
+    this.world = world;
+    this.timeline = world.timeline;
+    this.leaseMillis = timeline.chance(0.1) ? 60_000 : timeline.pick(List.of(20_000, 30_000));
+  }
+
+  void apply() {
+    HOSTS.forEach(name -> limit(world.machine(name)));
+    HOSTS.forEach(world::start);
+    boolean allStartFirst = timeline.chance(0.2);
+    spawn(allStartFirst && timeline.chance(0.5) ? pool().startFirst() : pool());
+    spawn(actors("shop", allStartFirst || timeline.chance(0.15)));
+    if (timeline.chance(0.3)) {
+      spawn(actors("cart", allStartFirst));
+    }
+  }
+
+  private void limit(Machine machine) {
+    if (timeline.chance(0.1)) {
+      machine.capacity = timeline.random.nextInt(3, 5);
+      world.history.step("host " + machine + " has room for " + machine.capacity + " procs");
+    }
+    if (timeline.chance(0.1)) {
+      machine.hasVariable = false;
+      world.history.step("host " + machine + " lacks the variable");
+    }
+    if (timeline.chance(0.1)) {
+      Version missing = Version.good(timeline.random.nextInt(2, 4));
+      machine.removeEntry(missing);
+      world.history.step("host " + machine + " lacks the class path entry " + missing);
+    }
+  }
+
+  private Spec pool() {
+    int size = timeline.random.nextInt(2, 4);
+    Spec pool =
+        switch (timeline.random.nextInt(4)) {
+          case 0 -> Spec.pool(1).each("procs", size);
+          case 1 -> Spec.pool(0).with("replicas", size);
+          default -> Spec.pool(size);
+        };
+    return timeline.chance(0.25) ? pool.fastFailover() : pool;
+  }
+
+  private Spec actors(String mesh, boolean startFirst) {
+    Spec actors = Spec.actors(mesh);
+    if (startFirst) {
+      actors.startFirst();
+    }
+    if (timeline.chance(0.25)) {
+      actors.each("actors", 2);
+    }
+    return timeline.chance(0.15) ? actors.without("restart") : actors;
+  }
+
+  private void spawn(Spec spec) {
+    world.spawn(timeline.pick(HOSTS), spec.with("lease-ms", leaseMillis));
+  }
+}

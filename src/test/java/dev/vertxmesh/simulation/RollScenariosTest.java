@@ -1,0 +1,109 @@
+package dev.vertxmesh.simulation;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.simulation.Version.Defect;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Rolling updates and rollbacks, alone and with other commands and faults. */
+class RollScenariosTest extends Scenario {
+
+  private static final Version THROWING = new Version(2, Defect.THROWS);
+
+  @Test
+  void rollAfterControllerHandoverRunsTheNewVersion() {
+    deploy(Spec.pool(3));
+    succeeds(operator.roll(POOL, V2));
+    shutDown(world.controllerOf(POOL));
+
+    succeeds(operator.roll(POOL, V3));
+
+    assertThat(running(SHOP)).hasSize(3).allMatch(actor -> actor.proc.instance.version.equals(V3));
+    poolConvergesOn(3, V3);
+  }
+
+  @Test
+  void rollHaltsOnceAnUpdatedRankFailsAndBackRestoresAll() {
+    deploy(Spec.pool(3).each("procs", 3));
+
+    fails(operator.roll(POOL, THROWING));
+    world.run(ofMinutes(3));
+    assertThat(reachedBy(POOL, THROWING)).hasSizeLessThan(9);
+
+    succeeds(operator.rollBack(POOL));
+    poolConvergesOn(9, V1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {POOL, SHOP})
+  void goodVersionRestoresActorsThatWereGivenUp(String mesh) {
+    deploy(Spec.pool(3), Spec.actors(SHOP).with("restart", "on-failure 2/10m"));
+    world.await(operator.roll(mesh, THROWING));
+    world.run(ofSeconds(30));
+    assertThat(world.network.events(SHOP)).anyMatch(one -> one.kind() == MeshEvent.Kind.GAVE_UP);
+
+    succeeds(operator.roll(mesh, V3));
+
+    convergesOn(mesh, 3, V3);
+    assertThat(running(SHOP)).hasSize(3);
+  }
+
+  @Test
+  void backDuringARollReversesIt() {
+    deploy(Spec.pool(3).each("procs", 2));
+    Command roll = operator.roll(POOL, V2);
+    world.await("two updated ranks", () -> reachedBy(POOL, V2).size() == 2);
+
+    succeeds(operator.rollBack(POOL));
+
+    fails(roll);
+    assertThat(reachedBy(POOL, V2)).hasSizeLessThan(6);
+    poolConvergesOn(6, V1);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"FAILS_AT_START", "PROC_FAILS_AT_START"})
+  void backAfterAFailedRollReturnsToTheLastGoodVersion(Defect defect) {
+    deploy(Spec.pool(3));
+    succeeds(operator.roll(POOL, V2));
+    fails(operator.roll(POOL, new Version(3, defect)));
+
+    succeeds(operator.rollBack(POOL));
+
+    poolConvergesOn(3, V2);
+  }
+
+  @Test
+  void rankStoppedDuringARollStaysStopped() {
+    deploy(Spec.pool(2).each("procs", 2));
+    Command roll = operator.roll(POOL, V2);
+    world.await("the first new proc", () -> !reachedBy(POOL, V2).isEmpty());
+
+    succeeds(operator.stop(POOL, 3));
+
+    succeeds(roll);
+    convergesOn(POOL, 3, V2);
+  }
+
+  @Test
+  void rollContinuesAfterATakeover() {
+    world.start("a", "b", "c");
+    world.spawn("c", Spec.pool(2).each("procs", 2));
+    world.spawn("a", Spec.actors(SHOP));
+    operator.roll(POOL, V2);
+    world.await("two updated ranks", () -> reachedBy(POOL, V2).size() == 2);
+
+    faults.powerOff(world.controllerOf(POOL));
+
+    poolConvergesOn(4, V2);
+    assertThat(world.instances.of(POOL).filter(proc -> proc.proc.host.isUp()))
+        .as("no lease expires on the surviving hosts")
+        .noneMatch(proc -> proc.status().isFailure());
+  }
+}

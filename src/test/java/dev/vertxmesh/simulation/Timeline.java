@@ -1,0 +1,141 @@
+package dev.vertxmesh.simulation;
+
+import dev.vertxmesh.simulation.Violation.Invariant;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+
+/** The one queue of a simulation, with its virtual clock in milliseconds and its randomness. */
+final class Timeline {
+
+  private static final int MOST_TASKS_PER_INSTANT = 100_000;
+
+  final SplittableRandom random;
+  private final PriorityQueue<Task> tasks = new PriorityQueue<>();
+  private final Context outside = new Jvm(this, "simulation").main;
+  private Context current = outside;
+  private Optional<Violation> violation = Optional.empty();
+  private long now;
+  private long ids;
+  private int tasksAtThisInstant;
+
+  /** Work that is due at some time, on some context. */
+  static final class Task implements Comparable<Task> {
+    final long id;
+    private final long due;
+    private final Context context;
+    private Runnable work;
+
+    private Task(long id, long due, Context context, Runnable work) {
+      this.id = id;
+      this.due = due;
+      this.context = context;
+      this.work = work;
+    }
+
+    void cancel() {
+      work = null;
+    }
+
+    @Override
+    public int compareTo(Task other) {
+      return due == other.due ? Long.compare(id, other.id) : Long.compare(due, other.due);
+    }
+  }
+
+  Timeline(long seed) {
+    this.random = new SplittableRandom(seed);
+  }
+
+  long now() {
+    return now;
+  }
+
+  Instant instant() {
+    return Instant.ofEpochMilli(now);
+  }
+
+  /** The context of the task that is running. */
+  Context current() {
+    return current;
+  }
+
+  boolean chance(double probability) {
+    return probability > 0 && random.nextDouble() < probability;
+  }
+
+  <T> T pick(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  Duration between(long leastMillis, long mostMillis) {
+    return Duration.ofMillis(random.nextLong(leastMillis, mostMillis + 1));
+  }
+
+  Task schedule(Context context, long delayMillis, Runnable work) {
+    Task task = new Task(++ids, now + delayMillis, context, work);
+    tasks.add(task);
+    return task;
+  }
+
+  /** Schedules work of the simulation itself, which no fault affects. */
+  void after(Duration delay, Runnable work) {
+    schedule(outside, delay.toMillis(), work);
+  }
+
+  /** Queues a task again that was due while its JVM was frozen. */
+  void resume(Task task) {
+    schedule(task.context, 0, () -> execute(task));
+  }
+
+  /** Ends the run after the current task. Throwing would not do: a future could swallow that. */
+  void fail(Violation found) {
+    violation = violation.or(() -> Optional.of(found));
+  }
+
+  void run(Duration time) {
+    runUntil(() -> false, time);
+  }
+
+  /** Runs until {@code done} holds, at most for {@code limit}, and returns whether it does. */
+  boolean runUntil(BooleanSupplier done, Duration limit) {
+    long end = now + limit.toMillis();
+    while (violation.isEmpty() && !done.getAsBoolean()) {
+      if (tasks.isEmpty() || tasks.peek().due > end) {
+        now = end;
+        return false;
+      }
+      step(tasks.remove());
+    }
+    if (violation.isPresent()) {
+      throw violation.get();
+    }
+    return true;
+  }
+
+  private void step(Task task) {
+    tasksAtThisInstant = task.due == now ? tasksAtThisInstant + 1 : 0;
+    now = task.due;
+    if (tasksAtThisInstant > MOST_TASKS_PER_INSTANT) {
+      fail(new Violation(Invariant.CONVERGENCE, "tasks loop without delay", task.context.jvm));
+    } else if (task.work != null && task.context.jvm.admit(task)) {
+      current = task.context;
+      execute(task);
+      current = outside;
+    }
+  }
+
+  private void execute(Task task) {
+    try {
+      if (task.work != null) {
+        task.work.run();
+      }
+    } catch (RuntimeException | AssertionError | StackOverflowError thrown) {
+      fail(Violation.escaped(thrown));
+    }
+  }
+}

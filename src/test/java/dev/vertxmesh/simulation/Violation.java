@@ -1,0 +1,51 @@
+package dev.vertxmesh.simulation;
+
+import java.util.stream.Stream;
+
+/** Ends a run that has broken an invariant. */
+final class Violation extends AssertionError {
+  private static final long serialVersionUID = 1L;
+
+  enum Invariant {
+    SINGLE_INSTANCE("1. A stop-first rank never has two live instances"),
+    RISING_TOKENS("2. Each new instance has a higher fencing token"),
+    STAYS_STOPPED("3. A stopped rank stays stopped, and nothing runs outside the extent"),
+    TRUE_SUCCESS("4. What a successful command reports is true"),
+    BUDGET("5. Planned work stays within its budget of unavailable ranks"),
+    CONVERGENCE("6. The mesh converges, or states what blocks it"),
+    NO_EXCEPTION("No exception escapes");
+
+    final String text;
+
+    Invariant(String text) {
+      this.text = text;
+    }
+  }
+
+  final Invariant invariant;
+
+  /** Equal for all violations of one kind, so that a batch can group them. */
+  final String summary;
+
+  Violation(Invariant invariant, String summary, Object detail) {
+    super(summary + ": " + detail);
+    this.invariant = invariant;
+    this.summary = summary;
+  }
+
+  static Violation escaped(Throwable thrown) {
+    String origin =
+        Stream.of(thrown.getStackTrace())
+            .filter(frame -> frame.getClassName().startsWith("dev.vertxmesh."))
+            .findFirst()
+            .map(frame -> " at " + frame)
+            .orElse("");
+    Violation violation =
+        new Violation(
+            Invariant.NO_EXCEPTION,
+            thrown.getClass().getSimpleName() + origin,
+            thrown.getMessage());
+    violation.initCause(thrown);
+    return violation;
+  }
+}
