@@ -92,6 +92,10 @@ final class MeshProcess implements AutoCloseable {
     }
   }
 
+  ProcessHandle handle() {
+    return process.toHandle();
+  }
+
   String answers() {
     return read(answers);
   }
