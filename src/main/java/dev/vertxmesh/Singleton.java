@@ -1,6 +1,7 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.model.Restart;
+import dev.vertxmesh.protocol.EventBusClient;
 import io.vertx.core.Future;
 import java.util.Optional;
 
@@ -16,7 +17,7 @@ record Singleton(MeshClient client, ActorSpec actor, ProcSpec proc) {
               .formatted(actor.name, proc.name, proc.extent));
     }
     proc.hosts = 1;
-    proc.restart(ALWAYS);
+    proc.restart(ALWAYS).fastFailover();
     actor.restart(ALWAYS);
     if (actor.isPersistent() || proc.isPersistent()) {
       proc.persistent();
@@ -31,13 +32,26 @@ record Singleton(MeshClient client, ActorSpec actor, ProcSpec proc) {
         .get(proc.name)
         .compose(
             before ->
-                client
-                    .spawnOrFind(proc, Optional.empty())
+                spawnOrFindProc()
                     .compose(
                         state ->
                             spawnOn(
                                 new ProcMesh(state, state.whole(), false),
                                 before.filter(state::isStill).isEmpty())));
+  }
+
+  /** A host of an earlier release refuses fast failover, and then the lease has to do. */
+  private Future<MeshClientState> spawnOrFindProc() {
+    return client
+        .spawnOrFind(proc, Optional.empty())
+        .recover(
+            failure -> {
+              if (failure.getCause() == null || !EventBusClient.isOlder(failure.getCause())) {
+                return Future.failedFuture(failure);
+              }
+              proc.fastFailover = Optional.empty();
+              return client.spawnOrFind(proc, Optional.empty());
+            });
   }
 
   private Future<MeshClientState> spawnOn(ProcMesh procs, boolean isNew) {

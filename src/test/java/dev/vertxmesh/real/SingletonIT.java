@@ -11,6 +11,7 @@ import dev.vertxmesh.ActorSpec;
 import dev.vertxmesh.Answer;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.real.RealActors.Obedient;
+import dev.vertxmesh.registry.Registry;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -47,6 +48,13 @@ class SingletonIT {
         .toList()
         .forEach(RealCluster::await);
     await(MESH.singleton(ActorSpec.of("billing", Obedient.class).config(config)));
+
+    assertThat(
+            await(Registry.of(SharedCluster.VERTX).controllers().get("billing-proc"))
+                .orElseThrow()
+                .order()
+                .fastFailover())
+        .contains(true);
 
     ProcessList.kill(pids.get(0));
     ActorMesh billing = await(instances.get(1));
