@@ -374,8 +374,11 @@ final class ActorHost {
 
   void onEnd(MeshEvent end) {
     boolean failed = end.isFailure();
+    // A restart in place has not helped, so a service gets a fresh JVM.
+    boolean again = anyFailed && service.isPresent();
     anyFailed |= failed;
-    if (failed && agent.settings().get(MeshSettings.POISON) == FatalErrorPolicy.ANY_FAILURE) {
+    if (failed
+        && (again || agent.settings().get(MeshSettings.POISON) == FatalErrorPolicy.ANY_FAILURE)) {
       fatalError.tryComplete(end.event().toString());
     }
     router.onEnd(end);

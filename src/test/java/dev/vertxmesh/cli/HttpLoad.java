@@ -1,0 +1,64 @@
+package dev.vertxmesh.cli;
+
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClientAgent;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.RequestOptions;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Sends a request to a port of loopback every 20 ms, with keep-alive and without retries. */
+final class HttpLoad implements AutoCloseable {
+
+  private static final long TIMEOUT_MILLIS = 30_000;
+
+  private final Vertx vertx = Vertx.vertx();
+  private final HttpClientAgent client = vertx.createHttpClient();
+  private final Set<String> answers = ConcurrentHashMap.newKeySet();
+
+  HttpLoad(int port) {
+    vertx.setPeriodic(20, tick -> get(client, port, "/").onSuccess(answers::add));
+  }
+
+  /** The answer on a new connection. */
+  static String once(int port, String path) {
+    Vertx own = Vertx.vertx();
+    HttpClientAgent fresh = own.createHttpClient();
+    try {
+      return get(fresh, port, path).eventually(fresh::close).await();
+    } finally {
+      own.close().await();
+    }
+  }
+
+  /** The different answers so far, each as its status and body, or as its failure. */
+  Set<String> answers() {
+    return Set.copyOf(answers);
+  }
+
+  private static Future<String> get(HttpClientAgent client, int port, String path) {
+    RequestOptions options =
+        new RequestOptions()
+            .setMethod(HttpMethod.GET)
+            .setHost("127.0.0.1")
+            .setPort(port)
+            .setURI(path)
+            .setTimeout(TIMEOUT_MILLIS);
+    return client
+        .request(options)
+        .compose(
+            request ->
+                request
+                    .send()
+                    .compose(
+                        response ->
+                            response.body().map(body -> response.statusCode() + " " + body)))
+        .otherwise(Throwable::toString);
+  }
+
+  @Override
+  public void close() {
+    vertx.close().await();
+  }
+}
