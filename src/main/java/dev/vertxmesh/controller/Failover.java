@@ -7,7 +7,6 @@ import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
@@ -46,8 +45,11 @@ final class Failover {
   private final List<Registration> watches = new ArrayList<>();
   private final Set<String> resuming = new HashSet<>();
 
-  /** Meshes whose failover has failed here, possibly after the registry had named this node. */
-  private final Map<String, Term> unfinished = new HashMap<>();
+  /**
+   * The epochs of meshes whose failover has failed here, possibly after the registry had named this
+   * node.
+   */
+  private final Map<String, Long> unfinished = new HashMap<>();
 
   private final Set<String> blocked = new HashSet<>();
   private long retryTimer = Scheduler.NO_TIMER;
@@ -142,7 +144,7 @@ final class Failover {
   }
 
   private boolean isUnfinished(MeshRecord mesh) {
-    return mesh.term().equals(unfinished.get(mesh.name()))
+    return unfinished.getOrDefault(mesh.name(), -1L) == mesh.epoch()
         && mesh.node().equals(registry.membership().localNode());
   }
 
@@ -218,10 +220,10 @@ final class Failover {
       return Future.failedFuture(
           ErrorCode.UNAVAILABLE.because("no quorum: " + node.quorum().reason()));
     }
-    Term next = new Term(mesh.epoch(), mesh.term().takeovers() + 1);
     return node.deploy(new Controller(node, settings, mesh, saved))
         .onComplete(
-            done -> unfinished.remove(mesh.name()), failure -> unfinished.put(mesh.name(), next))
+            done -> unfinished.remove(mesh.name()),
+            failure -> unfinished.put(mesh.name(), mesh.epoch()))
         .mapEmpty();
   }
 }

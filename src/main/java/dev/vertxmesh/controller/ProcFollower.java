@@ -102,11 +102,13 @@ final class ProcFollower {
   void onPlan(Plan plan) {
     for (Plan.End end : plan.ends()) {
       MeshEvent event = end.event();
-      if (event.isFailure() && event.subject().kind() == Subject.Kind.ACTOR) {
+      // The failure of an updated actor says nothing about its proc.
+      boolean proven = end.instance().version() == plan.desired().rollout().lastGood();
+      if (proven && event.isFailure() && event.subject().kind() == Subject.Kind.ACTOR) {
         targetOf(event.ranks().first())
             .filter(target -> target.renewedAt() == target.member().incarnation())
             .map(Target::member)
-            .filter(end.member()::equals)
+            .filter(end.instance().member()::equals)
             .ifPresent(
                 proc ->
                     failures.put(

@@ -106,7 +106,7 @@ final class RankEvents {
     if (event.isFailure()) {
       scope.meters().failed(event.cause().learned(), event.ranks().size());
     }
-    publisher.logEnd(event, end.before(), stopping);
+    publisher.logEnd(event, end.instance().status(), stopping);
   }
 
   private void announce(Plan.Announcement announcement) {

@@ -199,9 +199,9 @@ final class Draft {
       MeshEvent both =
           end.withRanks(ranks.union(last.event().ranks()))
               .ofIncarnation(Math.max(end.incarnation(), last.event().incarnation()));
-      ends.set(ends.size() - 1, new End(both, last.member(), last.before(), published));
+      ends.set(ends.size() - 1, new End(both, last.instance(), published));
     } else {
-      ends.add(new End(end, instance.member(), instance.status(), published));
+      ends.add(new End(end, instance, published));
     }
   }
 

@@ -29,7 +29,7 @@ public record Plan(
   public static final long NEVER = Long.MAX_VALUE;
 
   /** A termination. Subscribers are not notified if it is only a part of a planned change. */
-  public record End(MeshEvent event, Member member, Status before, boolean published) {}
+  public record End(MeshEvent event, Instance instance, boolean published) {}
 
   /** An event of the controller; {@code away} is the downtime of ranks that are back, or -1. */
   public record Announcement(MeshEvent.Kind kind, Ranks ranks, String message, long away) {}

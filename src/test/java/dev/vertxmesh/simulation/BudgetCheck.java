@@ -31,8 +31,9 @@ final class BudgetCheck {
     } else if (instance.isActor
         && before == Status.RUNNING
         && !world.instances.runs(instance.mesh, instance.rank)
+        && !isAmbiguous(instance)
         && !world.faults.hasIsolatedSince(world.timeline.now())) {
-      absences.add(new Absence(instance, world.timeline.now(), followsProc(instance)));
+      absences.add(new Absence(instance, world.timeline.now(), isReplaced(instance.proc.instance)));
       absences.removeIf(this::isExempt);
       check(world.intent(instance.mesh));
     }
@@ -48,17 +49,20 @@ final class BudgetCheck {
     return one.rank == other.rank && one.mesh.equals(other.mesh);
   }
 
-  /** An actor that has arrived on the new proc may be updated while the old one still exists. */
-  private boolean followsProc(Instance actor) {
+  private boolean isReplaced(Instance proc) {
+    return !proc.isRunning() || world.instances.live(proc.mesh, proc.rank).size() > 1;
+  }
+
+  /** An actor on the newer of two procs may return to the older, or get an update of its own. */
+  private boolean isAmbiguous(Instance actor) {
     Instance proc = actor.proc.instance;
     List<Instance> procs = world.instances.live(proc.mesh, proc.rank);
-    boolean updated =
-        procs.stream().noneMatch(other -> other.incarnation > proc.incarnation)
-            && world
-                .intent(actor.mesh)
-                .commands(Command.Roll.class, any -> true)
-                .anyMatch(roll -> roll.mayBeActiveSince(world.timeline.now()));
-    return !proc.isRunning() || (procs.size() > 1 && !updated);
+    return procs.size() > 1
+        && procs.stream().noneMatch(other -> other.incarnation > proc.incarnation)
+        && world
+            .intent(actor.mesh)
+            .commands(Command.Roll.class, any -> true)
+            .anyMatch(roll -> roll.mayBeActiveSince(world.timeline.now()));
   }
 
   private boolean isExempt(Absence absence) {

@@ -10,6 +10,8 @@ final class InstanceCheck {
   /** How long an actor whose lease has lapsed takes to stop. */
   private static final long STOP_MILLIS = 1_000;
 
+  private static final long BACKLOG_MILLIS = 1_000;
+
   private final World world;
 
   InstanceCheck(World world) {
@@ -22,9 +24,16 @@ final class InstanceCheck {
       if (instance.isActor && !intent.spec.startsFirst()) {
         checkAlone(instance);
       }
-      checkToken(instance);
-      checkWanted(instance, intent);
+      if (!hasJustResumed(instance.isActor ? instance.proc.jvm : instance.proc.host.jvm)) {
+        checkToken(instance);
+        checkWanted(instance, intent);
+      }
     }
+  }
+
+  /** A frozen agent carries out the starts that were sent to it before; they are stopped again. */
+  private boolean hasJustResumed(Jvm agent) {
+    return agent.resumesAt() > 0 && world.timeline.now() - agent.resumesAt() < BACKLOG_MILLIS;
   }
 
   private void checkAlone(Instance instance) {
