@@ -112,6 +112,7 @@ class ActorMeshTest extends MeshFixture {
     ActorMesh actors = actors("scores");
     second.fallSilent();
     Future<ValueMesh<Answer>> asking = actors.ask("?", LONG);
+    await(second.asked());
     watched("scores");
     spawner.controller("scores").lose(Ranks.range(2, 4), "proc p1 died");
     await(asking);
