@@ -21,6 +21,8 @@ public final class HeldLeases {
     /** It is the first of this mesh, or of a newer epoch. */
     GRANTED,
     RENEWED,
+    /** The renewal is too late, and the next check ends the lease. */
+    LAPSED,
     /** A newer epoch holds it: the sender must not be obeyed. */
     STALE
   }
@@ -50,6 +52,7 @@ public final class HeldLeases {
   private record Past(long epoch, Duration until) {}
 
   private final Duration retention;
+  private final boolean hasGrace;
   private final Map<String, Lease> leases = new HashMap<>();
   private final Map<String, Past> past = new HashMap<>();
 
@@ -58,9 +61,12 @@ public final class HeldLeases {
    *
    * @param retention how long the epoch of a lease that has ended still excludes older ones; with
    *     zero an older controller that was cut off could be obeyed again
+   * @param hasGrace whether a lease can be renewed after it has lapsed. If the ranks may have been
+   *     started elsewhere it must not be: the renewal may have waited in a socket during a freeze
    */
-  public HeldLeases(Duration retention) {
+  public HeldLeases(Duration retention, boolean hasGrace) {
     this.retention = retention;
+    this.hasGrace = hasGrace;
   }
 
   /** Takes a lease of {@code length} from {@code now} on; zero means never to lapse. */
@@ -69,9 +75,13 @@ public final class HeldLeases {
     if (epoch < obeyed(mesh, now).orElse(epoch)) {
       return Outcome.STALE;
     }
+    boolean renews = present != null && present.epoch() == epoch;
+    if (renews && !hasGrace && present.lapsed(now)) {
+      return Outcome.LAPSED;
+    }
     past.remove(mesh);
     leases.put(mesh, new Lease(mesh, holder, epoch, length, now.plus(length), false));
-    return present != null && present.epoch() == epoch ? Outcome.RENEWED : Outcome.GRANTED;
+    return renews ? Outcome.RENEWED : Outcome.GRANTED;
   }
 
   /** Renews the lease of {@code mesh} on behalf of its holder, unless it has already lapsed. */

@@ -36,7 +36,10 @@ final class LeaseMonitor {
     this.agent = agent;
     this.ticker = ticker;
     this.onLapse = onLapse;
-    this.leases = new HeldLeases(agent.settings().get(MeshSettings.ENDED_RETENTION));
+    this.leases =
+        new HeldLeases(
+            agent.settings().get(MeshSettings.ENDED_RETENTION),
+            agent.settings().get(MeshSettings.LEASE_GRACE));
     this.checks = new PeriodicTask(agent.vertx(), ticker, this::arm, this::check);
   }
 

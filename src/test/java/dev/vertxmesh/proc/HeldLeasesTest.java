@@ -12,7 +12,7 @@ class HeldLeasesTest {
 
   private static final Duration TEN = Duration.ofSeconds(10);
 
-  private final HeldLeases ledger = new HeldLeases(Duration.ofSeconds(60));
+  private final HeldLeases ledger = new HeldLeases(Duration.ofSeconds(60), true);
 
   private Outcome grant(String mesh, long epoch, int lengthSeconds, int nowSeconds) {
     return ledger.grant(
@@ -127,5 +127,17 @@ class HeldLeasesTest {
 
     assertThat(ledger.grant("mesh", "c1", 1, Duration.ofSeconds(10), Duration.ofSeconds(72)))
         .isEqualTo(Outcome.GRANTED);
+  }
+
+  @Test
+  void withoutGraceALateRenewalDoesNotReviveALease() {
+    HeldLeases strict = new HeldLeases(Duration.ZERO, false);
+    Duration length = Duration.ofSeconds(20);
+    Duration resumed = Duration.ofSeconds(64);
+    strict.grant("pool", "controller", 1, length, Duration.ZERO);
+
+    assertThat(strict.grant("pool", "controller", 1, length, resumed))
+        .isEqualTo(HeldLeases.Outcome.LAPSED);
+    assertThat(strict.expired(resumed)).hasSize(1);
   }
 }

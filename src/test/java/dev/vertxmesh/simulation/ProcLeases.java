@@ -25,7 +25,7 @@ final class ProcLeases {
   /** With {@code hasGrace}, leases that lapsed during a freeze hold for one more check. */
   ProcLeases(Jvm jvm, Settings settings, boolean hasGrace, Consumer<Lease> onLapse) {
     this.jvm = jvm;
-    this.leases = new HeldLeases(settings.get(MeshSettings.ENDED_RETENTION));
+    this.leases = new HeldLeases(settings.get(MeshSettings.ENDED_RETENTION), hasGrace);
     this.checks = new PeriodicTask(jvm, this::nextInterval, this::check);
     this.onLapse = onLapse;
     this.lateLimit = settings.get(MeshSettings.OBSERVER_LATE_LIMIT);
