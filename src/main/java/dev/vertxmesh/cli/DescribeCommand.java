@@ -46,6 +46,9 @@ final class DescribeCommand extends ClientCommand {
     console.line(LogText.escape(mesh.getString("sentence")) + "\n");
     for (Map.Entry<String, Object> property : mesh) {
       String value = property.getValue().toString();
+      if (property.getKey().equals("restart")) {
+        value = value.replaceFirst(Integer.MAX_VALUE + "/\\S+", "forever");
+      }
       boolean told = TOLD.contains(property.getKey()) || value.isEmpty() || value.equals("0");
       if (!told && !value.startsWith("{") && !value.startsWith("[")) {
         console.line(
