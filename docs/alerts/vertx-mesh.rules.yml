@@ -34,7 +34,7 @@ groups:
           severity: critical
         annotations:
           summary: "None of the {{ $value }} ranks of {{ $labels.mesh }} is left, and some have failed"
-          action: "Read the first cause in `mesh events {{ $labels.mesh }}`, or in the log of its controller's node; fix it, and spawn the mesh again."
+          action: "Read the first cause in `mesh events {{ $labels.mesh }}`, or in the log of its controller's node; fix it, and run `mesh restart {{ $labels.mesh }}`."
       - alert: MeshVanished
         expr: >-
           last_over_time((

@@ -35,8 +35,8 @@ record MeshMetric(
   static final MeshMetric RANKS_GIVEN_UP =
       gauge(
           "vertx.mesh.ranks.given.up",
-          "How many ranks of a mesh do not run, and are not restarted any more.",
-          "`mesh events MESH` has the first and the last cause; mend it, and spawn the mesh again.",
+          "How many ranks of a mesh have reached their restart limit, and stay down.",
+          "`mesh events MESH` has the first and the last cause; fix it, and run `mesh restart MESH`.",
           Label.MESH);
 
   static final MeshMetric RANKS_OUT_OF_REACH =
@@ -148,8 +148,8 @@ record MeshMetric(
   static final MeshMetric MAJORITY =
       gauge(
           "vertx.mesh.host.majority",
-          "Whether this host may go on with what others controlled: 1, or 0 while too many hosts are silent.",
-          "0: it restarts nothing, and what it controls ends with its lease. See `mesh hosts`.",
+          "Whether this host has quorum: 1, or 0 while too many hosts are unreachable.",
+          "0: it restarts nothing, and the leases of its meshes may expire. See `mesh hosts`.",
           Label.HOST);
 
   static final MeshMetric PROC_MEMORY =
