@@ -189,9 +189,8 @@ final class MeshCommands {
           "'%s' consists of actors, which have the classes and the JVM of their procs: roll '%s', and they move along"
               .formatted(scope.mesh(), scope.spec().on().orElse("")));
     }
-    if (request.back() && runner.desired().rollout().backTarget() == 0) {
-      throw ErrorCode.CONFLICT.because(
-          "'" + scope.mesh() + "' was not rolled: there is nothing to go back to");
+    if (request.back()) {
+      requireEarlierVersion(runner.desired().rollout());
     }
     long[] id = {0};
     return (request.back()
@@ -216,6 +215,13 @@ final class MeshCommands {
             });
   }
 
+  private void requireEarlierVersion(Rollout rollout) {
+    if (rollout.backTarget() == 0) {
+      throw ErrorCode.CONFLICT.because(
+          "'" + scope.mesh() + "' was not rolled: there is nothing to go back to");
+    }
+  }
+
   private static Rollout.Terms terms(long id, RollMesh request, HealthGate.Rules rules) {
     return new Rollout.Terms(
         id,
@@ -231,6 +237,8 @@ final class MeshCommands {
     Rollout rollout = desired.rollout();
     Assignments assignments = runner.assignments();
     if (request.back()) {
+      // Another rollback may have been stored since this one was checked.
+      requireEarlierVersion(rollout);
       return new Intent(
           desired.roll(rollout.backward(assignments.incarnation(), terms)), intent.versions());
     }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Random commands and faults against the shipped controller. {@code -Dsimulation.seeds=N} sets the
@@ -18,6 +20,13 @@ class RandomRunsTest {
     Batch batch = replayed == null ? Batch.of(seeds(1_000)) : Batch.replay(replayed);
 
     assertThat(batch.hasFailures()).withFailMessage(batch::report).isFalse();
+  }
+
+  /** Seeds beyond the first thousand that have found a fault. */
+  @ParameterizedTest
+  @ValueSource(longs = {2003, 2185, 3253, 4428, 6339, 8544, 14086, 20194})
+  void invariantsHoldForEarlierFindings(long seed) {
+    assertThat(SimulationLog.muted(new RandomRun(seed, false)::run)).isEmpty();
   }
 
   @Test
