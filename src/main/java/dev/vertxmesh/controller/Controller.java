@@ -53,6 +53,7 @@ final class Controller {
   private Supplier<Future<?>> undeployment;
 
   private Optional<RegistrationKeeper> keeper = Optional.empty();
+  private boolean steppedDown;
   private volatile MeshSpawnService.SpawnedMesh spawned;
 
   /** Creates the controller of a new mesh. */
@@ -85,9 +86,18 @@ final class Controller {
   /** Starts this controller, which calls {@code undeployment} when it is no longer needed. */
   Future<?> start(Supplier<Future<?>> undeployment) {
     this.undeployment = undeployment;
-    if (predecessor.isPresent()) {
-      return takeOver(order, predecessor.get());
-    }
+    node.controllers().add(order.spec().mesh(), this);
+    return Future.succeededFuture()
+        .compose(begin -> predecessor.isPresent() ? takeOver(predecessor.get()) : spawnMesh())
+        .onFailure(failure -> unlist());
+  }
+
+  /** From now on {@link Failover} resumes the mesh if the registry still names this node. */
+  private void unlist() {
+    node.controllers().remove(order.spec().mesh(), this);
+  }
+
+  private Future<Void> spawnMesh() {
     InternalNames.requireMesh(order.spec().mesh());
     return awaitQuorum(QUORUM_PATIENCE)
         .compose(quorum -> node.registry().nextEpoch())
@@ -180,13 +190,13 @@ final class Controller {
               new MeshSpawnService.SpawnedMesh(
                   new MeshStatus(mesh).state(), mesh.registration.record());
           keeper = Optional.of(mesh.registration.keep(consumer, this::onSuperseded));
-          mesh.ended().onComplete(over -> node.retained().retain(this, order.settings()));
+          mesh.ended().onComplete(over -> node.controllers().retain(this, order.settings()));
         });
   }
 
   // Another host goes on
 
-  private Future<?> takeOver(ControllerContext.Order order, Predecessor before) {
+  private Future<Void> takeOver(Predecessor before) {
     Term term = new Term(before.mesh().epoch(), before.mesh().term().takeovers() + 1);
     ControllerContext scope = ControllerContext.of(node, order, term);
     MeshStrategy strategy = MeshStrategy.of(scope);
@@ -213,7 +223,7 @@ final class Controller {
   }
 
   /** Agents tell what has changed since. What ran on nodes that are gone has ended. */
-  private Future<?> goOn(Predecessor before) {
+  private Future<Void> goOn(Predecessor before) {
     mesh.publisher.logPhase(
         "on node " + before.mesh().node(),
         Phase.RUNNING.text(),
@@ -249,7 +259,7 @@ final class Controller {
             silent -> {
               Future<?> saved = mesh.succession.write().otherwiseEmpty();
               mesh.leave();
-              return close(saved);
+              return close(List.of(saved));
             });
   }
 
@@ -264,6 +274,7 @@ final class Controller {
     }
     if (taken) {
       mesh.publisher.logLater(Level.WARN, "another host goes on with it: " + why);
+      steppedDown = true;
       mesh.leave();
       undeploy();
       return;
@@ -293,6 +304,10 @@ final class Controller {
   Future<?> stop() {
     // The end of its node is no stop of the mesh: nobody may read that no rank is to run.
     mesh.scope.meters().close();
+    if (steppedDown) {
+      // The records are the successor's, even if this side of a partition does not show that yet.
+      return close(List.of()).andThen(closed -> unlist());
+    }
     return mesh.succession
         .successor()
         .compose(
@@ -319,17 +334,18 @@ final class Controller {
   private Future<Void> close() {
     return mesh == null
         ? Future.succeededFuture()
-        : close(mesh.registration.remove(), mesh.succession.remove());
+        : close(List.of(mesh.registration.remove(), mesh.succession.remove()))
+            .andThen(closed -> unlist());
   }
 
-  private Future<Void> close(Future<?>... lastWrites) {
+  private Future<Void> close(List<Future<?>> lastWrites) {
     mesh.close();
     // What ends only now is not retained.
-    node.retained().release(this);
+    node.controllers().release(this);
     keeper.ifPresent(RegistrationKeeper::end);
     return consumer
         .close()
         .otherwiseEmpty()
-        .compose(closed -> Future.join(List.of(lastWrites)).<Void>mapEmpty());
+        .compose(closed -> Future.join(lastWrites).<Void>mapEmpty());
   }
 }

@@ -28,7 +28,7 @@ interface ControllerNode {
   /** The hub of the subscribers on this node, if there are any. */
   Optional<LocalHub> hub();
 
-  RetainedControllers retained();
+  LocalControllers controllers();
 
   /** Starts {@code controller}, and stops it when it is undeployed or the node shuts down. */
   Future<?> deploy(Controller controller);

@@ -18,10 +18,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -44,13 +42,6 @@ final class Failover {
   private final PeriodicTask rounds;
   private final List<Registration> watches = new ArrayList<>();
   private final Set<String> resuming = new HashSet<>();
-
-  /**
-   * The epochs of meshes whose failover has failed here, possibly after the registry had named this
-   * node.
-   */
-  private final Map<String, Long> unfinished = new HashMap<>();
-
   private final Set<String> blocked = new HashSet<>();
   private long retryTimer = Scheduler.NO_TIMER;
 
@@ -124,7 +115,7 @@ final class Failover {
     sweep();
   }
 
-  /** Looks for meshes whose controller ran on a node that has left or is fenced. */
+  /** Looks for meshes without a controller, or with one on a node that has left or is fenced. */
   Future<?> sweep() {
     return node.quorum()
         .review()
@@ -140,12 +131,14 @@ final class Failover {
   }
 
   private boolean isLost(MeshRecord mesh, Set<String> nodes) {
-    return !nodes.contains(mesh.node()) || isFenced(mesh) || isUnfinished(mesh);
+    return !nodes.contains(mesh.node()) || isFenced(mesh) || isAbandoned(mesh);
   }
 
-  private boolean isUnfinished(MeshRecord mesh) {
-    return unfinished.getOrDefault(mesh.name(), -1L) == mesh.epoch()
-        && mesh.node().equals(registry.membership().localNode());
+  /** A takeover has failed after it was registered, or a controller has stepped down needlessly. */
+  private boolean isAbandoned(MeshRecord mesh) {
+    return mesh.takeovers().isPresent()
+        && mesh.node().equals(registry.membership().localNode())
+        && !node.controllers().contains(mesh.name());
   }
 
   private boolean isFenced(MeshRecord mesh) {
@@ -189,7 +182,7 @@ final class Failover {
       return false;
     }
     blocked.clear();
-    if (isUnfinished(mesh)) {
+    if (isAbandoned(mesh)) {
       return true;
     }
     return !quorum.mayStillControl(mesh.node())
@@ -220,10 +213,6 @@ final class Failover {
       return Future.failedFuture(
           ErrorCode.UNAVAILABLE.because("no quorum: " + node.quorum().reason()));
     }
-    return node.deploy(new Controller(node, settings, mesh, saved))
-        .onComplete(
-            done -> unfinished.remove(mesh.name()),
-            failure -> unfinished.put(mesh.name(), mesh.epoch()))
-        .mapEmpty();
+    return node.deploy(new Controller(node, settings, mesh, saved)).mapEmpty();
   }
 }

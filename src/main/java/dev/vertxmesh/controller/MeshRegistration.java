@@ -189,17 +189,18 @@ final class MeshRegistration {
     return done;
   }
 
-  /** Whether another host goes on with the mesh; also if this node cannot know, being cut off. */
+  /**
+   * Whether the mesh continues under another controller, and was not replaced by a new one of the
+   * same name. True if this node cannot know that, because it is cut off.
+   */
   Future<Boolean> isTakenOver() {
-    return scope.resident()
-        ? meshes
-            .get(scope.mesh())
-            .map(
-                found ->
-                    found.filter(this::isLater).filter(later -> later.epoch() == scope.epoch()))
-            .map(Optional::isPresent)
-            .otherwise(true)
-        : Future.succeededFuture(false);
+    if (!scope.resident() || !scope.node().quorum().holds()) {
+      return Future.succeededFuture(scope.resident());
+    }
+    return meshes
+        .get(scope.mesh())
+        .map(found -> found.filter(record -> record.epoch() == scope.epoch()).isPresent())
+        .otherwise(true);
   }
 
   /** Two sides of a cut may both have gone on with a mesh: then the merged registry decides. */

@@ -52,11 +52,11 @@ record VertxNode(Vertx vertx, Scheduler scheduler, MeshRegistry registry)
   }
 
   @Override
-  public RetainedControllers retained() {
+  public LocalControllers controllers() {
     return vertx
         .sharedData()
-        .<String, RetainedControllers>getLocalMap(RetainedControllers.class.getName())
-        .computeIfAbsent("", absent -> new RetainedControllers(scheduler));
+        .<String, LocalControllers>getLocalMap(LocalControllers.class.getName())
+        .computeIfAbsent("", absent -> new LocalControllers(scheduler));
   }
 
   @Override

@@ -124,7 +124,7 @@ public final class SimulatedControllers {
 
   private final class Node implements ControllerNode {
     private final MeshRegistry registry = new StorageAdapter(host.storage());
-    private final RetainedControllers retained = new RetainedControllers(host.scheduler());
+    private final LocalControllers controllers = new LocalControllers(host.scheduler());
 
     @Override
     public Scheduler scheduler() {
@@ -157,8 +157,8 @@ public final class SimulatedControllers {
     }
 
     @Override
-    public RetainedControllers retained() {
-      return retained;
+    public LocalControllers controllers() {
+      return controllers;
     }
 
     @Override

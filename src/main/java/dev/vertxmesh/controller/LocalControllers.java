@@ -4,18 +4,35 @@ import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.shareddata.Shareable;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
-/** The controllers of terminated meshes on one node, which still answer late subscribers. */
-final class RetainedControllers implements Shareable {
+/** The controllers on one node, including those of terminated meshes, which answer for a while. */
+final class LocalControllers implements Shareable {
 
   private final Scheduler scheduler;
+  private final Map<String, Set<Controller>> byMesh = new HashMap<>();
   private final Map<Controller, Long> timers = new LinkedHashMap<>();
 
-  RetainedControllers(Scheduler scheduler) {
+  LocalControllers(Scheduler scheduler) {
     this.scheduler = scheduler;
+  }
+
+  synchronized void add(String mesh, Controller controller) {
+    byMesh.computeIfAbsent(mesh, first -> new HashSet<>()).add(controller);
+  }
+
+  synchronized void remove(String mesh, Controller controller) {
+    byMesh.computeIfPresent(
+        mesh, (name, all) -> all.remove(controller) && all.isEmpty() ? null : all);
+  }
+
+  synchronized boolean contains(String mesh) {
+    return byMesh.containsKey(mesh);
   }
 
   /** Undeploys {@code controller} after the retention time, or when too many are retained. */
