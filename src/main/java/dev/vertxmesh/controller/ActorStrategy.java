@@ -281,7 +281,7 @@ final class ActorStrategy extends MeshStrategy {
         .filter(proc -> proc.host().equals(report.agent()) && !mesh.lost.contains(proc))
         .forEach(
             proc ->
-                stateOf(proc, report, polled.contains(proc))
+                stateOf(proc, report, polled.contains(proc) && !mesh.lost.hasLeft(proc))
                     .filter(state -> state.status().isTerminating())
                     .ifPresent(state -> stopping.put(proc, state)));
     if (stopping.isEmpty()) {

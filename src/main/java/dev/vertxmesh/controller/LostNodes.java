@@ -72,6 +72,11 @@ final class LostNodes {
     return since.containsKey(member.node());
   }
 
+  /** Whether its host has left: what answers under that name is another one. */
+  boolean hasLeft(Member member) {
+    return !member.host().isEmpty() && !member.node().isEmpty() && !isPresent(member.node());
+  }
+
   void add(String node) {
     since.putIfAbsent(node, scope.now());
   }

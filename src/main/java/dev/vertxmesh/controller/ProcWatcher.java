@@ -14,6 +14,7 @@ import dev.vertxmesh.protocol.ProcListing;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed.Target;
 import dev.vertxmesh.reconciler.Plan;
+import dev.vertxmesh.reconciler.Slot;
 import dev.vertxmesh.registry.MeshRecord;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -65,6 +66,9 @@ final class ProcWatcher {
 
   /** Whether the controller of the procs has no listing; it logs each request for one. */
   private boolean unlisted;
+
+  /** Whether {@link #procs} were read; those that a predecessor has stored lack their nodes. */
+  private boolean current;
 
   private boolean watching;
   private boolean closed;
@@ -119,12 +123,13 @@ final class ProcWatcher {
 
   /** Whether the proc mesh has replaced {@code proc}, and knows that nothing runs on its node. */
   boolean hasExited(Member proc) {
-    return procs.stream()
-        .anyMatch(
-            one ->
-                one.target().member().rank() == proc.rank()
-                    && one.target().member().incarnation() > proc.incarnation()
-                    && !one.nodes().contains(proc.node()));
+    return current
+        && procs.stream()
+            .anyMatch(
+                one ->
+                    one.target().member().rank() == proc.rank()
+                        && one.target().member().incarnation() > proc.incarnation()
+                        && !one.nodes().contains(proc.node()));
   }
 
   /** Its host reports that {@code proc} is stopping or has exited. */
@@ -181,21 +186,20 @@ final class ProcWatcher {
     for (int block = 0; block < blocks; block++) {
       int rank =
           scope.spec().slice().isPresent() ? scope.spec().slice().get().baseRank(block) : block;
-      next.add(
-          rank < all.size()
-              ? all.get(rank)
-              : alone(
-                  procs
-                      .get(block)
-                      .target()
-                      .with(Target.State.ENDED, "its proc mesh was scaled down")));
+      next.add(rank < all.size() ? all.get(rank) : removed(procs.get(block)));
     }
     procs = List.copyOf(next);
+    current = true;
     pinned.values().removeIf(pin -> pin.state() == Target.State.READY && isListed(pin.member()));
     missingSince = Optional.empty();
     orphaned =
         Optional.of("mesh '" + below + "' of its procs has stopped").filter(why -> terminated);
     update();
+  }
+
+  private static ProcListing.Proc removed(ProcListing.Proc proc) {
+    return new ProcListing.Proc(
+        proc.target().with(Target.State.ENDED, "its proc mesh was scaled down"), proc.nodes());
   }
 
   private boolean isListed(Member proc) {
@@ -236,10 +240,11 @@ final class ProcWatcher {
     }
   }
 
-  /** A mesh whose ranks were all given up stays only as long as the mesh of its procs. */
+  /** Failed ranks return when their procs are restarted, and end with the mesh of their procs. */
   void onRound() {
     exiting.retainAll(mesh.strategy.members().toList());
-    if ((takeovers < 0 && !unlisted && orphaned.isEmpty()) || mesh.isExhausted()) {
+    if ((takeovers < 0 && !unlisted && orphaned.isEmpty())
+        || mesh.runner.assignments().anyMatch(Slot::hasFailed)) {
       watch(Duration.ZERO);
     }
   }

@@ -41,7 +41,8 @@ final class ReportReader {
     Optional<Member> found = memberOf(report.agent());
     if (!report.mesh().equals(mesh.scope.mesh())
         || !report.isOf(mesh.scope.epoch())
-        || found.isEmpty()) {
+        || found.isEmpty()
+        || (poll.isPresent() && mesh.lost.hasLeft(found.get()))) {
       return;
     }
     Member member = found.get();

@@ -299,6 +299,11 @@ public final class Reconciler {
           draft.ranks(
               slot -> slot.current().incarnation() > request.upTo() && !slot.is(Reason.REQUEST));
       draft.desired = draft.desired.withoutRestarts(request.ranks().intersect(restarted));
+      // The new proc also revives its actors if another change has started it.
+      draft.update(
+          request.ranks().intersect(restarted),
+          slot -> draft.hasProcs() && slot.renewedAt() <= request.upTo(),
+          (ranks, slot) -> slot.renewed());
     }
     if (draft.rollout().isRunning() && outdated().isEmpty() && !isUpdating()) {
       int version = draft.rollout().target();
