@@ -55,6 +55,7 @@ public final class HeldLeases {
   private final boolean hasGrace;
   private final Map<String, Lease> leases = new HashMap<>();
   private final Map<String, Past> past = new HashMap<>();
+  private Optional<Duration> awakeUntil = Optional.empty();
 
   /**
    * Holds no lease yet.
@@ -80,15 +81,27 @@ public final class HeldLeases {
       return Outcome.LAPSED;
     }
     past.remove(mesh);
-    leases.put(mesh, new Lease(mesh, holder, epoch, length, now.plus(length), false));
+    leases.put(mesh, new Lease(mesh, holder, epoch, length, sentBy(now).plus(length), false));
     return renews ? Outcome.RENEWED : Outcome.GRANTED;
+  }
+
+  /**
+   * Without grace, a renewal that is read after {@code time} counts from then: the agent is frozen
+   * if it has not called this again by then, and renewals wait in its sockets.
+   */
+  public void awakeUntil(Duration time) {
+    awakeUntil = Optional.of(time);
+  }
+
+  private Duration sentBy(Duration now) {
+    return awakeUntil.filter(time -> !hasGrace && time.compareTo(now) < 0).orElse(now);
   }
 
   /** Renews the lease of {@code mesh} on behalf of its holder, unless it has already lapsed. */
   public void renew(String mesh, Duration now) {
     find(mesh)
         .filter(lease -> !lease.lapsed(now))
-        .ifPresent(lease -> leases.put(mesh, lease.until(now.plus(lease.length()), false)));
+        .ifPresent(lease -> leases.put(mesh, lease.until(sentBy(now).plus(lease.length()), false)));
   }
 
   /** The epoch below which nobody is obeyed about {@code mesh}; none if there was none lately. */

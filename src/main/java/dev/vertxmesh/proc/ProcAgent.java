@@ -4,6 +4,7 @@ import dev.vertxmesh.agent.AgentVerticle;
 import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.agent.RegistrationKeeper;
+import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.metrics.ProcMetrics;
 import dev.vertxmesh.model.Cause;
@@ -170,7 +171,8 @@ public final class ProcAgent extends AgentVerticle {
     AgentContext agent =
         new AgentContext(
             vertx, new SupervisedVertx(vertx), context, settings, proc(), client, loops, inboxes);
-    leases = new LeaseMonitor(agent, Ticker.sinceBoot(), this::onLapse);
+    leases =
+        new LeaseMonitor(Scheduler.of(vertx, Ticker.sinceBoot()), settings, proc(), this::onLapse);
     actors =
         new ActorHost(
             agent,

@@ -3,6 +3,7 @@ package dev.vertxmesh.proc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.RankReport.ResourceState;
@@ -62,9 +63,8 @@ class LeaseTest {
     AtomicReference<Duration> clock = new AtomicReference<>(Duration.ZERO);
     BlockingQueue<Lease> lapsed = new LinkedBlockingQueue<>();
     Settings settings = Settings.of(SettingsLayer.commandLine(Map.of("mesh.lease-grace", "false")));
-    AgentContext agent =
-        new AgentContext(bench.vertx, null, null, settings, "p1", bench.caller, null, null);
-    LeaseMonitor leases = new LeaseMonitor(agent, clock::get, lapsed::add);
+    LeaseMonitor leases =
+        new LeaseMonitor(Scheduler.of(bench.vertx, clock::get), settings, "p1", lapsed::add);
     leases.grant("scores", "controller", 1, Duration.ofMillis(80));
 
     clock.set(Duration.ofMinutes(10));

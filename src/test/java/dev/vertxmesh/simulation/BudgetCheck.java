@@ -3,7 +3,13 @@ package dev.vertxmesh.simulation;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.simulation.Violation.Invariant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Checks invariant 5 whenever a running actor is asked to stop. Actors that are away because their
@@ -19,7 +25,18 @@ final class BudgetCheck {
   private final World world;
   private final List<Absence> absences = new ArrayList<>();
 
-  private record Absence(Instance actor, long since, boolean followsProc) {}
+  /** Whose budget an absence uses. It is either one if both meshes are changing the actor. */
+  private enum Account {
+    ACTORS,
+    PROCS,
+    EITHER
+  }
+
+  private record Absence(Instance actor, long since, Account account) {
+    int procRank() {
+      return actor.proc.instance.rank;
+    }
+  }
 
   BudgetCheck(World world) {
     this.world = world;
@@ -31,9 +48,8 @@ final class BudgetCheck {
     } else if (instance.isActor
         && before == Status.RUNNING
         && !world.instances.runs(instance.mesh, instance.rank)
-        && !isAmbiguous(instance)
         && !world.faults.hasIsolatedSince(world.timeline.now())) {
-      absences.add(new Absence(instance, world.timeline.now(), isReplaced(instance.proc.instance)));
+      absences.add(new Absence(instance, world.timeline.now(), accountOf(instance)));
       absences.removeIf(this::isExempt);
       check(world.intent(instance.mesh));
     }
@@ -49,20 +65,17 @@ final class BudgetCheck {
     return one.rank == other.rank && one.mesh.equals(other.mesh);
   }
 
-  private boolean isReplaced(Instance proc) {
-    return !proc.isRunning() || world.instances.live(proc.mesh, proc.rank).size() > 1;
-  }
-
-  /** An actor on the newer of two procs may return to the older, or get an update of its own. */
-  private boolean isAmbiguous(Instance actor) {
+  private Account accountOf(Instance actor) {
     Instance proc = actor.proc.instance;
-    List<Instance> procs = world.instances.live(proc.mesh, proc.rank);
-    return procs.size() > 1
-        && procs.stream().noneMatch(other -> other.incarnation > proc.incarnation)
-        && world
+    if (proc.isRunning() && world.instances.live(proc.mesh, proc.rank).size() == 1) {
+      return Account.ACTORS;
+    }
+    boolean isUpdated =
+        world
             .intent(actor.mesh)
             .commands(Command.Roll.class, any -> true)
             .anyMatch(roll -> roll.mayBeActiveSince(world.timeline.now()));
+    return isUpdated && proc.isRunning() ? Account.EITHER : Account.PROCS;
   }
 
   private boolean isExempt(Absence absence) {
@@ -83,7 +96,7 @@ final class BudgetCheck {
 
   private boolean isEvacuated(Host host, long since) {
     return !host.isUp()
-        || world.mayHaveStoppedMeshes()
+        || world.losses.mayIncludeMeshes()
         || world.operator.commands().stream()
             .anyMatch(
                 command ->
@@ -91,25 +104,38 @@ final class BudgetCheck {
                         && command.mayBeActiveSince(since));
   }
 
+  /** Charges the procs with their own absences, and then with as many others as they can cover. */
   private void check(Intent actors) {
     List<Absence> away =
         absences.stream().filter(absence -> absence.actor().mesh.equals(actors.mesh)).toList();
-    List<Instance> own =
-        away.stream().filter(absence -> !absence.followsProc()).map(Absence::actor).toList();
-    if (own.size() > (actors.spec.startsFirst() ? 0 : actors.budget())) {
-      world.fail(Invariant.BUDGET, "too many actors are away", own);
-    }
-    List<Integer> procs =
-        away.stream()
-            .filter(Absence::followsProc)
-            .map(absence -> absence.actor().proc.instance.rank)
-            .distinct()
-            .toList();
-    if (procs.size() > world.intent(actors.spec.on().orElseThrow()).budget()) {
+    int procBudget = world.intent(actors.spec.on().orElseThrow()).budget();
+    Set<Integer> procs = new TreeSet<>(countByProc(away, Account.PROCS).keySet());
+    if (procs.size() > procBudget) {
       world.fail(
           Invariant.BUDGET,
           "the actors of too many procs are away",
           actors.mesh + " on procs " + procs);
     }
+    Map<Integer, Long> optional = countByProc(away, Account.EITHER);
+    optional.keySet().removeAll(procs);
+    procs.addAll(
+        optional.keySet().stream()
+            .sorted(Comparator.comparing(optional::get).reversed())
+            .limit(Math.max(0, procBudget - procs.size()))
+            .toList());
+    List<Instance> own =
+        away.stream()
+            .filter(one -> one.account() == Account.ACTORS || !procs.contains(one.procRank()))
+            .map(Absence::actor)
+            .toList();
+    if (own.size() > (actors.spec.startsFirst() ? 0 : actors.budget())) {
+      world.fail(Invariant.BUDGET, "too many actors are away", own);
+    }
+  }
+
+  private static Map<Integer, Long> countByProc(List<Absence> away, Account account) {
+    return away.stream()
+        .filter(absence -> absence.account() == account)
+        .collect(Collectors.groupingBy(Absence::procRank, TreeMap::new, Collectors.counting()));
   }
 }

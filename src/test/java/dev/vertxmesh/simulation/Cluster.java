@@ -30,6 +30,14 @@ final class Cluster {
     return sides.size() == 1 && sides.get(0).members.stream().allMatch(this::reachesItsSide);
   }
 
+  /** Whether live members have different registries. */
+  boolean isSplit() {
+    return sides.stream()
+            .filter(side -> side.members.stream().anyMatch(member -> member.jvm.isAlive()))
+            .count()
+        > 1;
+  }
+
   /** The last round in which the cluster was whole. */
   long wholeAt() {
     return wholeAt;

@@ -43,6 +43,7 @@ final class Command {
   private final Duration deadline;
   private Optional<AsyncResult<?>> outcome = Optional.empty();
   private long answeredAt;
+  private boolean doubtful;
 
   Command(Request request, long issuedAt, Duration deadline, List<Instance> runningBefore) {
     this.request = request;
@@ -56,6 +57,11 @@ final class Command {
     answeredAt = now;
   }
 
+  /** If it was active at {@code time} or later, it may be lost even if it reports success. */
+  void doubtSince(long time) {
+    doubtful |= mayBeActiveSince(time);
+  }
+
   boolean isAnswered() {
     return outcome.isPresent();
   }
@@ -66,7 +72,7 @@ final class Command {
 
   /** Whether it has reported success. An answer at the deadline only reports the progress. */
   boolean hasSucceeded() {
-    if (!isAnswered() || hasFailed() || answeredAt - issuedAt >= deadline.toMillis()) {
+    if (doubtful || !isAnswered() || hasFailed() || answeredAt - issuedAt >= deadline.toMillis()) {
       return false;
     }
     Object reply = outcome.get().result();

@@ -83,7 +83,7 @@ final class Convergence {
     }
     AsyncResult<MeshState> state = world.await(world.operator.state(intent.mesh));
     boolean gone = world.instances.live(intent.mesh).isEmpty();
-    if (gone && world.mayHaveStoppedMeshes()) {
+    if (gone && world.losses.mayIncludeMeshes()) {
       return Optional.empty();
     }
     if (state.succeeded()) {

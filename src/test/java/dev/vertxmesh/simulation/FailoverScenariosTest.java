@@ -169,6 +169,32 @@ class FailoverScenariosTest extends Scenario {
     poolConvergesOn(3, V1);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {20, 35, 45})
+  void renewalThatWaitedDuringAFreezeDoesNotOutlastTheWaitForTheLease(int seconds) {
+    deploy(Spec.pool(3));
+    Proc frozen = instance(POOL, hostsOf(POOL).indexOf("c")).proc;
+    world.run(ofSeconds(5));
+
+    faults.freeze(frozen.jvm, ofSeconds(seconds));
+    world.run(ofSeconds(10));
+    faults.partition(frozen.host.machine, Block.DROP, ofMinutes(4));
+    world.run(ofSeconds(85));
+
+    assertThat(frozen.instance.isLive()).as("live after the lease and its margin").isFalse();
+  }
+
+  @Test
+  void procKeepsItsLeaseAfterAShortFreeze() {
+    deploy(Spec.pool(3));
+    List<Instance> before = running(SHOP);
+
+    faults.freeze(before.get(2).proc.jvm, ofSeconds(25));
+    world.run(ofMinutes(3));
+
+    assertThat(running(SHOP)).isEqualTo(before);
+  }
+
   @Test
   void allRanksRunWhileTwoHostsCannotReachEachOther() {
     deploy(Spec.pool(3));

@@ -8,6 +8,7 @@ import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.proc.HeldLeases.Lease;
+import dev.vertxmesh.proc.LeaseMonitor;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.GetStates;
@@ -37,7 +38,7 @@ import java.util.function.Function;
 /** Answers as a real proc agent does; {@link AgentContract} compares the two. */
 final class FakeProcAgent {
 
-  final ProcLeases leases;
+  final LeaseMonitor leases;
 
   private final Proc proc;
   private final SpawnProcs own;
@@ -50,8 +51,8 @@ final class FakeProcAgent {
   FakeProcAgent(Proc proc) {
     this.proc = proc;
     this.own = proc.request;
-    boolean hasGrace = !"false".equals(own.settings().get(MeshSettings.LEASE_GRACE.name()));
-    this.leases = new ProcLeases(proc.jvm, proc.world.settings, hasGrace, this::onLapse);
+    this.leases =
+        new LeaseMonitor(proc.jvm, proc.world.settingsWith(own.settings()), proc.id, this::onLapse);
     this.endpoint =
         proc.transport
             .endpoint(Addresses.proc(proc.id), Long.MAX_VALUE)
@@ -221,7 +222,7 @@ final class FakeProcAgent {
   }
 
   private void onLapse(Lease lease) {
-    Cause cause = Cause.of(DetectedBy.LEASE, "lease lapsed: no message from " + lease.holder());
+    Cause cause = LeaseMonitor.lapsed(lease);
     if (lease.mesh().equals(own.mesh())) {
       stopSilently(cause);
     } else {

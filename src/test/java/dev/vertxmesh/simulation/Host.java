@@ -117,21 +117,28 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
 
   private Future<?> stopControllers() {
     if (quorum.voters().stream().allMatch(member.localNode()::equals)) {
-      world.onShutdownWithoutSuccessor();
+      world.losses.onShutdownWithoutSuccessor();
     }
     return jvm.within(LEAVE_LIMIT, "leaving", controllers.stop());
   }
 
   /** Kills the JVM of the host. Its procs notice that, and exit. */
   void crash() {
-    jvm.exit();
+    exit();
     world.cluster.onExit(member);
     procs().forEach(Proc::onHostGone);
   }
 
   void powerOff() {
-    jvm.exit();
+    exit();
     procs().forEach(Proc::kill);
+  }
+
+  private void exit() {
+    if (jvm.isAlive()) {
+      world.losses.onExit(this);
+    }
+    jvm.exit();
   }
 
   /** Declares the unreachable hosts with this name dead, as an operator would. */

@@ -13,6 +13,10 @@ final class Instance {
   /** The proc that it is, or that it runs on. */
   final Proc proc;
 
+  /** The request that has started it. */
+  final Object request;
+
+  final long startedAt;
   final boolean isActor;
   final String mesh;
   final int rank;
@@ -33,6 +37,8 @@ final class Instance {
 
   Instance(Proc proc, SpawnProcs request, int rank, Version version) {
     this.proc = proc;
+    this.request = request;
+    this.startedAt = proc.world.timeline.now();
     this.isActor = false;
     this.mesh = request.mesh();
     this.rank = rank;
@@ -45,6 +51,8 @@ final class Instance {
 
   Instance(Proc proc, SpawnActors request, int rank, Version version) {
     this.proc = proc;
+    this.request = request;
+    this.startedAt = proc.world.timeline.now();
     this.isActor = true;
     this.mesh = request.mesh();
     this.rank = rank;

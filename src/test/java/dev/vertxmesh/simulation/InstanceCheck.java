@@ -1,8 +1,14 @@
 package dev.vertxmesh.simulation;
 
+import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.proc.HeldLeases;
+import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
+import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.simulation.Violation.Invariant;
 import java.time.Duration;
+import java.util.IdentityHashMap;
+import java.util.function.IntPredicate;
 
 /** Checks invariants 1 to 3 whenever an instance starts. */
 final class InstanceCheck {
@@ -10,30 +16,50 @@ final class InstanceCheck {
   /** How long an actor whose lease has lapsed takes to stop. */
   private static final long STOP_MILLIS = 1_000;
 
-  private static final long BACKLOG_MILLIS = 1_000;
-
   private final World world;
+  private final IdentityHashMap<Object, Order> orders = new IdentityHashMap<>();
+
+  /** When a start was sent, and which of its ranks were not wanted even then. */
+  private record Order(long sentAt, Ranks unwanted) {}
 
   InstanceCheck(World world) {
     this.world = world;
   }
 
-  void onChange(Instance instance, Status before) {
-    if (before == Status.NOT_EXIST) {
-      Intent intent = world.intent(instance.mesh);
-      if (instance.isActor && !intent.spec.startsFirst()) {
-        checkAlone(instance);
-      }
-      if (!hasJustResumed(instance.isActor ? instance.proc.jvm : instance.proc.host.jvm)) {
-        checkToken(instance);
-        checkWanted(instance, intent);
-      }
+  void onSent(Object request) {
+    if (request instanceof SpawnActors actors) {
+      orders.put(request, order(actors.mesh(), actors.ranks()));
+    } else if (request instanceof SpawnProcs procs) {
+      orders.put(request, order(procs.mesh(), procs.ranks()));
     }
   }
 
-  /** A frozen agent carries out the starts that were sent to it before; they are stopped again. */
-  private boolean hasJustResumed(Jvm agent) {
-    return agent.resumesAt() > 0 && world.timeline.now() - agent.resumesAt() < BACKLOG_MILLIS;
+  private Order order(String mesh, Ranks ranks) {
+    Intent intent = world.intent(mesh);
+    IntPredicate unwanted =
+        rank -> intent != null && (intent.isStopped(rank) || intent.isOutside(rank));
+    return new Order(world.timeline.now(), Ranks.of(ranks.stream().filter(unwanted).toArray()));
+  }
+
+  /**
+   * No agent can rule out a freeze between its last check and the start, so a start that has waited
+   * in a frozen agent is judged as of the time when it was sent.
+   */
+  void onChange(Instance instance, Status before) {
+    if (before != Status.NOT_EXIST) {
+      return;
+    }
+    if (instance.isActor && !world.intent(instance.mesh).spec.startsFirst()) {
+      checkAlone(instance);
+    }
+    Jvm agent = instance.isActor ? instance.proc.jvm : instance.proc.host.jvm;
+    Order sent = orders.get(instance.request);
+    Order order =
+        agent.resumesAt() > sent.sentAt() ? sent : order(instance.mesh, Ranks.of(instance.rank));
+    checkToken(instance, order.sentAt());
+    if (order.unwanted().contains(instance.rank)) {
+      world.fail(Invariant.STAYS_STOPPED, "a stopped or removed rank starts", instance);
+    }
   }
 
   private void checkAlone(Instance instance) {
@@ -59,18 +85,18 @@ final class InstanceCheck {
   /** A frozen process counts from one lease check after it resumes. */
   private static long countsFrom(Instance instance) {
     Proc proc = instance.proc;
-    return proc.jvm.resumesAt() + proc.agent.leases.interval().toMillis() + STOP_MILLIS;
+    return proc.jvm.resumesAt()
+        + HeldLeases.interval(proc.request.lease()).toMillis()
+        + STOP_MILLIS;
   }
 
-  /** A late copy of a refused request may launch a proc, which is stopped before it gets actors. */
-  private void checkToken(Instance instance) {
-    if (!instance.isActor && world.faults.wasNoisy) {
-      return;
-    }
+  private void checkToken(Instance instance, long time) {
     world
         .instances
         .of(instance.mesh, instance.rank)
         .filter(earlier -> earlier != instance && earlier.token >= instance.token)
+        .filter(earlier -> earlier.startedAt <= time || earlier.token == instance.token)
+        .filter(earlier -> !world.losses.mayInclude(earlier))
         .filter(earlier -> instance.isActor || earlier.epoch >= instance.epoch)
         .findFirst()
         .ifPresent(
@@ -79,13 +105,5 @@ final class InstanceCheck {
                     Invariant.RISING_TOKENS,
                     (instance.isActor ? "an actor" : "a proc") + " has no higher token",
                     instance + " starts after " + earlier));
-  }
-
-  private void checkWanted(Instance instance, Intent intent) {
-    if (intent.isStopped(instance.rank)) {
-      world.fail(Invariant.STAYS_STOPPED, "a stopped rank starts", instance);
-    } else if (intent.isOutside(instance.rank)) {
-      world.fail(Invariant.STAYS_STOPPED, "a rank starts outside the extent", instance);
-    }
   }
 }

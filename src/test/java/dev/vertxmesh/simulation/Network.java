@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Carries packets between machines, and knows who listens at each address. */
 final class Network {
@@ -33,6 +34,9 @@ final class Network {
   final Timeline timeline;
   final History history;
   Noise noise = Noise.NONE;
+
+  /** Gets the body of each request. */
+  Consumer<Object> onSent = body -> {};
 
   private final Map<Link, Block> blocks = new HashMap<>();
   private final Map<String, List<SimulatedEndpoint>> endpoints = new HashMap<>();

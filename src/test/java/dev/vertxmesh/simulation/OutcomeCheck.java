@@ -101,7 +101,7 @@ final class OutcomeCheck {
           .filter(intent::isStopped)
           .boxed()
           .flatMap(rank -> instances.live(intent.mesh, rank).stream())
-          .forEach(live -> requireLeaving(command, live, "a stop leaves an instance"));
+          .forEach(live -> require(isDraining(live), "a stop leaves an instance", live));
     }
   }
 
@@ -114,7 +114,7 @@ final class OutcomeCheck {
     if (!world.faults.hasIsolatedSince(command.issuedAt)) {
       instances.live(intent.mesh).stream()
           .filter(live -> live.rank >= scale.ranks())
-          .forEach(live -> requireLeaving(command, live, "a scaling leaves a surplus instance"));
+          .forEach(live -> require(isDraining(live), "a scaling leaves a surplus instance", live));
     }
     if (isUndisturbed(command)) {
       requireStillRunning(command, "a scaling", any -> true);
@@ -137,11 +137,19 @@ final class OutcomeCheck {
     }
   }
 
-  /** An instance that was replaced before the command may still be finishing its requests. */
-  private void requireLeaving(Command command, Instance live, String summary) {
-    boolean replaced = instances.latest(live.mesh, live.rank).orElseThrow() != live;
-    require(
-        live.status() == Status.STOPPING && (replaced || !isUndisturbed(command)), summary, live);
+  /**
+   * Of two start-first actors of one rank, their proc reports only the one that serves. The other
+   * takes no requests, but may still be finishing its own.
+   */
+  private boolean isDraining(Instance live) {
+    return live.status() == Status.STOPPING
+        && live.isActor
+        && world.intent(live.mesh).spec.startsFirst()
+        && instances
+            .of(live.mesh, live.rank)
+            .anyMatch(
+                other ->
+                    other != live && other.proc == live.proc && other.wasLiveSince(live.startedAt));
   }
 
   private boolean isUndisturbed(Command command) {

@@ -35,8 +35,7 @@ final class RandomFaults {
   /** A fault that keeps hosts or procs from reaching each other. */
   void injectSevere() {
     Machine machine = timeline.pick(world.machines());
-    Duration time =
-        timeline.chance(0.6) ? timeline.between(1_000, 25_000) : timeline.between(25_000, 70_000);
+    Duration time = duration();
     switch (timeline.random.nextInt(13)) {
       case 0, 1 -> remove(faults::crash);
       case 2, 3 -> remove(faults::powerOff);
@@ -49,6 +48,15 @@ final class RandomFaults {
       case 10, 11 -> faults.addNoise(new Network.Noise(rate(), rate(), rate()), time);
       default -> faults.failRegistryCalls(timeline.pick(List.of(0.1, 0.5)), time);
     }
+  }
+
+  /** Most faults end before a failover, and a few outlast every lease. */
+  private Duration duration() {
+    if (timeline.chance(0.6)) {
+      return timeline.between(1_000, 25_000);
+    }
+    Duration time = timeline.between(25_000, 70_000);
+    return time.toSeconds() < 64 ? time : time.multipliedBy(2);
   }
 
   private double rate() {
@@ -74,32 +82,13 @@ final class RandomFaults {
   /** Takes a host down, which often returns soon. */
   private void remove(Consumer<Host> method) {
     any(
-        world.hostsUp().stream().filter(this::isDispensable).toList(),
+        world.hostsUp(),
         host -> {
           method.accept(host);
           if (timeline.chance(0.6)) {
             timeline.after(timeline.between(1_000, 40_000), () -> restart(host));
           }
         });
-  }
-
-  /**
-   * Meshes that are not persistent are lost with the last host that has their current records. A
-   * restarted host of the majority can also form a quorum with a host that has missed a command.
-   */
-  private boolean isDispensable(Host host) {
-    if (!world.cluster.isWhole()
-        && host.quorum().holds()
-        && world.operator.commands().stream()
-            .anyMatch(one -> one.mayBeActiveSince(world.cluster.wholeAt()))) {
-      return false;
-    }
-    return world.hostsUp().stream()
-        .filter(other -> other != host && other.member.side.meshes.get(Spec.POOL).isPresent())
-        .anyMatch(
-            other ->
-                other.member.side == host.member.side
-                    || (other.quorum().holds() && !host.quorum().holds()));
   }
 
   private void startHost() {

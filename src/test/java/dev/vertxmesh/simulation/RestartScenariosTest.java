@@ -18,6 +18,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RestartScenariosTest extends Scenario {
 
   @Test
+  void restartOfAStoppedProcRevivesItsActorEvenAtTheSecondAttempt() {
+    deploy(Spec.pool(3));
+    succeeds(operator.stop(POOL, 1));
+
+    Command restart = operator.restart(POOL, 1);
+    world.await("a new proc", () -> !world.instances.live(POOL, 1).isEmpty());
+    faults.kill(instance(POOL, 1).proc);
+
+    succeeds(restart);
+    poolConvergesOn(3, V1);
+  }
+
+  @Test
   void restartOfProcsBringsTheirActorsBack() {
     deploy(Spec.pool(3));
     List<Instance> before = running(POOL);

@@ -35,6 +35,7 @@ record SimulatedTransport(
   public <R> Future<R> ask(
       String address, Action action, Object message, Class<R> reply, Duration timeout) {
     Object body = message instanceof EncodedMessage encoded ? encoded.message() : message;
+    network.onSent.accept(body);
     Promise<R> answer = Promise.promise();
     Context caller = jvm.context();
     Timeline timeline = network.timeline;

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 
@@ -22,6 +23,7 @@ import java.util.function.BooleanSupplier;
 final class World {
 
   private static final Settings DEFAULTS = Settings.of(SettingsLayer.commandLine(Map.of()));
+  private static final Map<Map<String, String>, Settings> PROC_SETTINGS = new ConcurrentHashMap<>();
   private static final Duration PATIENCE = Duration.ofMinutes(5);
 
   final Settings settings = DEFAULTS;
@@ -31,13 +33,13 @@ final class World {
   final Cluster cluster;
   final Instances instances;
   final Faults faults;
+  final Losses losses;
   final Operator operator;
   final OutcomeCheck outcomes;
 
   private final Map<String, Machine> machines = new TreeMap<>();
   private final Map<String, Host> hosts = new TreeMap<>();
   private final Map<String, Intent> intents = new LinkedHashMap<>();
-  private boolean hadNoSuccessor;
   private boolean reliable;
   private int runs;
 
@@ -49,9 +51,12 @@ final class World {
     this.cluster = new Cluster(network);
     this.instances = new Instances(history);
     this.faults = new Faults(this);
+    this.losses = new Losses(this);
     this.operator = new Operator(this);
     this.outcomes = new OutcomeCheck(this);
-    check(new InstanceCheck(this)::onChange);
+    InstanceCheck starts = new InstanceCheck(this);
+    network.onSent = starts::onSent;
+    check(starts::onChange);
     check(new BudgetCheck(this)::onChange);
   }
 
@@ -63,6 +68,12 @@ final class World {
             check.accept(instance, before);
           }
         });
+  }
+
+  /** The settings of a proc that was started with {@code given}. */
+  Settings settingsWith(Map<String, String> given) {
+    return PROC_SETTINGS.computeIfAbsent(
+        given, any -> DEFAULTS.with(SettingsLayer.commandLine(given)));
   }
 
   // Hosts
@@ -104,15 +115,6 @@ final class World {
     for (String name : names) {
       await("the start of " + name, launch(name)::isUp);
     }
-  }
-
-  /** Notes that a host shuts down while it reaches no other, which stops the meshes it controls. */
-  void onShutdownWithoutSuccessor() {
-    hadNoSuccessor = true;
-  }
-
-  boolean mayHaveStoppedMeshes() {
-    return hadNoSuccessor;
   }
 
   /** Promises that from now on no host crashes, freezes or loses messages. */
