@@ -138,10 +138,7 @@ class UploadedJarsTest {
   void copies() throws IOException {
     start();
     String name = HostFixture.get(upload(jar("a.txt", 2_500_000)));
-    HostAgent beta =
-        new HostAgent(
-            Settings.defaults(), any -> host.directory, UnaryOperator.identity(), host.machine());
-    HostFixture.get(host.vertx.deployVerticle(beta, host.options("mesh.host.name", "beta")));
+    startBeta();
     SpawnProcs request = request(name);
     HostFixture.get(
         host.caller.ask(
@@ -152,6 +149,25 @@ class UploadedJarsTest {
 
     assertThatThrownBy(() -> HostFixture.get(host.trySpawn(request("scores.jar@0123456789abcdef"))))
         .hasMessageContainingAll("no host has scores.jar@0123456789abcdef", "mesh roll --jar");
+  }
+
+  @Test
+  @DisplayName("An upload completes once the other hosts have their copies")
+  void replicates() throws IOException {
+    start();
+    startBeta();
+
+    String name = HostFixture.get(upload(jar("a.txt", 2_500_000)));
+
+    assertThat(home.resolve("jars/beta").resolve(name).resolve("scores.jar"))
+        .hasSameBinaryContentAs(elsewhere.resolve("scores.jar"));
+  }
+
+  private void startBeta() {
+    HostAgent beta =
+        new HostAgent(
+            Settings.defaults(), any -> host.directory, UnaryOperator.identity(), host.machine());
+    HostFixture.get(host.vertx.deployVerticle(beta, host.options("mesh.host.name", "beta")));
   }
 
   private static SpawnProcs request(String jar) {

@@ -196,6 +196,35 @@ class PartitionIT {
     }
   }
 
+  @Test
+  @DisplayName("all hosts restart: a singleton is created again, unless it was stopped")
+  void singletonOutlivesAllHosts() {
+    try (LanCluster cluster = LanCluster.start(1, directory)) {
+      Mesh mesh = cluster.mesh();
+      ActorMesh kept =
+          await(mesh.singleton(ActorSpec.of("kept", Obedient.class), ProcSpec.named("its-proc")));
+      ActorMesh stopped = await(mesh.singleton("stopped", Obedient.class));
+      await(stopped.stop("it is no longer needed"));
+      List<ProcRecord> before = ProcessList.of(mesh, "its-proc");
+
+      cluster.host(0).kill();
+      before.forEach(proc -> ProcessList.awaitGone(proc.pid()));
+      cluster.restart(0);
+
+      RealCluster.eventually(
+          () ->
+              assertThat(
+                      await(
+                          kept.ask("hello", AT_ONCE)
+                              .map(answers -> answers.get(0).succeeded())
+                              .otherwise(false)))
+                  .isTrue());
+      assertThat(await(mesh.list()))
+          .map(MeshRecord::name)
+          .containsExactlyInAnyOrder("kept", "its-proc");
+    }
+  }
+
   private static ProcMesh spawnAgain(Mesh mesh) {
     return await(await(mesh.hosts(1)).spawn(ProcSpec.named("again")));
   }
