@@ -58,10 +58,10 @@ final class ScaleCommand extends ClientCommand {
     if (json) {
       console.json(mesh);
     } else {
+      long ranks = mesh.getLong("ranks");
+      String kind = mesh.getString("kind").replaceFirst("s$", ranks == 1 ? "" : "s");
       console.line(
-          "Mesh %s has %s %s now: %s."
-              .formatted(
-                  name, mesh.getLong("ranks"), mesh.getString("kind"), mesh.getString("extent")));
+          "Mesh %s has %s %s now: %s.".formatted(name, ranks, kind, mesh.getString("extent")));
     }
     return ExitCode.OK;
   }

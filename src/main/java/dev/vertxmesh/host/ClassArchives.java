@@ -228,7 +228,9 @@ final class ClassArchives {
     if (part.toFile().lastModified() < System.currentTimeMillis() - 2 * LIMIT.toMillis()) {
       Files.deleteIfExists(part);
     }
-    Files.createFile(part);
+    if (!part.toFile().createNewFile()) {
+      throw new IOException("another host on this machine is creating it");
+    }
     List<String> words = new ArrayList<>(with(MAKE, part, plan).command());
     words.removeIf(word -> word.matches(AGENT));
     words.set(words.indexOf("-cp") + 1, String.join(File.pathSeparator, jars(plan)));

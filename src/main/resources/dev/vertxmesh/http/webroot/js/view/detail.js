@@ -1,6 +1,6 @@
 /** The detail pane: one rank, proc, host or mesh, with all that is known of it. */
 import { severity, severityGlyph, whom } from "../model/events.js";
-import { clock, curve, duration, mebibytes, number, plural } from "../model/format.js";
+import { ago, clock, curve, duration, mebibytes, number, plural } from "../model/format.js";
 import { counts } from "../model/looks.js";
 import { formatRanks, hasRank } from "../model/ranks.js";
 import { formatRoute } from "../model/route.js";
@@ -36,7 +36,7 @@ function rankView(page) {
   return html`
     <h2>${link("mesh", route.mesh)}<span class="rank">[${route.rank}]</span></h2>
     <p class="badge ${name}"><status-swatch status=${name} theme=${theme}></status-swatch>${status(name).label}
-      ${event && name !== "running" ? html`<time>${clock(event.time, now)}, ${duration(now - Date.parse(event.time))} ago</time>` : nothing}</p>
+      ${event && name !== "running" ? html`<time>${clock(event.time, now)}, ${ago(event.time, now)}</time>` : nothing}</p>
     ${problem ? html`<p class="problem" role="alert">${problem}</p>` : nothing}
     ${facts([
       ["place", rank?.point?.replace(/^\{|\}$/g, "")],

@@ -1,5 +1,5 @@
 /** The head of the page: which cluster, whether in touch, and the one sentence that matters. */
-import { clock, duration, number, plural } from "../model/format.js";
+import { ago, clock, number, plural } from "../model/format.js";
 import { headline, title, totals } from "../model/overview.js";
 import { status } from "../model/statuses.js";
 import { html, nothing } from "./lit.js";
@@ -41,7 +41,7 @@ function touchBanner(touch) {
   if (touch.phase === "lost") {
     const since = clock(touch.since);
     return html`<div class="banner lost" id="touch-banner" role="alert">
-      <b>Lost the connection to the cluster at ${since}</b>, ${duration(Date.now() - touch.since.getTime())} ago. Greyed-out data
+      <b>Lost the connection to the cluster at ${since}</b>, ${ago(touch.since.toISOString(), Date.now())}. Greyed-out data
       may be stale. Reconnecting…
     </div>`;
   }
