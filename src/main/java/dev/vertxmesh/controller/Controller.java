@@ -317,10 +317,15 @@ final class Controller {
                     .compose(quiet -> mesh.succession.handOver(other.get()))
                     .otherwiseEmpty();
               }
-              return mesh.phase() == Phase.RUNNING && mesh.runner.policy().persistent()
-                  ? leave("stored")
-                  : stopMesh().transform(over -> close());
+              return isResumedLater() ? leave("stored") : stopMesh().transform(over -> close());
             });
+  }
+
+  /** By this host after its restart, or by the hosts from which it is cut off. */
+  private boolean isResumedLater() {
+    return mesh.phase() == Phase.RUNNING
+        && order.resident()
+        && (mesh.runner.policy().persistent() || !node.quorum().unreachableHosts().isEmpty());
   }
 
   private Future<Void> stopMesh() {

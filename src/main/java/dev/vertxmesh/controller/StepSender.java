@@ -15,6 +15,7 @@ import dev.vertxmesh.reconciler.Observed.Evidence;
 import dev.vertxmesh.reconciler.Observed.Report;
 import dev.vertxmesh.settings.DurationText;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -118,12 +119,18 @@ final class StepSender {
 
   /** After a stop was acknowledged, a start can no longer arrive: a poll then shows the truth. */
   private void onStopped(Placed placed, List<Report> news) {
-    boolean unconfirmed =
+    Optional<Instance> known =
         mesh.runner.assignments().instances().stream()
             .map(Placed::instance)
-            .anyMatch(one -> one.status() == Status.NOT_EXIST && one.equals(placed.instance()));
+            .filter(one -> one.incarnation() == placed.instance().incarnation())
+            .filter(one -> one.member().equals(placed.instance().member()))
+            .min(Comparator.comparing(Instance::status));
+    if (known.isEmpty()) {
+      // Its termination was reported first, and the acknowledgment would look like a new instance.
+      return;
+    }
     mesh.runner.observe(news);
-    if (unconfirmed) {
+    if (known.get().status() == Status.NOT_EXIST) {
       mesh.poller.pollNow(strategy.addressOf(placed.instance().member())::equals);
     }
   }

@@ -97,7 +97,7 @@ public final class NodeQuorum implements Quorum, Shareable {
   @Override
   public List<String> unreachableHosts() {
     return voting()
-        .map(voting -> VotingQuorum.names(voting.unreachable()))
+        .map(VotingQuorum::unreachableHosts)
         .orElseGet(() -> majority.verdict().silent().stream().map(Majority.Voter::name).toList());
   }
 

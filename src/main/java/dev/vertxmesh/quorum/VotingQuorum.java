@@ -379,6 +379,11 @@ public final class VotingQuorum implements Quorum {
   }
 
   @Override
+  public List<String> unreachableHosts() {
+    return names(unreachable());
+  }
+
+  @Override
   public synchronized boolean holds() {
     return state().holds();
   }
@@ -396,7 +401,7 @@ public final class VotingQuorum implements Quorum {
 
   @Override
   public synchronized String reason() {
-    List<String> missing = names(unreachable());
+    List<String> missing = unreachableHosts();
     if (state.roster().isEmpty()) {
       return "this host has no voter list, and waits for other hosts (%s)"
           .formatted(
@@ -412,7 +417,7 @@ public final class VotingQuorum implements Quorum {
         .formatted(missing.size(), listed, String.join(", ", missing));
   }
 
-  static List<String> names(List<Voter> voters) {
+  private static List<String> names(List<Voter> voters) {
     return voters.stream().map(Voter::name).distinct().toList();
   }
 

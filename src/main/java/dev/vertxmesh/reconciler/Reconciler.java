@@ -315,7 +315,8 @@ public final class Reconciler {
       announce(shape);
     }
     if (!shape.extent().equals(draft.extent)
-        && shape.ranks().containsAll(draft.ranks(slot -> slot.current().isAlive()))) {
+        && shape.ranks().containsAll(draft.ranks(slot -> slot.current().isAlive()))
+        && shape.ranks().containsAll(draft.observed.takeover().unverified())) {
       draft.resize(shape.extent());
     }
   }

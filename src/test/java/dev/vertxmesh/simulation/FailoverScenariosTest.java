@@ -196,6 +196,18 @@ class FailoverScenariosTest extends Scenario {
   }
 
   @Test
+  void hostThatShutsDownWhileItIsCutOffLeavesItsMeshesToTheOthers() {
+    deploy(Spec.pool(3));
+    faults.freeze(world.host("b").jvm, ofSeconds(50));
+    faults.freeze(world.host("c").jvm, ofSeconds(50));
+
+    shutDown(world.host("a"));
+    world.run(faults.remaining());
+
+    poolConvergesOn(3, V1);
+  }
+
+  @Test
   void allRanksRunWhileTwoHostsCannotReachEachOther() {
     deploy(Spec.pool(3));
 

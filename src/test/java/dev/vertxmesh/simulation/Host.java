@@ -116,7 +116,8 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
   }
 
   private Future<?> stopControllers() {
-    if (quorum.voters().stream().allMatch(member.localNode()::equals)) {
+    if (quorum.voters().stream().allMatch(member.localNode()::equals)
+        && quorum.unreachableHosts().isEmpty()) {
       world.losses.onShutdownWithoutSuccessor();
     }
     return jvm.within(LEAVE_LIMIT, "leaving", controllers.stop());

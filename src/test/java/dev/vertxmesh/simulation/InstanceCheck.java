@@ -3,11 +3,15 @@ package dev.vertxmesh.simulation;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.proc.HeldLeases;
+import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.simulation.Violation.Invariant;
+import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.Set;
 import java.util.function.IntPredicate;
 
 /** Checks invariants 1 to 3 whenever an instance starts. */
@@ -19,6 +23,9 @@ final class InstanceCheck {
   private final World world;
   private final IdentityHashMap<Object, Order> orders = new IdentityHashMap<>();
 
+  /** A host may accept the duplicate of a request that it has refused. That proc gets no actors. */
+  private final Set<Object> refused = Collections.newSetFromMap(new IdentityHashMap<>());
+
   /** When a start was sent, and which of its ranks were not wanted even then. */
   private record Order(long sentAt, Ranks unwanted) {}
 
@@ -26,11 +33,12 @@ final class InstanceCheck {
     this.world = world;
   }
 
-  void onSent(Object request) {
+  void onSent(Object request, Future<?> answer) {
     if (request instanceof SpawnActors actors) {
       orders.put(request, order(actors.mesh(), actors.ranks()));
     } else if (request instanceof SpawnProcs procs) {
       orders.put(request, order(procs.mesh(), procs.ranks()));
+      answer.onFailure(failure -> ErrorCode.of(failure).ifPresent(code -> refused.add(request)));
     }
   }
 
@@ -51,6 +59,12 @@ final class InstanceCheck {
     }
     if (instance.isActor && !world.intent(instance.mesh).spec.startsFirst()) {
       checkAlone(instance);
+    }
+    if (refused.contains(instance.proc.request)) {
+      if (instance.isActor) {
+        world.fail(Invariant.RISING_TOKENS, "an actor starts on a refused proc", instance);
+      }
+      return;
     }
     Jvm agent = instance.isActor ? instance.proc.jvm : instance.proc.host.jvm;
     Order sent = orders.get(instance.request);

@@ -15,7 +15,7 @@ final class Losses {
     this.world = world;
   }
 
-  /** A host that shuts down while it reaches no other stops the meshes that it controls. */
+  /** The last host that shuts down stops the meshes that it controls. */
   void onShutdownWithoutSuccessor() {
     meshes = true;
   }

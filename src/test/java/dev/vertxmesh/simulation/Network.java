@@ -4,6 +4,7 @@ import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Notice;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ControllerMessages.Notices;
+import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -11,7 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /** Carries packets between machines, and knows who listens at each address. */
 final class Network {
@@ -35,8 +36,8 @@ final class Network {
   final History history;
   Noise noise = Noise.NONE;
 
-  /** Gets the body of each request. */
-  Consumer<Object> onSent = body -> {};
+  /** Gets the body of each request, and its answer. */
+  BiConsumer<Object, Future<?>> onSent = (body, answer) -> {};
 
   private final Map<Link, Block> blocks = new HashMap<>();
   private final Map<String, List<SimulatedEndpoint>> endpoints = new HashMap<>();

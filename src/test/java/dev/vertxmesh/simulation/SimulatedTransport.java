@@ -35,8 +35,8 @@ record SimulatedTransport(
   public <R> Future<R> ask(
       String address, Action action, Object message, Class<R> reply, Duration timeout) {
     Object body = message instanceof EncodedMessage encoded ? encoded.message() : message;
-    network.onSent.accept(body);
     Promise<R> answer = Promise.promise();
+    network.onSent.accept(body, answer.future());
     Context caller = jvm.context();
     Timeline timeline = network.timeline;
     if (network.history.isTraced() && action != Action.CONFIRM_QUORUM) {
