@@ -66,6 +66,9 @@ public final class MeshStore extends VerticleBase implements ControllerStore {
   /** Until a majority has answered, what was on the local disk may be outdated. */
   private boolean caughtUp;
 
+  /** Whether the other hosts may have deleted meshes while this one had no quorum. */
+  private volatile boolean wasCutOff;
+
   /** Creates the store of {@code host}, to be deployed on {@code node}. */
   public MeshStore(Vertx node, Settings settings, String host, Quorum quorum, JarCache jars) {
     this.registry = Registry.of(node);
@@ -120,6 +123,14 @@ public final class MeshStore extends VerticleBase implements ControllerStore {
 
   @Override
   public Future<Boolean> put(ControllerRecord record) {
+    if (!wasCutOff || !quorum.holds()) {
+      return putUnlessSuperseded(record);
+    }
+    return onLoop(() -> replication.catchUp().andThen(read -> wasCutOff = !quorum.holds()))
+        .transform(read -> putUnlessSuperseded(record));
+  }
+
+  private Future<Boolean> putUnlessSuperseded(ControllerRecord record) {
     if (replica.isSuperseded(record)) {
       return Future.succeededFuture(false);
     }
@@ -211,6 +222,9 @@ public final class MeshStore extends VerticleBase implements ControllerStore {
   }
 
   private void onClusterChanged() {
+    if (!quorum.holds()) {
+      wasCutOff = true;
+    }
     delay = FIRST_RETRY;
     sweep();
   }

@@ -73,7 +73,12 @@ final class RegistryClient implements SimulatedControllers.Storage {
 
   @Override
   public Records<Saved> saved() {
-    return new RemoteTable<>(side -> side.saved, Side::bury);
+    return new RemoteTable<>(side -> side.saved, Side::bury) {
+      @Override
+      public Future<Boolean> put(Saved record) {
+        return callAll(side -> !side.isBuried(record) && side.saved.put(record));
+      }
+    };
   }
 
   @Override
@@ -178,7 +183,7 @@ final class RegistryClient implements SimulatedControllers.Storage {
     }
   }
 
-  private final class RemoteTable<R> implements Records<R> {
+  private class RemoteTable<R> implements Records<R> {
     private final Function<Side, Table<R>> table;
     private final BiConsumer<Side, R> onRemoved;
 

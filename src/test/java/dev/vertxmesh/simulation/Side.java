@@ -47,6 +47,10 @@ final class Side {
     tombstones.add(new Tombstone(deleted.mesh(), deleted.term().epoch()));
   }
 
+  boolean isBuried(Saved mesh) {
+    return tombstones.contains(new Tombstone(mesh.mesh(), mesh.term().epoch()));
+  }
+
   /** A side with some of the members of this one, and a copy of its registry. */
   Side split(List<Member> group) {
     Side part = new Side();
@@ -70,7 +74,7 @@ final class Side {
     epoch = Math.max(epoch, other.epoch);
     tombstones.addAll(other.tombstones);
     meshes.removeIf(mesh -> tombstones.contains(new Tombstone(mesh.name(), mesh.epoch())));
-    saved.removeIf(mesh -> tombstones.contains(new Tombstone(mesh.mesh(), mesh.term().epoch())));
+    saved.removeIf(this::isBuried);
   }
 
   /** Removes the records of hosts and procs whose members have left. */

@@ -18,6 +18,7 @@ import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.SettingsLayer;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -47,6 +48,7 @@ class MeshStoreTest {
   private static TestCluster cluster;
 
   private final Map<Integer, String> deployments = new ConcurrentHashMap<>();
+  private final Map<Integer, TwoOfThree> quorums = new ConcurrentHashMap<>();
   private final String name = "mesh-" + UUID.randomUUID();
 
   @TempDir Path directory;
@@ -173,6 +175,23 @@ class MeshStoreTest {
   }
 
   @Test
+  void hostThatWasCutOffDoesNotWriteAMeshThatTheOthersHaveDeleted() {
+    TwoOfThree view = quorums.get(2);
+    await(view.cutOff());
+    await(
+        new EventBusClient(cluster.node(0))
+            .tell(
+                Addresses.store(node(0)),
+                Action.STORE_MESH,
+                StoredMesh.tombstone(controller(name, false, 1)),
+                Duration.ofMinutes(1)));
+
+    view.isolated = false;
+
+    assertThat(await(registry(2).controllers().put(controller(name, false, 2)))).isFalse();
+  }
+
+  @Test
   void epochsExceedStoredOnesAfterTheClockWasSetBack() throws IOException {
     long tomorrow = Instant.now().plus(Duration.ofDays(1)).toEpochMilli();
     stop(0);
@@ -229,12 +248,13 @@ class MeshStoreTest {
     for (int host : hosts) {
       Vertx vertx = cluster.node(host);
       deployments.put(host, "starting");
+      quorums.put(host, new TwoOfThree());
       deployments.put(
           host,
           await(
               vertx.deployVerticle(
                   new MeshStore(
-                      vertx, settings(), "host-" + host, new TwoOfThree(), new NoJars()))));
+                      vertx, settings(), "host-" + host, quorums.get(host), new NoJars()))));
     }
   }
 
@@ -275,9 +295,18 @@ class MeshStoreTest {
   }
 
   private final class TwoOfThree implements Quorum {
+    private volatile boolean isolated;
+    private volatile Supplier<Future<?>> announcement;
+
+    /** Completes once the store has been told. */
+    Future<?> cutOff() {
+      isolated = true;
+      return announcement.get();
+    }
+
     @Override
     public boolean holds() {
-      return deployments.size() >= 2;
+      return !isolated && deployments.size() >= 2;
     }
 
     @Override
@@ -287,7 +316,7 @@ class MeshStoreTest {
 
     @Override
     public List<String> voters() {
-      return deployments.keySet().stream().map(MeshStoreTest::node).toList();
+      return isolated ? List.of() : deployments.keySet().stream().map(MeshStoreTest::node).toList();
     }
 
     @Override
@@ -307,6 +336,16 @@ class MeshStoreTest {
 
     @Override
     public Registration watch(Runnable listener) {
+      Context context = Vertx.currentContext();
+      announcement =
+          () ->
+              Future.future(
+                  told ->
+                      context.runOnContext(
+                          turn -> {
+                            listener.run();
+                            told.complete();
+                          }));
       return () -> {};
     }
   }
