@@ -207,6 +207,8 @@ final class Controller {
         new MeshRegistration(scope, strategy, shape, before.mesh().startedAt());
     return claim
         .takeOver(before.mesh())
+        // The cluster may have split during the write, and the other side begins the same term.
+        .compose(written -> scope.confirmQuorum())
         .onSuccess(
             ours -> {
               begin(scope, strategy, claim, state, Phase.RUNNING);

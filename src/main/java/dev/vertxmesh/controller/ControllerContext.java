@@ -11,9 +11,12 @@ import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
+import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.HashMap;
@@ -146,5 +149,19 @@ record ControllerContext(
     // Called for each question; Duration.dividedBy is slow.
     Duration third = Duration.ofNanos(lease().toNanos() / 3);
     return lease().isZero() || third.compareTo(time) > 0 ? time : third;
+  }
+
+  /** Fails unless a majority confirms this node: what a minority has written is lost in a merge. */
+  Future<Void> confirmQuorum() {
+    Quorum quorum = node.quorum();
+    Promise<Boolean> confirmed = Promise.promise();
+    quorum.confirm().onSuccess(holds -> scheduler().execute(() -> confirmed.complete(holds)));
+    return confirmed
+        .future()
+        .compose(
+            holds ->
+                holds
+                    ? Future.succeededFuture()
+                    : Future.failedFuture("no quorum, " + quorum.reason()));
   }
 }

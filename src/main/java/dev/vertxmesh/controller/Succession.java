@@ -6,7 +6,6 @@ import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
-import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -129,7 +128,7 @@ final class Succession {
     return inTurn(
         () ->
             (isStored()
-                    ? put(state.get(), ++used).compose(done -> confirm())
+                    ? put(state.get(), ++used).compose(done -> scope.confirmQuorum())
                     : Future.<Void>succeededFuture())
                 .recover(failure -> Future.failedFuture(notStored(failure)))
                 .map(
@@ -137,20 +136,6 @@ final class Succession {
                       apply.run();
                       return null;
                     }));
-  }
-
-  /** What was written on the minority side of a partition is lost in the merge. */
-  private Future<Void> confirm() {
-    Quorum quorum = scope.node().quorum();
-    Promise<Boolean> confirmed = Promise.promise();
-    quorum.confirm().onSuccess(holds -> scope.scheduler().execute(() -> confirmed.complete(holds)));
-    return confirmed
-        .future()
-        .compose(
-            holds ->
-                holds
-                    ? Future.succeededFuture()
-                    : Future.failedFuture("no quorum, " + quorum.reason()));
   }
 
   private Throwable notStored(Throwable failure) {
@@ -218,7 +203,7 @@ final class Succession {
       return Future.succeededFuture();
     }
     return (mesh.runner.policy().persistent() ? removal : Future.<Void>succeededFuture())
-        .compose(done -> confirm())
+        .compose(done -> scope.confirmQuorum())
         .recover(
             failure ->
                 Future.failedFuture(
