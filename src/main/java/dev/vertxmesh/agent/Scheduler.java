@@ -5,6 +5,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -41,6 +42,9 @@ public interface Scheduler extends Ticker {
 
   /** Runs {@code task} after the tasks that are already queued. */
   void execute(Runnable task);
+
+  /** Queues tasks on the context that is current now, from any thread. */
+  Executor here();
 
   /**
    * Runs {@code task} repeatedly. Tasks with the same interval may share one timer.

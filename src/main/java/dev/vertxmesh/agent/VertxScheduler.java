@@ -8,6 +8,7 @@ import io.vertx.core.shareddata.Shareable;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Schedules tasks with the timers of Vert.x. */
@@ -45,6 +46,12 @@ record VertxScheduler(Vertx vertx, Ticker ticker) implements Scheduler {
   @Override
   public void execute(Runnable task) {
     vertx.runOnContext(turn -> task.run());
+  }
+
+  @Override
+  public Executor here() {
+    Context context = vertx.getOrCreateContext();
+    return task -> context.runOnContext(turn -> task.run());
   }
 
   @Override

@@ -16,7 +16,6 @@ import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
-import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.HashMap;
@@ -154,10 +153,8 @@ record ControllerContext(
   /** Fails unless a majority confirms this node: what a minority has written is lost in a merge. */
   Future<Void> confirmQuorum() {
     Quorum quorum = node.quorum();
-    Promise<Boolean> confirmed = Promise.promise();
-    quorum.confirm().onSuccess(holds -> scheduler().execute(() -> confirmed.complete(holds)));
-    return confirmed
-        .future()
+    return quorum
+        .confirm()
         .compose(
             holds ->
                 holds

@@ -23,18 +23,19 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The quorum of a voting host: exchanges heartbeats, and stores each roster before it acts on it.
- * Queries are safe from any thread; everything else belongs to the scheduler's event loop, where
- * listeners are called too.
+ * Queries are safe from any thread; everything else belongs to the scheduler's event loop.
  */
 public final class VotingQuorum implements Quorum {
 
@@ -51,7 +52,7 @@ public final class VotingQuorum implements Quorum {
   private final QuorumState state;
   private final Endpoint endpoint;
   private final PeriodicTask ticks;
-  private final List<Runnable> listeners = new ArrayList<>();
+  private final Map<Runnable, Executor> listeners = new LinkedHashMap<>();
   private final List<Runnable> awaitingDisk = new ArrayList<>();
   private final List<Confirmation> confirmations = new ArrayList<>();
   private final Set<String> greeted = new HashSet<>();
@@ -68,7 +69,7 @@ public final class VotingQuorum implements Quorum {
   private boolean diskFailed;
 
   /** A caller that waits until the quorum lasts until {@code deadline}. */
-  private record Confirmation(Duration deadline, Promise<Boolean> result) {}
+  private record Confirmation(Duration deadline, Executor caller, Promise<Boolean> result) {}
 
   /** Listeners are called when one of these changes. */
   private record Answers(boolean holds, String digest, List<String> voters, List<String> fenced) {}
@@ -276,7 +277,7 @@ public final class VotingQuorum implements Quorum {
       boolean holds = state.holds();
       if (!holds || !ticks.isRunning() || state.deadline().compareTo(waiting.deadline()) >= 0) {
         confirmations.remove(waiting);
-        scheduler.execute(() -> waiting.result().complete(holds));
+        waiting.caller().execute(() -> waiting.result().complete(holds));
       }
     }
   }
@@ -292,7 +293,7 @@ public final class VotingQuorum implements Quorum {
     }
     if (!answers.equals(published)) {
       published = answers;
-      listeners.forEach(scheduler::execute);
+      listeners.forEach((listener, caller) -> caller.execute(listener));
     }
     left.filter(any -> isStored() && state.hasLeft())
         .ifPresent(removed -> scheduler.execute(removed::tryComplete));
@@ -394,7 +395,8 @@ public final class VotingQuorum implements Quorum {
       return Future.succeededFuture(holds());
     }
     Promise<Boolean> result = Promise.promise();
-    confirmations.add(new Confirmation(scheduler.now().plus(self.timeout()), result));
+    confirmations.add(
+        new Confirmation(scheduler.now().plus(self.timeout()), scheduler.here(), result));
     scheduler.execute(this::tick);
     return result.future();
   }
@@ -454,7 +456,7 @@ public final class VotingQuorum implements Quorum {
 
   @Override
   public synchronized Registration watch(Runnable listener) {
-    listeners.add(listener);
+    listeners.put(listener, scheduler.here());
     return () -> unwatch(listener);
   }
 

@@ -14,7 +14,7 @@ public interface Quorum {
 
   /**
    * Whether a majority confirms this node after the call, which proves that it was not cut off when
-   * it made its earlier writes. May complete on another context.
+   * it made its earlier writes.
    */
   default Future<Boolean> confirm() {
     return Future.succeededFuture(holds());

@@ -25,6 +25,7 @@ import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -349,6 +350,11 @@ final class SimulatedHosts {
           return Future.succeededFuture();
         }
       };
+    }
+
+    @Override
+    public Executor here() {
+      return this::execute;
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 
 /** A process with one event loop, which can freeze and exit. */
@@ -129,6 +130,11 @@ final class Jvm implements Scheduler {
   @Override
   public void execute(Runnable task) {
     context().execute(task);
+  }
+
+  @Override
+  public Executor here() {
+    return context()::execute;
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.agent.Scheduler;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 
 /**
  * The scheduler of a host's quorum. Heartbeats are most of the cost of a simulation, so it sends
@@ -31,6 +32,11 @@ record QuorumScheduler(World world, Jvm jvm, Duration heartbeat) implements Sche
   @Override
   public void execute(Runnable task) {
     jvm.execute(task);
+  }
+
+  @Override
+  public Executor here() {
+    return jvm.here();
   }
 
   @Override
