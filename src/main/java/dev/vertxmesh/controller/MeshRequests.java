@@ -104,7 +104,24 @@ final class MeshRequests {
 
   private Future<MeshState> command(String name, Ranks ranks, Supplier<Future<?>> command) {
     requireMine(name, ranks);
-    return command.get().map(done -> status.state());
+    return command.get().compose(done -> confirmedState());
+  }
+
+  /** The outcome of a command is only final if it was stored on the side of the majority. */
+  private Future<MeshState> confirmedState() {
+    MeshState state = status.state();
+    if (!scope.resident() || mesh.phase() != Phase.RUNNING) {
+      return Future.succeededFuture(state);
+    }
+    return scope
+        .confirmQuorum()
+        .map(state)
+        .recover(
+            failure ->
+                Future.failedFuture(
+                    ErrorCode.UNAVAILABLE.because(
+                        "the outcome for mesh '%s' is uncertain: %s; see `mesh describe` later"
+                            .formatted(scope.mesh(), failure.getMessage()))));
   }
 
   void requireMine(String name, Ranks ranks) {
@@ -148,6 +165,6 @@ final class MeshRequests {
     return mesh.phase() == Phase.ENDED
         ? Controller.spawn(scope.node(), mesh.spec(), scope.settings(), scope.owner())
             .map(MeshSpawnService.SpawnedMesh::state)
-        : commands.restart(request).map(done -> status.state());
+        : commands.restart(request).compose(done -> confirmedState());
   }
 }

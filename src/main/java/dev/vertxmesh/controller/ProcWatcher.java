@@ -243,8 +243,8 @@ final class ProcWatcher {
   /** Failed ranks return when their procs are restarted, and end with the mesh of their procs. */
   void onRound() {
     exiting.retainAll(mesh.strategy.members().toList());
-    if ((takeovers < 0 && !unlisted && orphaned.isEmpty())
-        || mesh.runner.assignments().anyMatch(Slot::hasFailed)) {
+    boolean needsListing = takeovers < 0 || mesh.runner.assignments().anyMatch(Slot::hasFailed);
+    if ((needsListing && !unlisted && orphaned.isEmpty()) || mesh.isExhausted()) {
       watch(Duration.ZERO);
     }
   }

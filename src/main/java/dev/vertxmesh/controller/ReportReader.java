@@ -109,7 +109,12 @@ final class ReportReader {
       if (next.isPresent()
           && next.get().member().equals(member)
           && current.member().equals(member)) {
-        Ranks replaced = one.ranks().intersect(ranksOf(report.states(), next.get().incarnation()));
+        // A host also names a proc that is still starting, if its predecessor has died.
+        List<RankReport> started =
+            report.states().stream()
+                .filter(state -> state.state().status() != Status.INITIALIZING)
+                .toList();
+        Ranks replaced = one.ranks().intersect(ranksOf(started, next.get().incarnation()));
         missing(new Placed(replaced, current), report)
             .ifPresent(
                 old -> {

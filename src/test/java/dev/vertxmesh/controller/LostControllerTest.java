@@ -144,9 +144,13 @@ class LostControllerTest {
     ControllerRecord early = left();
     ControllerTestSupport.await("its third life").until(() -> proc.spawns().size() == 3);
 
-    goOn(first, mesh.vertx(), early);
+    mesh.kill(first);
+    // The first controller may have announced the return too, if it had the time.
+    int announced = hub.failures(Kind.RESTARTED).size();
+    mesh.failOver(mesh.vertx(), record(), early);
 
-    ControllerTestSupport.await("its return").until(() -> hub.failures(Kind.RESTARTED).size() == 2);
+    ControllerTestSupport.await("its return")
+        .until(() -> hub.failures(Kind.RESTARTED).size() > announced);
     assertThat(mesh.state("scores").restarts().orElseThrow().pending()).isEqualTo(Ranks.none());
     assertThat(mesh.statuses("scores")).containsOnly(Status.RUNNING);
   }
