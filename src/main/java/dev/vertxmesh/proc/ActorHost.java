@@ -43,6 +43,7 @@ final class ActorHost {
   private final ActorRouter router;
   private final PendingSpawns pending = new PendingSpawns();
   private final Map<String, ActorGroup> groups = new HashMap<>();
+  private final Map<String, Long> removals = new HashMap<>();
   private final Map<String, ActorType> types = new HashMap<>();
 
   private final List<Promise<Void>> awaitingEnd = new ArrayList<>();
@@ -389,15 +390,16 @@ final class ActorHost {
     if (groups.get(group.mesh()) == group) {
       leases.end(group.mesh());
       long retention = agent.settings().get(MeshSettings.ENDED_RETENTION).toMillis();
-      agent
-          .vertx()
-          .setTimer(
-              retention,
-              fired -> {
-                if (group.isSettled()) {
-                  groups.remove(group.mesh(), group);
-                }
-              });
+      Optional.ofNullable(removals.get(group.mesh())).ifPresent(agent.vertx()::cancelTimer);
+      removals.put(
+          group.mesh(), agent.vertx().setTimer(retention, fired -> removeIfSettled(group)));
+    }
+  }
+
+  private void removeIfSettled(ActorGroup group) {
+    removals.remove(group.mesh());
+    if (group.isSettled()) {
+      groups.remove(group.mesh(), group);
     }
   }
 }

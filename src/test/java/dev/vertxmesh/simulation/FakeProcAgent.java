@@ -28,6 +28,7 @@ import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,7 @@ final class FakeProcAgent {
   private final Endpoint endpoint;
   private final PendingSpawns pending = new PendingSpawns();
   private final Map<String, FakeActorGroup> groups = new LinkedHashMap<>();
+  private final Map<String, Long> removals = new HashMap<>();
   private boolean stopping;
   private boolean migrating;
 
@@ -273,13 +275,16 @@ final class FakeProcAgent {
   private void onSettled(FakeActorGroup group) {
     if (groups.get(group.mesh) == group) {
       leases.end(group.mesh);
-      proc.jvm.after(
-          proc.world.settings.get(MeshSettings.ENDED_RETENTION),
+      Optional.ofNullable(removals.get(group.mesh)).ifPresent(proc.jvm::cancel);
+      Runnable removal =
           () -> {
             if (group.isSettled()) {
               groups.remove(group.mesh, group);
             }
-          });
+          };
+      removals.put(
+          group.mesh,
+          proc.jvm.after(proc.world.settings.get(MeshSettings.ENDED_RETENTION), removal));
     }
   }
 }

@@ -26,8 +26,8 @@ class RandomRunsTest {
   @ParameterizedTest
   @ValueSource(
       longs = {
-        2003, 2185, 3253, 4428, 6339, 8544, 14086, 15591, 20194, 23205, 26705, 28935, 35162, 46295,
-        62989, 79314, 88634, 99374
+        2003, 2185, 3253, 4428, 4620, 6339, 8544, 14086, 15591, 20194, 23205, 26102, 26705, 28935,
+        35162, 46295, 62989, 79314, 88634, 99374
       })
   void invariantsHoldForEarlierFindings(long seed) {
     assertThat(SimulationLog.muted(new RandomRun(seed, false)::run)).isEmpty();
