@@ -6,6 +6,7 @@ import dev.vertxmesh.agent.PeriodicTask;
 import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
@@ -162,6 +163,7 @@ final class Failover {
   }
 
   private Future<Void> recover(MeshRecord mesh) {
+    List<String> unmet = node.quorum().unmetNodes();
     return registry
         .load(mesh)
         .compose(
@@ -169,8 +171,25 @@ final class Failover {
               if (saved.isEmpty()) {
                 return registry.meshes().remove(mesh).mapEmpty();
               }
-              return isSuccessor(mesh) ? resume(mesh, saved.get()) : Future.succeededFuture();
+              return isSuccessor(mesh) && !isWaitingFor(unmet, saved.get().spec())
+                  ? resume(mesh, saved.get())
+                  : Future.succeededFuture();
             });
+  }
+
+  /**
+   * Hosts with later records may run instances that ours lack, until they return or those have
+   * stopped. The records of a persistent mesh are read from a majority of the disks.
+   */
+  private boolean isWaitingFor(List<String> unmet, SpawnMesh spec) {
+    Duration wait =
+        spec.fastFailover().orElse(false) || spec.startsFirst()
+            ? Duration.ZERO
+            : LostNodes.waitAfter(spec.lease().orElse(settings.get(MeshSettings.ORPHAN_TIMEOUT)));
+    return !spec.persistent().orElse(false)
+        && unmet.stream()
+            .map(node.quorum()::fencedFor)
+            .anyMatch(fenced -> fenced.filter(time -> time.compareTo(wait) >= 0).isEmpty());
   }
 
   private boolean isSuccessor(MeshRecord mesh) {

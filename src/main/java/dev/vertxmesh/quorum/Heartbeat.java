@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param quorum whether the sender has quorum; only set along with a roster
  * @param settles whether the sender's votes for all hosts that the newest list removes have expired
  * @param unreachable if the sender is no voter, the nodes of the voters that do not answer it
+ * @param unmet the nodes that may have later records than the sender's registry
  */
 record Heartbeat(
     Voter from,
@@ -20,11 +21,13 @@ record Heartbeat(
     Optional<Roster> roster,
     boolean quorum,
     boolean settles,
-    List<String> unreachable) {
+    List<String> unreachable,
+    List<String> unmet) {
 
   Heartbeat {
     Objects.requireNonNull(from, "from");
     unreachable = List.copyOf(Objects.requireNonNullElse(unreachable, List.of()));
+    unmet = List.copyOf(Objects.requireNonNullElse(unmet, List.of()));
     digest = Objects.requireNonNullElse(digest, "");
     roster = Objects.requireNonNullElse(roster, Optional.empty());
   }

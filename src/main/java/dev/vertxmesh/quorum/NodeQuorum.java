@@ -101,6 +101,11 @@ public final class NodeQuorum implements Quorum, Shareable {
         .orElseGet(() -> majority.verdict().silent().stream().map(Majority.Voter::name).toList());
   }
 
+  @Override
+  public List<String> unmetNodes() {
+    return rule().unmetNodes();
+  }
+
   private Optional<VotingQuorum> voting() {
     return vote.filter(any -> !majority.verdict().hasOlderHosts()).map(own -> own.voting);
   }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +36,7 @@ final class QuorumState {
   private final int initialHosts;
   private final Duration exitGrace;
   private final Map<String, Peer> peers = new LinkedHashMap<>();
+  private final Set<String> unmet = new LinkedHashSet<>();
   private Optional<Roster> roster = Optional.empty();
   private String digest = "";
   private Set<String> members = Set.of();
@@ -88,6 +90,9 @@ final class QuorumState {
       peer.seenAt = now;
       peer.abstains = false;
       peer.hasVoted |= roster.isPresent() && reply.digest().equals(digest);
+      if (hasVote(reply.from().node())) {
+        unmet.retainAll(reply.unmet());
+      }
     }
   }
 
@@ -175,7 +180,8 @@ final class QuorumState {
         news,
         news.isPresent() && holds(),
         roster.filter(this::settles).isPresent(),
-        isVoter(self.node()) ? List.of() : unanswering());
+        isVoter(self.node()) ? List.of() : unanswering(),
+        unmet());
   }
 
   private List<String> unanswering() {
@@ -248,12 +254,24 @@ final class QuorumState {
 
   private void extend(Duration confirmed) {
     if (hasPassed(deadline)) {
+      noteOutage();
       // Removed hosts may have returned, and been lost again, while this host could not know.
       peers.values().forEach(peer -> peer.fencedAt = latest(peer.fencedAt, now));
     }
     deadline = latest(deadline, confirmed.plus(timeout));
     Peer own = peer(self.node());
     own.votedAt = latest(own.votedAt, confirmed);
+  }
+
+  /** Without quorum, this host misses what the unreachable ones decide. */
+  void noteOutage() {
+    unreachableVoters().forEach(voter -> unmet.add(voter.node()));
+  }
+
+  /** The voters that this host has missed, unless it shares a registry with one that has not. */
+  List<String> unmet() {
+    unmet.removeIf(node -> isReachable(node) || isDead(node) || !peers.containsKey(node));
+    return List.copyOf(unmet);
   }
 
   private Stream<Peer> agreeing() {

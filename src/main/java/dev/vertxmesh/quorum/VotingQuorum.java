@@ -285,6 +285,9 @@ public final class VotingQuorum implements Quorum {
   private void publish() {
     List<String> voters = state.reachableVoters().stream().map(Voter::node).toList();
     Answers answers = new Answers(state.holds(), state.digest(), voters, state.fencedNodes());
+    if (!answers.holds()) {
+      state.noteOutage();
+    }
     if (answers.holds() && !published.holds()) {
       LOG.info("host {} has quorum", self.name());
       scheduler.execute(confirmed::tryComplete);
@@ -382,6 +385,11 @@ public final class VotingQuorum implements Quorum {
   @Override
   public List<String> unreachableHosts() {
     return names(unreachable());
+  }
+
+  @Override
+  public synchronized List<String> unmetNodes() {
+    return state().unmet();
   }
 
   @Override

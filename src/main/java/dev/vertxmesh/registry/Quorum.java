@@ -31,6 +31,14 @@ public interface Quorum {
     return List.of();
   }
 
+  /**
+   * The nodes that have been missing since a time when no host on this side had quorum. They may
+   * have had a majority with hosts that have restarted, and then alone know the latest records.
+   */
+  default List<String> unmetNodes() {
+    return List.of();
+  }
+
   /** Whether there is proof that the host on {@code node} and all its procs have exited. */
   boolean isDead(String node);
 

@@ -66,8 +66,10 @@ public final class MeshStore extends VerticleBase implements ControllerStore {
   /** Until a majority has answered, what was on the local disk may be outdated. */
   private boolean caughtUp;
 
-  /** Whether the other hosts may have deleted meshes while this one had no quorum. */
+  /** Whether the other hosts may have changed meshes while this one had no quorum. */
   private volatile boolean wasCutOff;
+
+  private List<String> unmetBefore = List.of();
 
   /** Creates the store of {@code host}, to be deployed on {@code node}. */
   public MeshStore(Vertx node, Settings settings, String host, Quorum quorum, JarCache jars) {
@@ -123,11 +125,16 @@ public final class MeshStore extends VerticleBase implements ControllerStore {
 
   @Override
   public Future<Boolean> put(ControllerRecord record) {
+    return afterOutage(() -> putUnlessSuperseded(record));
+  }
+
+  /** After a time without quorum, first learns what the other hosts have written or deleted. */
+  private <T> Future<T> afterOutage(Supplier<Future<T>> access) {
     if (!wasCutOff || !quorum.holds()) {
-      return putUnlessSuperseded(record);
+      return access.get();
     }
     return onLoop(() -> replication.catchUp().andThen(read -> wasCutOff = !quorum.holds()))
-        .transform(read -> putUnlessSuperseded(record));
+        .transform(read -> access.get());
   }
 
   private Future<Boolean> putUnlessSuperseded(ControllerRecord record) {
@@ -173,7 +180,7 @@ public final class MeshStore extends VerticleBase implements ControllerStore {
 
   @Override
   public Future<Optional<ControllerRecord>> get(String mesh) {
-    return latest(mesh)
+    return afterOutage(() -> latest(mesh))
         .compose(
             found ->
                 found.filter(this::needsMajority).isPresent()
@@ -222,9 +229,11 @@ public final class MeshStore extends VerticleBase implements ControllerStore {
   }
 
   private void onClusterChanged() {
-    if (!quorum.holds()) {
+    List<String> unmet = quorum.unmetNodes();
+    if (!quorum.holds() || !unmet.containsAll(unmetBefore)) {
       wasCutOff = true;
     }
+    unmetBefore = unmet;
     delay = FIRST_RETRY;
     sweep();
   }

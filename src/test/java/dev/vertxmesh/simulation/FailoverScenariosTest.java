@@ -208,6 +208,36 @@ class FailoverScenariosTest extends Scenario {
   }
 
   @Test
+  void restartedHostAndOneThatWasCutOffWaitForTheHostThatKnowsMore() {
+    world.start("a", "b", "c");
+    world.spawn("b", Spec.pool(0).with("replicas", 1));
+    world.spawn("b", Spec.actors(SHOP));
+    faults.partition(world.machine("c"), Block.REJECT, ofSeconds(8));
+    world.run(ofSeconds(2));
+    succeeds(operator.roll(POOL, V2));
+
+    faults.crash(world.host("b"));
+    world.network.heal();
+    faults.partition(world.machine("a"), Block.REJECT, ofSeconds(12));
+    world.start("b");
+    world.run(faults.remaining());
+
+    poolConvergesOn(1, V2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"d", "e", "f", "g"})
+  void hostThatJoinsDuringAFailoverDoesNotDelayIt(String name) {
+    Instance first = deploySingleton(true);
+
+    faults.powerOff(first.proc.host);
+    world.launch(name);
+    world.run(FAST_FAILOVER);
+
+    assertThat(running(SHOP)).hasSize(1);
+  }
+
+  @Test
   void allRanksRunWhileTwoHostsCannotReachEachOther() {
     deploy(Spec.pool(3));
 
