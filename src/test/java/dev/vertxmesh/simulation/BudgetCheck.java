@@ -22,6 +22,8 @@ final class BudgetCheck {
   /** After so long, a rank that has not returned is a matter of convergence. */
   private static final long LONGEST_ABSENCE_MILLIS = 30_000;
 
+  private static final long DELIVERY_MILLIS = 50;
+
   private final World world;
   private final List<Absence> absences = new ArrayList<>();
 
@@ -48,11 +50,20 @@ final class BudgetCheck {
     } else if (instance.isActor
         && before == Status.RUNNING
         && !world.instances.runs(instance.mesh, instance.rank)
+        && !hasLostItsSuccessor(instance)
         && !world.faults.hasIsolatedSince(world.timeline.now())) {
       absences.add(new Absence(instance, world.timeline.now(), accountOf(instance)));
       absences.removeIf(this::isExempt);
       check(world.intent(instance.mesh));
     }
+  }
+
+  /** Its replacement was running when the stop was sent, and has failed since. */
+  private boolean hasLostItsSuccessor(Instance actor) {
+    Instance latest = world.instances.latest(actor.mesh, actor.rank).orElseThrow();
+    return latest != actor
+        && latest.hasRun()
+        && latest.wasLiveSince(world.timeline.now() - DELIVERY_MILLIS);
   }
 
   /** A planned absence is over once the rank runs, or it or its proc fails. */
