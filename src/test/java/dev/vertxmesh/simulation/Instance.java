@@ -17,6 +17,10 @@ final class Instance {
   final Object request;
 
   final long startedAt;
+
+  /** When the cluster had last been whole at its start. */
+  final long partition;
+
   final boolean isActor;
   final String mesh;
   final int rank;
@@ -39,6 +43,7 @@ final class Instance {
     this.proc = proc;
     this.request = request;
     this.startedAt = proc.world.timeline.now();
+    this.partition = proc.world.cluster.wholeAt();
     this.isActor = false;
     this.mesh = request.mesh();
     this.rank = rank;
@@ -53,6 +58,7 @@ final class Instance {
     this.proc = proc;
     this.request = request;
     this.startedAt = proc.world.timeline.now();
+    this.partition = proc.world.cluster.wholeAt();
     this.isActor = true;
     this.mesh = request.mesh();
     this.rank = rank;

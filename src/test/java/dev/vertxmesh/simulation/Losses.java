@@ -1,5 +1,8 @@
 package dev.vertxmesh.simulation;
 
+import java.util.HashSet;
+import java.util.Set;
+
 /**
  * What hosts may have taken with them. The simulated meshes are not persistent, so their records
  * exist only in the memory of the hosts that the controller could reach.
@@ -8,8 +11,10 @@ final class Losses {
 
   private final World world;
   private boolean meshes;
-  private long from = Long.MAX_VALUE;
-  private long until = Long.MIN_VALUE;
+  private boolean rivalCluster;
+
+  /** The partitions during which a host of the majority has exited, by their beginning. */
+  private final Set<Long> partitions = new HashSet<>();
 
   Losses(World world) {
     this.world = world;
@@ -30,10 +35,19 @@ final class Losses {
                         && other.jvm.isAlive()
                         && other.member.side.meshes.get(Spec.POOL).isPresent());
     if (world.cluster.isSplit() && host.quorum().holds()) {
-      from = Math.min(from, world.cluster.wholeAt());
-      until = world.timeline.now();
+      partitions.add(world.cluster.wholeAt());
       world.operator.commands().forEach(command -> command.doubtSince(world.cluster.wholeAt()));
     }
+  }
+
+  /** A host without a disk has founded a cluster, and may have copied the registry of another. */
+  void onFounded(Host host) {
+    rivalCluster |= host.member.side.meshes.get(Spec.POOL).isPresent();
+  }
+
+  /** Whether two clusters may run the same meshes, which only a setting rules out. */
+  boolean hasRivalCluster() {
+    return rivalCluster;
   }
 
   boolean mayIncludeMeshes() {
@@ -42,6 +56,6 @@ final class Losses {
 
   /** Whether a later controller may lack the record of {@code instance}. */
   boolean mayInclude(Instance instance) {
-    return instance.startedAt >= from && instance.startedAt <= until;
+    return partitions.contains(instance.partition);
   }
 }
