@@ -8,6 +8,7 @@ import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
+import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.LeaveHost;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.AgentMessages.StopRanks;
@@ -297,11 +298,11 @@ abstract class MeshStrategy {
     return members().map(Member::node).distinct();
   }
 
-  /** Where {@code node} answers if it still runs. At a host's address, its successor might. */
+  /** The addresses at which {@code node} answers if it still runs. */
   final List<String> agentsOn(String node) {
     return members()
-        .filter(member -> member.node().equals(node) && member.host().isEmpty())
-        .map(this::addressOf)
+        .filter(member -> member.node().equals(node))
+        .map(member -> member.host().isEmpty() ? addressOf(member) : Addresses.host(member.host()))
         .distinct()
         .toList();
   }

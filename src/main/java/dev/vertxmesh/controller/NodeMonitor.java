@@ -161,9 +161,28 @@ final class NodeMonitor {
                 new GetStates(scope.mesh(), Optional.empty()),
                 StateReport.class,
                 scope.stateTimeout())
-            .onFailure(failure -> onUnanswered(node));
+            .onComplete(answer -> checkWhoAnswered(node), failure -> onUnanswered(node));
       }
     }
+  }
+
+  /** A host on another node may have taken over the name, and with it the address. */
+  private void checkWhoAnswered(String node) {
+    mesh.strategy
+        .members()
+        .filter(member -> member.node().equals(node) && !member.host().isEmpty())
+        .findAny()
+        .ifPresent(
+            member ->
+                scope
+                    .registry()
+                    .hosts()
+                    .get(member.host())
+                    .onSuccess(
+                        found ->
+                            found
+                                .filter(host -> !host.node().equals(AttachMessages.memberOf(node)))
+                                .ifPresent(successor -> onUnanswered(node))));
   }
 
   private void onUnanswered(String node) {
