@@ -157,6 +157,8 @@ public final class ControllerTestSupport implements BeforeEachCallback, AfterEac
 
   /** Ends a node without a goodbye: from then on it neither hears nor says anything. */
   public void kill(Vertx guest) {
+    // While its Hazelcast terminates, it sees the others leave, and would report that.
+    guest.eventBus().addOutboundInterceptor(dropped -> {});
     Registry.hazelcast(guest).getLifecycleService().terminate();
     ((EventBusInternal) guest.eventBus()).close(Promise.promise());
   }

@@ -19,6 +19,7 @@ import dev.vertxmesh.protocol.AgentMessages.GetStates;
 import dev.vertxmesh.protocol.EventBusClient;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
@@ -247,7 +248,13 @@ class MessagingTest extends MessagingFixture {
     await(Future.all(flooded.cast(""), failing.cast("")));
     Context loop = Contexts.eventBus(sender);
     Promise<MeshEvent> failure = Promise.promise();
-    await(Contexts.on(loop, () -> failing.subscribe(failure::tryComplete)));
+    Handler<MeshEvent> onEvent =
+        event -> {
+          if (event.isFailure()) {
+            failure.tryComplete(event);
+          }
+        };
+    await(Contexts.on(loop, () -> failing.subscribe(onEvent)));
     DeliveryOptions patient = new DeliveryOptions().setSendTimeout(60_000);
     GetStates poll = new GetStates(flooded.name(), Optional.empty());
 
