@@ -151,6 +151,9 @@ class LostControllerTest {
 
     ControllerTestSupport.await("its return")
         .until(() -> hub.failures(Kind.RESTARTED).size() > announced);
+    assertThat(hub.failures(Kind.RESTARTED))
+        .as("at most once by each controller")
+        .hasSizeBetween(2, 3);
     assertThat(mesh.state("scores").restarts().orElseThrow().pending()).isEqualTo(Ranks.none());
     assertThat(mesh.statuses("scores")).containsOnly(Status.RUNNING);
   }

@@ -8,9 +8,6 @@ import java.util.List;
 /** Injects faults, and remembers when there were any: some guarantees depend on that. */
 final class Faults {
 
-  /** Whether messages may have been delayed or duplicated. */
-  boolean wasNoisy;
-
   /** How long the consequences of a fault may last: a lease, a failover and a margin. */
   private static final long AFTERMATH_MILLIS = 150_000;
 
@@ -113,7 +110,6 @@ final class Faults {
   void addNoise(Network.Noise noise, Duration time) {
     isolate("messages suffer " + noise, time);
     network.noise = noise;
-    wasNoisy = true;
     world.timeline.after(time, () -> network.noise = Network.Noise.NONE);
   }
 

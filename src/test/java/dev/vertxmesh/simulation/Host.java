@@ -58,12 +58,7 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
     Scheduler heartbeats = new QuorumScheduler(world, jvm, Voter.heartbeatInterval(timeout));
     this.quorum =
         new VotingQuorum(
-            voter,
-            heartbeats,
-            transport(0),
-            member::nodes,
-            machine.voterStore(jvm, () -> world.losses.onFounded(this)),
-            settings);
+            voter, heartbeats, transport(0), member::nodes, machine.voterStore(jvm), settings);
     this.agent = new SimulatedHostAgent(this, record, settings);
     this.controllers = new SimulatedControllers(this, settings);
   }

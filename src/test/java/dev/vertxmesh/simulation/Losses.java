@@ -11,7 +11,6 @@ final class Losses {
 
   private final World world;
   private boolean meshes;
-  private boolean rivalCluster;
 
   /** The partitions during which a host of the majority has exited, by their beginning. */
   private final Set<Long> partitions = new HashSet<>();
@@ -38,16 +37,6 @@ final class Losses {
       partitions.add(world.cluster.wholeAt());
       world.operator.commands().forEach(command -> command.doubtSince(world.cluster.wholeAt()));
     }
-  }
-
-  /** A host without a disk has founded a cluster, and may have copied the registry of another. */
-  void onFounded(Host host) {
-    rivalCluster |= host.member.side.meshes.get(Spec.POOL).isPresent();
-  }
-
-  /** Whether two clusters may run the same meshes, which only a setting rules out. */
-  boolean hasRivalCluster() {
-    return rivalCluster;
   }
 
   boolean mayIncludeMeshes() {

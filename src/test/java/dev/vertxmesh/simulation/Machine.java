@@ -43,7 +43,7 @@ final class Machine {
   }
 
   /** The voter file, as a host on {@code jvm} uses it. */
-  VoterStore voterStore(Jvm jvm, Runnable onFounded) {
+  VoterStore voterStore(Jvm jvm) {
     return new VoterStore() {
       @Override
       public Optional<Stored> restored() {
@@ -52,9 +52,6 @@ final class Machine {
 
       @Override
       public Future<Void> save(Stored stored) {
-        if (disk.isEmpty() && stored.roster().founder().equals(stored.host().node())) {
-          onFounded.run();
-        }
         Promise<Void> written = Promise.promise();
         jvm.after(Duration.ofMillis(5), written::complete);
         return written.future().onSuccess(synced -> disk = Optional.of(stored));

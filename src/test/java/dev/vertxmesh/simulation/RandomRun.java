@@ -31,7 +31,7 @@ final class RandomRun {
       Convergence.await(world);
       return Optional.empty();
     } catch (Violation violation) {
-      return Optional.of(violation).filter(any -> !world.losses.hasRivalCluster());
+      return Optional.of(violation);
     }
   }
 
