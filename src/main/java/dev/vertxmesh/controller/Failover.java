@@ -44,6 +44,7 @@ final class Failover {
   private final List<Registration> watches = new ArrayList<>();
   private final Set<String> resuming = new HashSet<>();
   private final Set<String> blocked = new HashSet<>();
+  private final Set<String> delayed = new HashSet<>();
   private long retryTimer = Scheduler.NO_TIMER;
 
   Failover(ControllerNode node, Settings settings) {
@@ -163,7 +164,7 @@ final class Failover {
   }
 
   private Future<Void> recover(MeshRecord mesh) {
-    List<String> unmet = node.quorum().unmetNodes();
+    List<String> unsynced = node.quorum().unsyncedNodes();
     return registry
         .load(mesh)
         .compose(
@@ -171,7 +172,7 @@ final class Failover {
               if (saved.isEmpty()) {
                 return registry.meshes().remove(mesh).mapEmpty();
               }
-              return isSuccessor(mesh) && !isWaitingFor(unmet, saved.get().spec())
+              return isSuccessor(mesh) && !isWaitingFor(unsynced, saved.get().spec())
                   ? resume(mesh, saved.get())
                   : Future.succeededFuture();
             });
@@ -181,15 +182,25 @@ final class Failover {
    * Hosts with later records may run instances that ours lack, until they return or those have
    * stopped. The records of a persistent mesh are read from a majority of the disks.
    */
-  private boolean isWaitingFor(List<String> unmet, SpawnMesh spec) {
+  private boolean isWaitingFor(List<String> unsynced, SpawnMesh spec) {
     Duration wait =
         spec.fastFailover().orElse(false) || spec.startsFirst()
             ? Duration.ZERO
             : LostNodes.waitAfter(spec.lease().orElse(settings.get(MeshSettings.ORPHAN_TIMEOUT)));
-    return !spec.persistent().orElse(false)
-        && unmet.stream()
-            .map(node.quorum()::fencedFor)
-            .anyMatch(fenced -> fenced.filter(time -> time.compareTo(wait) >= 0).isEmpty());
+    boolean waits =
+        !spec.persistent().orElse(false)
+            && unsynced.stream()
+                .map(node.quorum()::fencedFor)
+                .anyMatch(fenced -> fenced.filter(time -> time.compareTo(wait) >= 0).isEmpty());
+    if (!waits) {
+      delayed.remove(spec.mesh());
+    } else if (delayed.add(spec.mesh())) {
+      LOG.warn(
+          "cannot fail over mesh {} yet: nodes {} may have later records; waiting until they return or their ranks have stopped",
+          spec.mesh(),
+          unsynced);
+    }
+    return waits;
   }
 
   private boolean isSuccessor(MeshRecord mesh) {

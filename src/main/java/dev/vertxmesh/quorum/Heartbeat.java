@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param quorum whether the sender has quorum; only set along with a roster
  * @param settles whether the sender's votes for all hosts that the newest list removes have expired
  * @param unreachable if the sender is no voter, the nodes of the voters that do not answer it
- * @param unmet the nodes that may have later records than the sender's registry
+ * @param unsynced the nodes that may have later records than the sender's registry
  */
 record Heartbeat(
     Voter from,
@@ -22,12 +22,12 @@ record Heartbeat(
     boolean quorum,
     boolean settles,
     List<String> unreachable,
-    List<String> unmet) {
+    List<String> unsynced) {
 
   Heartbeat {
     Objects.requireNonNull(from, "from");
     unreachable = List.copyOf(Objects.requireNonNullElse(unreachable, List.of()));
-    unmet = List.copyOf(Objects.requireNonNullElse(unmet, List.of()));
+    unsynced = List.copyOf(Objects.requireNonNullElse(unsynced, List.of()));
     digest = Objects.requireNonNullElse(digest, "");
     roster = Objects.requireNonNullElse(roster, Optional.empty());
   }

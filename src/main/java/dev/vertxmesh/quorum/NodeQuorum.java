@@ -102,8 +102,8 @@ public final class NodeQuorum implements Quorum, Shareable {
   }
 
   @Override
-  public List<String> unmetNodes() {
-    return rule().unmetNodes();
+  public List<String> unsyncedNodes() {
+    return rule().unsyncedNodes();
   }
 
   private Optional<VotingQuorum> voting() {

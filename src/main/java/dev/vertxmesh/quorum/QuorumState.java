@@ -36,7 +36,7 @@ final class QuorumState {
   private final int initialHosts;
   private final Duration exitGrace;
   private final Map<String, Peer> peers = new LinkedHashMap<>();
-  private final Set<String> unmet = new LinkedHashSet<>();
+  private final Set<String> unsynced = new LinkedHashSet<>();
   private Optional<Roster> roster = Optional.empty();
   private String digest = "";
   private Set<String> members = Set.of();
@@ -91,7 +91,7 @@ final class QuorumState {
       peer.abstains = false;
       peer.hasVoted |= roster.isPresent() && reply.digest().equals(digest);
       if (hasVote(reply.from().node())) {
-        unmet.retainAll(reply.unmet());
+        unsynced.retainAll(reply.unsynced());
       }
     }
   }
@@ -181,7 +181,7 @@ final class QuorumState {
         news.isPresent() && holds(),
         roster.filter(this::settles).isPresent(),
         isVoter(self.node()) ? List.of() : unanswering(),
-        unmet());
+        unsynced());
   }
 
   private List<String> unanswering() {
@@ -265,13 +265,13 @@ final class QuorumState {
 
   /** Without quorum, this host misses what the unreachable ones decide. */
   void noteOutage() {
-    unreachableVoters().forEach(voter -> unmet.add(voter.node()));
+    unreachableVoters().forEach(voter -> unsynced.add(voter.node()));
   }
 
   /** The voters that this host has missed, unless it shares a registry with one that has not. */
-  List<String> unmet() {
-    unmet.removeIf(node -> isReachable(node) || isDead(node) || !peers.containsKey(node));
-    return List.copyOf(unmet);
+  List<String> unsynced() {
+    unsynced.removeIf(node -> isReachable(node) || isDead(node) || !peers.containsKey(node));
+    return List.copyOf(unsynced);
   }
 
   private Stream<Peer> agreeing() {

@@ -388,8 +388,8 @@ public final class VotingQuorum implements Quorum {
   }
 
   @Override
-  public synchronized List<String> unmetNodes() {
-    return state().unmet();
+  public synchronized List<String> unsyncedNodes() {
+    return state().unsynced();
   }
 
   @Override

@@ -35,7 +35,7 @@ public interface Quorum {
    * The nodes that have been missing since a time when no host on this side had quorum. They may
    * have had a majority with hosts that have restarted, and then alone know the latest records.
    */
-  default List<String> unmetNodes() {
+  default List<String> unsyncedNodes() {
     return List.of();
   }
 

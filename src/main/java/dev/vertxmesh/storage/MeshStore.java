@@ -69,7 +69,7 @@ public final class MeshStore extends VerticleBase implements ControllerStore {
   /** Whether the other hosts may have changed meshes while this one had no quorum. */
   private volatile boolean wasCutOff;
 
-  private List<String> unmetBefore = List.of();
+  private List<String> unsyncedBefore = List.of();
 
   /** Creates the store of {@code host}, to be deployed on {@code node}. */
   public MeshStore(Vertx node, Settings settings, String host, Quorum quorum, JarCache jars) {
@@ -229,11 +229,11 @@ public final class MeshStore extends VerticleBase implements ControllerStore {
   }
 
   private void onClusterChanged() {
-    List<String> unmet = quorum.unmetNodes();
-    if (!quorum.holds() || !unmet.containsAll(unmetBefore)) {
+    List<String> unsynced = quorum.unsyncedNodes();
+    if (!quorum.holds() || !unsynced.containsAll(unsyncedBefore)) {
       wasCutOff = true;
     }
-    unmetBefore = unmet;
+    unsyncedBefore = unsynced;
     delay = FIRST_RETRY;
     sweep();
   }

@@ -21,13 +21,13 @@ final class InstanceCheck {
   private static final long STOP_MILLIS = 1_000;
 
   private final World world;
-  private final IdentityHashMap<Object, Order> orders = new IdentityHashMap<>();
+  private final IdentityHashMap<Object, Start> starts = new IdentityHashMap<>();
 
   /** A host may accept the duplicate of a request that it has refused. That proc gets no actors. */
   private final Set<Object> refused = Collections.newSetFromMap(new IdentityHashMap<>());
 
   /** When a start was sent, and which of its ranks were not wanted even then. */
-  private record Order(long sentAt, Ranks unwanted) {}
+  private record Start(long sentAt, Ranks unwanted) {}
 
   InstanceCheck(World world) {
     this.world = world;
@@ -35,18 +35,18 @@ final class InstanceCheck {
 
   void onSent(Object request, Future<?> answer) {
     if (request instanceof SpawnActors actors) {
-      orders.put(request, order(actors.mesh(), actors.ranks()));
+      starts.put(request, start(actors.mesh(), actors.ranks()));
     } else if (request instanceof SpawnProcs procs) {
-      orders.put(request, order(procs.mesh(), procs.ranks()));
+      starts.put(request, start(procs.mesh(), procs.ranks()));
       answer.onFailure(failure -> ErrorCode.of(failure).ifPresent(code -> refused.add(request)));
     }
   }
 
-  private Order order(String mesh, Ranks ranks) {
+  private Start start(String mesh, Ranks ranks) {
     Intent intent = world.intent(mesh);
     IntPredicate unwanted =
         rank -> intent != null && (intent.isStopped(rank) || intent.isOutside(rank));
-    return new Order(world.timeline.now(), Ranks.of(ranks.stream().filter(unwanted).toArray()));
+    return new Start(world.timeline.now(), Ranks.of(ranks.stream().filter(unwanted).toArray()));
   }
 
   /**
@@ -67,11 +67,11 @@ final class InstanceCheck {
       return;
     }
     Jvm agent = instance.isActor ? instance.proc.jvm : instance.proc.host.jvm;
-    Order sent = orders.get(instance.request);
-    Order order =
-        agent.resumesAt() > sent.sentAt() ? sent : order(instance.mesh, Ranks.of(instance.rank));
-    checkToken(instance, order.sentAt());
-    if (order.unwanted().contains(instance.rank)) {
+    Start sent = starts.get(instance.request);
+    Start start =
+        agent.resumesAt() > sent.sentAt() ? sent : start(instance.mesh, Ranks.of(instance.rank));
+    checkToken(instance, start.sentAt());
+    if (start.unwanted().contains(instance.rank)) {
       world.fail(Invariant.STAYS_STOPPED, "a stopped or removed rank starts", instance);
     }
   }
