@@ -180,9 +180,15 @@ public final class LaunchedProcess {
 
   /** When its last heartbeat came, by the wall clock; empty if none came. */
   public Optional<Instant> lastSeenAt() {
-    return connection.isAttached()
-        ? Optional.of(Instant.now().minusNanos(System.nanoTime() - lastBeat()))
-        : Optional.empty();
+    if (!connection.isAttached()) {
+      return Optional.empty();
+    }
+    Instant read = Instant.now().minusNanos(System.nanoTime() - lastBeat());
+    // A heartbeat can be read after the exit, but was sent before it.
+    return endedAt
+        .map(exit -> exit.minusMillis(1))
+        .filter(read::isAfter)
+        .or(() -> Optional.of(read));
   }
 
   /**
