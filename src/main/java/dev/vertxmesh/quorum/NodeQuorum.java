@@ -10,6 +10,7 @@ import dev.vertxmesh.registry.Majority;
 import dev.vertxmesh.registry.Majority.Verdict;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.settings.MeshSettings;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -71,14 +73,26 @@ public final class NodeQuorum implements Quorum, Shareable {
     String node = registry.membership().localNode();
     String machine = registry.membership().localHost();
     Duration timeout = settings.get(MeshSettings.QUORUM_TIMEOUT);
-    return vertx
-        .executeBlocking(() -> new VoterFile(vertx, directory, host, node, machine, timeout), false)
+    Callable<VoterFile> open = () -> new VoterFile(vertx, directory, host, node, machine, timeout);
+    return meshesOfVoters(machine)
         .compose(
-            file -> {
-              Vote joining = new Vote(file, settings, leases);
+            meshes ->
+                vertx
+                    .executeBlocking(open, false)
+                    .map(file -> new Vote(file, meshes, settings, leases)))
+        .compose(
+            joining -> {
               vote = Optional.of(joining);
               return joining.start();
             });
+  }
+
+  /** Hosts of an older version keep no voter list, and on one machine none is out of reach. */
+  private Future<List<MeshRecord>> meshesOfVoters(String machine) {
+    Future<List<MeshRecord>> none = Future.succeededFuture(List.of());
+    return HostLock.isLoopback(machine)
+        ? none
+        : majority.look().compose(hosts -> hosts.hasOlderHosts() ? none : registry.meshes().list());
   }
 
   /** Gives up the vote. The procs of this host must have exited. */
@@ -204,9 +218,9 @@ public final class NodeQuorum implements Quorum, Shareable {
     private final List<Registration> watches = new ArrayList<>();
     private volatile Duration upgradedAt = scheduler.now();
     private Future<?> looking = Future.succeededFuture();
-    private Verdict notified = majority.verdict();
+    private Verdict notified = new Verdict(true, List.of(), List.of());
 
-    Vote(VoterFile file, Settings settings, Consumer<QuorumLease> leases) {
+    Vote(VoterFile file, List<MeshRecord> meshes, Settings settings, Consumer<QuorumLease> leases) {
       this.file = file;
       this.self = file.host();
       this.leases = leases;
@@ -215,7 +229,13 @@ public final class NodeQuorum implements Quorum, Shareable {
               self.name(), self.node(), registry.membership().localAddress(), self.startedAt());
       this.voting =
           new VotingQuorum(
-              self, scheduler, new EventBusClient(vertx), NodeQuorum.this::hosts, file, settings);
+              self,
+              scheduler,
+              new EventBusClient(vertx),
+              NodeQuorum.this::hosts,
+              meshes,
+              file,
+              settings);
     }
 
     Future<Void> start() {

@@ -49,6 +49,7 @@ public final class VotingQuorum implements Quorum {
   private final Supplier<List<String>> hosts;
   private final VoterStore store;
   private final Duration patience;
+  private final Optional<String> earlierCluster;
   private final QuorumState state;
   private final Endpoint endpoint;
   private final PeriodicTask ticks;
@@ -79,12 +80,14 @@ public final class VotingQuorum implements Quorum {
    *
    * @param scheduler its clock must keep running while the machine is suspended
    * @param hosts the nodes that share a registry with this one, and may be hosts
+   * @param meshes what hosts with a voter list have left in that registry
    */
   public VotingQuorum(
       Voter self,
       Scheduler scheduler,
       Transport transport,
       Supplier<List<String>> hosts,
+      List<MeshRecord> meshes,
       VoterStore store,
       Settings settings) {
     this.self = self;
@@ -93,10 +96,13 @@ public final class VotingQuorum implements Quorum {
     this.hosts = hosts;
     this.store = store;
     this.patience = self.timeout().dividedBy(3);
+    this.earlierCluster = earlierCluster(store, meshes, settings);
     this.state =
         new QuorumState(
             self,
-            Math.max(settings.get(MeshSettings.QUORUM_INITIAL_HOSTS), store.isDamaged() ? 2 : 1),
+            Math.max(
+                settings.get(MeshSettings.QUORUM_INITIAL_HOSTS),
+                earlierCluster.isPresent() ? 2 : 1),
             settings.get(MeshSettings.LIFELINE_CLOSE_GRACE).plus(KILL_TIME),
             scheduler.now());
     this.endpoint =
@@ -105,6 +111,25 @@ public final class VotingQuorum implements Quorum {
             .on(Action.CONFIRM_QUORUM, Heartbeat.class, this::onRequest);
     Duration interval = Voter.heartbeatInterval(self.timeout());
     this.ticks = new PeriodicTask(scheduler, () -> interval, (due, now) -> tick());
+  }
+
+  /** Evidence of a cluster that may be running out of reach; one host alone then founds none. */
+  private static Optional<String> earlierCluster(
+      VoterStore store, List<MeshRecord> meshes, Settings settings) {
+    if (store.isDamaged()) {
+      return Optional.of(VoterFile.NAME + " is damaged");
+    }
+    if (settings.source(MeshSettings.QUORUM_INITIAL_HOSTS).equals(Settings.DEFAULT)
+        && meshes.stream().anyMatch(VotingQuorum::canFailOver)) {
+      return Optional.of(
+          "their meshes are in the registry; if they are all down, restart this host with %s=1"
+              .formatted(MeshSettings.QUORUM_INITIAL_HOSTS.name()));
+    }
+    return Optional.empty();
+  }
+
+  private static boolean canFailOver(MeshRecord mesh) {
+    return mesh.takeovers().isPresent() && mesh.isRunning();
   }
 
   /** Starts voting. Completes once this host has quorum, or has waited briefly for it in vain. */
@@ -372,7 +397,7 @@ public final class VotingQuorum implements Quorum {
     return new QuorumLease(
         state.deadline(),
         known.stream()
-            .filter(mesh -> mesh.takeovers().isPresent() && mesh.status().equals("running"))
+            .filter(VotingQuorum::canFailOver)
             .filter(mesh -> suspects.contains(mesh.node()))
             .map(MeshRecord::name)
             .toList());
@@ -414,10 +439,7 @@ public final class VotingQuorum implements Quorum {
     List<String> missing = unreachableHosts();
     if (state.roster().isEmpty()) {
       return "this host has no voter list, and waits for other hosts (%s)"
-          .formatted(
-              store.isDamaged()
-                  ? VoterFile.NAME + " is damaged"
-                  : MeshSettings.QUORUM_INITIAL_HOSTS);
+          .formatted(earlierCluster.orElse(MeshSettings.QUORUM_INITIAL_HOSTS.name()));
     }
     if (missing.isEmpty()) {
       return state.holds() ? "" : "the other hosts have not confirmed this one yet";

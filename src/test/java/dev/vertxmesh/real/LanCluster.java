@@ -3,9 +3,12 @@ package dev.vertxmesh.real;
 import static dev.vertxmesh.real.RealCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.hazelcast.partition.PartitionService;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.node.ClientNode;
+import dev.vertxmesh.node.ClusterOptions;
+import dev.vertxmesh.node.ClusteredVertx;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.security.KeyFile;
 import dev.vertxmesh.settings.Settings;
@@ -110,6 +113,32 @@ final class LanCluster implements AutoCloseable {
   /** Starts a host anew that was killed. */
   void restart(int index) {
     hosts.set(index, startHost(index).awaitUp());
+  }
+
+  /** Kills a host, and starts it with an empty state directory and {@code more} settings. */
+  TestJvm restartWithoutDisk(int index, Map<String, String> more) {
+    host(index).kill();
+    settings.putAll(more);
+    settings.put("mesh.host.state-directory", directory.resolve("" + UUID.randomUUID()).toString());
+    restart(index);
+    return host(index);
+  }
+
+  /** Joins an application that holds a copy of the registry. The caller closes it. */
+  Vertx joinWithData() {
+    Vertx application =
+        await(
+            ClusteredVertx.start(
+                new ClusterOptions()
+                    .configFile(Path.of(settings.get("mesh.cluster.config")))
+                    .clusterName(settings.get("mesh.cluster.name"))
+                    .keys(Path.of(settings.get("mesh.cluster.keys")))
+                    .members(List.of(settings.get("mesh.cluster.members").split(",")))
+                    .networkInterface(lan.here())
+                    .ephemeralPort()));
+    PartitionService partitions = Registry.hazelcast(application).getPartitionService();
+    RealCluster.eventually(() -> assertThat(partitions.isClusterSafe()).isTrue());
+    return application;
   }
 
   Vertx vertx() {

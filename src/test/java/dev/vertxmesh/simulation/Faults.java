@@ -82,10 +82,19 @@ final class Faults {
 
   /** Separates {@code machine} from all others, in both directions. */
   void partition(Machine machine, Block block, Duration time) {
-    isolate("partition " + machine + " (" + block + ")", time);
-    for (Machine other : others(machine)) {
-      network.block(machine, other, block);
-      network.block(other, machine, block);
+    partition(List.of(machine), block, time);
+  }
+
+  /** Separates the machines of {@code side} from all others, in both directions. */
+  void partition(List<Machine> side, Block block, Duration time) {
+    isolate("partition " + side + " (" + block + ")", time);
+    for (Machine machine : side) {
+      for (Machine other : others(machine)) {
+        if (!side.contains(other)) {
+          network.block(machine, other, block);
+          network.block(other, machine, block);
+        }
+      }
     }
     healAfter(time);
   }

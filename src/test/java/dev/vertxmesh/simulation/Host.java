@@ -56,15 +56,21 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
     Duration timeout = settings.get(MeshSettings.QUORUM_TIMEOUT);
     Voter voter = new Voter(seat, name, node, name, "", timeout.toMillis(), now);
     Scheduler heartbeats = new QuorumScheduler(world, jvm, Voter.heartbeatInterval(timeout));
+    world.cluster.join(member);
     this.quorum =
         new VotingQuorum(
-            voter, heartbeats, transport(0), member::nodes, machine.voterStore(jvm), settings);
+            voter,
+            heartbeats,
+            transport(0),
+            member::nodes,
+            member.side.meshes.list(),
+            machine.voterStore(jvm),
+            settings);
     this.agent = new SimulatedHostAgent(this, record, settings);
     this.controllers = new SimulatedControllers(this, settings);
   }
 
   void start() {
-    world.cluster.join(member);
     member.side.hosts.removeIf(earlier -> earlier.name().equals(machine.name));
     member.side.hosts.put(record);
     quorum.onExtended(() -> agent.onLease(quorum.lease(this::meshesThatMayFailOver)));
