@@ -117,14 +117,22 @@ final class LanCluster implements AutoCloseable {
 
   /** Kills a host, and starts it with an empty state directory and {@code more} settings. */
   TestJvm restartWithoutDisk(int index, Map<String, String> more) {
+    String address = lan.machine(index).address() + ":" + PORT;
+    RealCluster.eventually(
+        () -> assertThat(registry().membership().dataAddresses()).contains(address));
     host(index).kill();
+    RealCluster.eventually(
+        () -> assertThat(registry().membership().dataAddresses()).doesNotContain(address));
     settings.putAll(more);
     settings.put("mesh.host.state-directory", directory.resolve("" + UUID.randomUUID()).toString());
     restart(index);
     return host(index);
   }
 
-  /** Joins an application that holds a copy of the registry. The caller closes it. */
+  /**
+   * Joins an application that holds a copy of the registry. Hosts that start later join it at once,
+   * rather than by a merge. The caller closes it.
+   */
   Vertx joinWithData() {
     Vertx application =
         await(
@@ -138,6 +146,7 @@ final class LanCluster implements AutoCloseable {
                     .ephemeralPort()));
     PartitionService partitions = Registry.hazelcast(application).getPartitionService();
     RealCluster.eventually(() -> assertThat(partitions.isClusterSafe()).isTrue());
+    settings.put("mesh.cluster.members", Registry.of(application).membership().localAddress());
     return application;
   }
 
