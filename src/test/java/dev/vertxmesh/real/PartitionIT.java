@@ -230,7 +230,7 @@ class PartitionIT {
   }
 
   @Test
-  @DisplayName("a host without its disk resumes the meshes that it finds only when it is told to")
+  @DisplayName("a host without its disk that finds meshes at its start waits, unless told not to")
   void emptyDiskBesideAnApplication() {
     try (LanCluster cluster = LanCluster.start(1, directory)) {
       Vertx application = cluster.joinWithData();
