@@ -61,6 +61,7 @@ public final class ActorMessenger {
 
   private boolean connected;
   private boolean subscribed;
+  private boolean hasWarned;
   private boolean stale = true;
   private long sequence;
   private long timer = -1;
@@ -242,10 +243,13 @@ public final class ActorMessenger {
         .onFailure(
             cause -> {
               subscribed = false;
-              LOG.warn(
-                  "mesh {}: an ask may wait for ranks that have ended, until its timeout: {}",
-                  mesh.name(),
-                  cause.getMessage());
+              if (!hasWarned) {
+                hasWarned = true;
+                LOG.warn(
+                    "mesh {}: an ask may wait for ranks that have ended, until its timeout: {}",
+                    mesh.name(),
+                    cause.getMessage());
+              }
             });
   }
 
