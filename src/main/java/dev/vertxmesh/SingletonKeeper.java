@@ -6,7 +6,11 @@ import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Kind;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
+import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.HostMessages.HostState;
+import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
@@ -15,6 +19,7 @@ import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.subscription.Subscription;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,7 +29,7 @@ import org.slf4j.Logger;
 
 /**
  * Creates a singleton again after all hosts have restarted under a running application, unless it
- * was stopped. The application's handle then refers to the new mesh.
+ * was stopped or may still be running. The application's handle then refers to the new mesh.
  */
 final class SingletonKeeper {
 
@@ -44,6 +49,9 @@ final class SingletonKeeper {
   /** The hosts that knew the singleton: as long as one of them runs, it cannot be forgotten. */
   private List<String> witnesses;
 
+  /** The last record of the singleton, unless the last host has stopped it. */
+  private Optional<MeshRecord> lastSeen;
+
   private SingletonKeeper(Singleton singleton, MeshClientState handle) {
     this.singleton = singleton;
     this.client = singleton.client();
@@ -51,6 +59,7 @@ final class SingletonKeeper {
     this.membership = client.registry().membership();
     this.context = Contexts.detached(client.vertx());
     this.witnesses = membership.dataNodes();
+    this.lastSeen = Optional.of(handle.record());
   }
 
   /** Starts a keeper if one is needed: only a node without data can outlive the registry. */
@@ -81,9 +90,12 @@ final class SingletonKeeper {
   }
 
   private void onEvent(MeshEvent event) {
-    if (event.kind() == Kind.STOPPED
-        && event.isMeshWide()
-        && !event.cause().message().equals(StopMesh.NODE_SHUTDOWN)) {
+    if (event.kind() != Kind.STOPPED || !event.isMeshWide()) {
+      return;
+    }
+    if (event.cause().message().equals(StopMesh.NODE_SHUTDOWN)) {
+      lastSeen = Optional.empty();
+    } else {
       close();
     }
   }
@@ -113,6 +125,44 @@ final class SingletonKeeper {
     if (!Collections.disjoint(witnesses, membership.dataNodes())) {
       return Future.succeededFuture();
     }
+    return isForeign().compose(foreign -> foreign ? waitForItsCluster() : createAgain());
+  }
+
+  /** Hosts without their state directories form a new cluster, perhaps beside the old one. */
+  private Future<Boolean> isForeign() {
+    Optional<MeshRecord> mesh = lastSeen.filter(record -> record.clusterId().isPresent());
+    if (mesh.isEmpty()) {
+      return Future.succeededFuture(false);
+    }
+    return client
+        .registry()
+        .hosts()
+        .list()
+        .compose(hosts -> Future.all(hosts.stream().map(this::describe).toList()))
+        .compose(
+            answers -> {
+              List<HostState> hosts =
+                  answers.<HostState>list().stream().filter(HostState::majority).toList();
+              return hosts.isEmpty()
+                  ? Future.failedFuture("no host has quorum")
+                  : Future.succeededFuture(
+                      hosts.stream().map(HostState::clusterIds).anyMatch(mesh.get()::isForeignTo));
+            });
+  }
+
+  private Future<HostState> describe(HostRecord host) {
+    return new EventBusClient(client.vertx())
+        .ask(host.address(), Action.DESCRIBE_HOST, new JsonObject(), HostState.class, RETRY_DELAY);
+  }
+
+  private Future<Void> waitForItsCluster() {
+    LOG.warn(
+        "singleton {} is not created again: the hosts have formed a new cluster, and the old one may be running out of reach. If it is down, restart this application",
+        handle.name());
+    return Future.succeededFuture();
+  }
+
+  private Future<Void> createAgain() {
     LOG.warn("singleton {} was lost with all hosts, and is created again", handle.name());
     return client.call(singleton::spawnOrFind).compose(spawned -> follow(spawned.record()));
   }
@@ -120,8 +170,10 @@ final class SingletonKeeper {
   private Future<Void> follow(MeshRecord running) {
     witnesses = membership.dataNodes();
     if (handle.isStill(running)) {
+      lastSeen = lastSeen.map(earlier -> running);
       return Future.succeededFuture();
     }
+    lastSeen = Optional.of(running);
     handle.replace(running);
     return watch.isEmpty() ? Future.succeededFuture() : subscribe().mapEmpty();
   }

@@ -93,7 +93,8 @@ final class ListCommands {
         paramLabel = "forget <host>",
         arity = "0..2",
         hideParamSyntax = true,
-        description = "An unreachable host that is dead.")
+        description =
+            "An unreachable host that is dead, or the id of a cluster whose hosts all are.")
     private final List<String> words = new ArrayList<>();
 
     @Override
@@ -114,6 +115,11 @@ final class ListCommands {
                     cluster.getBoolean("majority")
                         ? "have quorum, and take over their meshes"
                         : "have no quorum, and cannot fail over or restart anything"));
+      }
+      for (Object id : cluster.getJsonArray("other-clusters", new JsonArray())) {
+        console.remark(
+            "Some meshes do not fail over: they belong to another cluster, which may be running out of reach. If all its hosts are down, run `mesh hosts forget %s`."
+                .formatted(id));
       }
       return code;
     }

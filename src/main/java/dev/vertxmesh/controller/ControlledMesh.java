@@ -22,7 +22,6 @@ import dev.vertxmesh.reconciler.Rollout;
 import dev.vertxmesh.reconciler.Slot;
 import dev.vertxmesh.reconciler.Slot.Outcome;
 import dev.vertxmesh.reconciler.Stop;
-import dev.vertxmesh.registry.Quorum;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
@@ -205,7 +204,7 @@ final class ControlledMesh implements Poller.Listener {
 
   /** Why nothing may be started: the other side of a partition may take this mesh over. */
   Optional<String> noQuorum() {
-    Quorum quorum = scope.node().quorum();
+    MeshQuorum quorum = scope.quorum();
     return !scope.resident() || quorum.holds()
         ? Optional.empty()
         : Optional.of("no quorum: " + quorum.reason());

@@ -208,7 +208,7 @@ final class Controller {
     return claim
         .takeOver(before.mesh())
         // The cluster may have split during the write, and the other side begins the same term.
-        .compose(written -> scope.confirmQuorum())
+        .compose(written -> scope.quorum().confirm())
         .onSuccess(
             ours -> {
               begin(scope, strategy, claim, state, Phase.RUNNING);
@@ -327,7 +327,9 @@ final class Controller {
   private boolean isResumedLater() {
     return mesh.phase() == Phase.RUNNING
         && order.resident()
-        && (mesh.runner.policy().persistent() || !node.quorum().unreachableHosts().isEmpty());
+        && (mesh.runner.policy().persistent()
+            || mesh.scope.quorum().isForeign()
+            || !node.quorum().unreachableHosts().isEmpty());
   }
 
   private Future<Void> stopMesh() {

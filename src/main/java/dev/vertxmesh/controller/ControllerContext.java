@@ -11,10 +11,8 @@ import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.protocol.Transport;
-import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
-import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -31,6 +29,7 @@ record ControllerContext(
     Optional<Handler<MeshEvent>> owner,
     Term term,
     boolean resident,
+    MeshQuorum quorum,
     AgentMetrics.ControllerMetrics meters) {
 
   /**
@@ -71,6 +70,7 @@ record ControllerContext(
         order.owner(),
         term,
         order.resident(),
+        new MeshQuorum(node.quorum()),
         AgentMetrics.ControllerMetrics.NONE);
   }
 
@@ -84,6 +84,7 @@ record ControllerContext(
         owner,
         term,
         resident,
+        quorum,
         node.metrics().mesh(mesh(), spec().owner().isEmpty() && owner.isEmpty()));
   }
 
@@ -148,17 +149,5 @@ record ControllerContext(
     // Called for each question; Duration.dividedBy is slow.
     Duration third = Duration.ofNanos(lease().toNanos() / 3);
     return lease().isZero() || third.compareTo(time) > 0 ? time : third;
-  }
-
-  /** Fails unless a majority confirms this node: what a minority has written is lost in a merge. */
-  Future<Void> confirmQuorum() {
-    Quorum quorum = node.quorum();
-    return quorum
-        .confirm()
-        .compose(
-            holds ->
-                holds
-                    ? Future.succeededFuture()
-                    : Future.failedFuture("no quorum, " + quorum.reason()));
   }
 }

@@ -45,6 +45,7 @@ final class Failover {
   private final Set<String> resuming = new HashSet<>();
   private final Set<String> blocked = new HashSet<>();
   private final Set<String> delayed = new HashSet<>();
+  private final Set<String> foreign = new HashSet<>();
   private long retryTimer = Scheduler.NO_TIMER;
 
   Failover(ControllerNode node, Settings settings) {
@@ -158,9 +159,25 @@ final class Failover {
     // After a freeze or a merge of this node, others seem to have left that have not.
     return Future.join(
         lost.stream()
+            .filter(mesh -> !isForeign(mesh))
             .filter(mesh -> isFenced(mesh) || health.maySeeDepartures())
             .map(this::recover)
             .toList());
+  }
+
+  /** The records of a cluster that runs out of reach can arrive with an application or a host. */
+  private boolean isForeign(MeshRecord mesh) {
+    if (!mesh.isForeignTo(node.quorum().clusterIds())) {
+      foreign.remove(mesh.name());
+      return false;
+    }
+    if (foreign.add(mesh.name())) {
+      LOG.warn(
+          "cannot fail over mesh {}: it belongs to another cluster, which may be running out of reach. If all hosts of that one are down, run `mesh hosts forget {}`",
+          mesh.name(),
+          mesh.clusterId().orElseThrow());
+    }
+    return true;
   }
 
   private Future<Void> recover(MeshRecord mesh) {
@@ -242,6 +259,9 @@ final class Failover {
     if (!node.quorum().holds()) {
       return Future.failedFuture(
           ErrorCode.UNAVAILABLE.because("no quorum: " + node.quorum().reason()));
+    }
+    if (isForeign(mesh)) {
+      return Future.failedFuture(ErrorCode.UNAVAILABLE.because("it belongs to another cluster"));
     }
     return node.deploy(new Controller(node, settings, mesh, saved)).mapEmpty();
   }

@@ -70,7 +70,8 @@ final class MeshRegistration {
         phase.text(),
         startedAt,
         Optional.of(scope.term().takeovers()).filter(count -> scope.resident()),
-        spec.keyMapping());
+        spec.keyMapping(),
+        scope.resident() ? scope.quorum().clusterId() : Optional.empty());
   }
 
   MeshRecord record() {
@@ -101,7 +102,8 @@ final class MeshRegistration {
             before.status(),
             before.startedAt(),
             written.takeovers(),
-            before.keyMapping());
+            before.keyMapping(),
+            written.clusterId());
     latest = written;
     return meshes
         .put(written)
@@ -194,7 +196,7 @@ final class MeshRegistration {
    * same name. True if this node cannot know that, because it is cut off.
    */
   Future<Boolean> isTakenOver() {
-    if (!scope.resident() || !scope.node().quorum().holds()) {
+    if (!scope.resident() || !scope.quorum().holds()) {
       return Future.succeededFuture(scope.resident());
     }
     return meshes
@@ -213,6 +215,7 @@ final class MeshRegistration {
     return found
         .filter(record -> record.term().equals(written.term()))
         .filter(record -> record.node().equals(written.node()))
+        .filter(record -> record.clusterId().equals(written.clusterId()))
         .filter(record -> record.status().equals(written.status()))
         .filter(record -> record.members().equals(written.members()))
         .filter(record -> record.perMember() == written.perMember())

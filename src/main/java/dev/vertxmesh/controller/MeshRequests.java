@@ -114,7 +114,8 @@ final class MeshRequests {
       return Future.succeededFuture(state);
     }
     return scope
-        .confirmQuorum()
+        .quorum()
+        .confirm()
         .map(state)
         .recover(
             failure ->

@@ -105,6 +105,9 @@ final class NodeMonitor {
       mesh.poller.pollNow(address -> true);
     }
     hadQuorum = hasQuorum;
+    if (!mesh.registration.record().clusterId().equals(scope.quorum().clusterId())) {
+      mesh.register();
+    }
     mesh.runner.run();
   }
 

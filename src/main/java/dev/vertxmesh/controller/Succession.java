@@ -128,7 +128,7 @@ final class Succession {
     return inTurn(
         () ->
             (isStored()
-                    ? put(state.get(), ++used).compose(done -> scope.confirmQuorum())
+                    ? put(state.get(), ++used).compose(done -> scope.quorum().confirm())
                     : Future.<Void>succeededFuture())
                 .recover(failure -> Future.failedFuture(notStored(failure)))
                 .map(
@@ -203,7 +203,7 @@ final class Succession {
       return Future.succeededFuture();
     }
     return (mesh.runner.policy().persistent() ? removal : Future.<Void>succeededFuture())
-        .compose(done -> scope.confirmQuorum())
+        .compose(done -> scope.quorum().confirm())
         .recover(
             failure ->
                 Future.failedFuture(

@@ -398,7 +398,8 @@ public final class HostAgent extends AgentVerticle {
           directory.hasQuorum(),
           directory.unreachableHosts(),
           Optional.of(requests.isDrained()),
-          Optional.of(requests.readyFor()));
+          Optional.of(requests.readyFor()),
+          directory.clusterIds());
     }
 
     /** Ends all procs for good, and takes none any more. */

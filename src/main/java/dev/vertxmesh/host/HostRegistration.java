@@ -193,6 +193,10 @@ final class HostRegistration {
       return NodeQuorum.of(vertx).unreachableHosts();
     }
 
+    List<String> clusterIds() {
+      return NodeQuorum.of(vertx).clusterIds();
+    }
+
     /** That host is dead for good; false if it is not silent. */
     Future<Boolean> forget(String silent) {
       return NodeQuorum.of(vertx).forget(silent);

@@ -352,8 +352,19 @@ class Cluster {
   /** Which hosts are silent, and whether the others go on without them; as a host knows it. */
   Future<JsonObject> silence() {
     return anyHost()
-        .map(host -> silence(host.majority(), host.silent()))
+        .compose(host -> meshes().map(all -> silence(host, all)))
         .otherwise(silence(true, List.of()));
+  }
+
+  static JsonObject silence(HostState host, List<MeshRecord> meshes) {
+    List<String> foreign =
+        meshes.stream()
+            .filter(mesh -> mesh.isForeignTo(host.clusterIds()))
+            .flatMap(mesh -> mesh.clusterId().stream())
+            .distinct()
+            .toList();
+    JsonObject json = silence(host.majority(), host.silent());
+    return foreign.isEmpty() ? json : json.put("other-clusters", new JsonArray(foreign));
   }
 
   static JsonObject silence(boolean majority, List<String> silent) {

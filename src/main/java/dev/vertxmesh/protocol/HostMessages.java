@@ -51,6 +51,7 @@ public final class HostMessages {
    * @param silent the hosts that left without a goodbye, and may live on
    * @param drained whether it was drained since its start or the last rebalancing
    * @param readyFor for how long it has taken procs; absent from hosts of earlier releases
+   * @param clusterIds the clusters whose meshes it takes over, its own first; empty for any
    */
   public record HostState(
       String name,
@@ -67,7 +68,8 @@ public final class HostMessages {
       Boolean majority,
       List<String> silent,
       Optional<Boolean> drained,
-      @JsonProperty("ready-for-ms") Optional<Duration> readyFor) {
+      @JsonProperty("ready-for-ms") Optional<Duration> readyFor,
+      List<String> clusterIds) {
 
     public record Proc(
         String id,
@@ -103,6 +105,7 @@ public final class HostMessages {
       leftovers = Checks.orElse(leftovers, 0);
       majority = Checks.orElse(majority, true);
       silent = List.copyOf(Checks.orElse(silent, List.of()));
+      clusterIds = List.copyOf(Checks.orElse(clusterIds, List.of()));
     }
   }
 

@@ -10,7 +10,6 @@ import dev.vertxmesh.registry.Majority;
 import dev.vertxmesh.registry.Majority.Verdict;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
-import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.settings.MeshSettings;
@@ -25,7 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -73,26 +71,14 @@ public final class NodeQuorum implements Quorum, Shareable {
     String node = registry.membership().localNode();
     String machine = registry.membership().localHost();
     Duration timeout = settings.get(MeshSettings.QUORUM_TIMEOUT);
-    Callable<VoterFile> open = () -> new VoterFile(vertx, directory, host, node, machine, timeout);
-    return meshesOfVoters(machine)
+    return vertx
+        .executeBlocking(() -> new VoterFile(vertx, directory, host, node, machine, timeout), false)
         .compose(
-            meshes ->
-                vertx
-                    .executeBlocking(open, false)
-                    .map(file -> new Vote(file, meshes, settings, leases)))
-        .compose(
-            joining -> {
+            file -> {
+              Vote joining = new Vote(file, settings, leases);
               vote = Optional.of(joining);
               return joining.start();
             });
-  }
-
-  /** Hosts of an older version keep no voter list, and on one machine none is out of reach. */
-  private Future<List<MeshRecord>> meshesOfVoters(String machine) {
-    Future<List<MeshRecord>> none = Future.succeededFuture(List.of());
-    return HostLock.isLoopback(machine)
-        ? none
-        : majority.look().compose(hosts -> hosts.hasOlderHosts() ? none : registry.meshes().list());
   }
 
   /** Gives up the vote. The procs of this host must have exited. */
@@ -100,12 +86,38 @@ public final class NodeQuorum implements Quorum, Shareable {
     return vote.isPresent() ? vote.get().stop() : Future.succeededFuture();
   }
 
-  /** Declares an unreachable host dead; false if there is none with this name. */
-  public Future<Boolean> forget(String host) {
+  /**
+   * Declares an unreachable host dead, or all hosts of another cluster that has meshes in the
+   * registry; false if there is none with this name or id.
+   */
+  public Future<Boolean> forget(String name) {
     Optional<VotingQuorum> voting = voting();
-    return voting.isPresent()
-        ? voting.get().forget(host)
-        : majority.forget(host).onComplete(done -> notifyListeners());
+    if (voting.isEmpty()) {
+      return majority.forget(name).onComplete(done -> notifyListeners());
+    }
+    return voting
+        .get()
+        .forget(name)
+        .compose(
+            isHost ->
+                isHost
+                    ? Future.succeededFuture(true)
+                    : voting.get().forgetCluster(name, registry.meshes().cached()));
+  }
+
+  /** On one machine no cluster is out of reach, and the voter list does not survive a reboot. */
+  @Override
+  public List<String> clusterIds() {
+    return isLoopback() ? List.of() : rule().clusterIds();
+  }
+
+  private boolean isLoopback() {
+    return vote.filter(own -> own.isLoopback).isPresent();
+  }
+
+  @Override
+  public void onStoredMeshes(List<String> clusterIds) {
+    vote.ifPresent(own -> own.voting.onStoredMeshes(clusterIds));
   }
 
   @Override
@@ -167,9 +179,7 @@ public final class NodeQuorum implements Quorum, Shareable {
   @Override
   public boolean mayStillControl(String node) {
     // On one machine, a node that no voter list has named ran before the last reboot.
-    return rule().mayStillControl(node)
-        && (rule().fencesItself(node)
-            || vote.filter(own -> HostLock.isLoopback(own.self.machine())).isEmpty());
+    return rule().mayStillControl(node) && (rule().fencesItself(node) || !isLoopback());
   }
 
   @Override
@@ -212,30 +222,26 @@ public final class NodeQuorum implements Quorum, Shareable {
 
     private final VoterFile file;
     private final Voter self;
+    private final boolean isLoopback;
     private final Majority.Voter entry;
     private final VotingQuorum voting;
     private final Consumer<QuorumLease> leases;
     private final List<Registration> watches = new ArrayList<>();
     private volatile Duration upgradedAt = scheduler.now();
     private Future<?> looking = Future.succeededFuture();
-    private Verdict notified = new Verdict(true, List.of(), List.of());
+    private Verdict notified = majority.verdict();
 
-    Vote(VoterFile file, List<MeshRecord> meshes, Settings settings, Consumer<QuorumLease> leases) {
+    Vote(VoterFile file, Settings settings, Consumer<QuorumLease> leases) {
       this.file = file;
       this.self = file.host();
+      this.isLoopback = HostLock.isLoopback(self.machine());
       this.leases = leases;
       this.entry =
           Majority.Voter.current(
               self.name(), self.node(), registry.membership().localAddress(), self.startedAt());
       this.voting =
           new VotingQuorum(
-              self,
-              scheduler,
-              new EventBusClient(vertx),
-              NodeQuorum.this::hosts,
-              meshes,
-              file,
-              settings);
+              self, scheduler, new EventBusClient(vertx), NodeQuorum.this::hosts, file, settings);
     }
 
     Future<Void> start() {

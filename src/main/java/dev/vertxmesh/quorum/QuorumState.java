@@ -25,6 +25,8 @@ import java.util.stream.Stream;
  *       expired. So a host that is in no list has no quorum, and has fenced itself.
  *   <li>The first reachable voter adds new hosts and removes lost ones. Safety does not depend on
  *       there being only one such host.
+ *   <li>A host that changes to another cluster gets no quorum there until a majority of its old one
+ *       has followed, which is then absorbed, or until it has fenced itself.
  * </ol>
  */
 final class QuorumState {
@@ -37,6 +39,11 @@ final class QuorumState {
   private final Duration exitGrace;
   private final Map<String, Peer> peers = new LinkedHashMap<>();
   private final Set<String> unsynced = new LinkedHashSet<>();
+  private final List<String> toAbsorb = new ArrayList<>();
+
+  /** The clusters that this host has left, and that may still have a majority without it. */
+  private final List<Roster> abandoned = new ArrayList<>();
+
   private Optional<Roster> roster = Optional.empty();
   private String digest = "";
   private Set<String> members = Set.of();
@@ -104,6 +111,12 @@ final class QuorumState {
     roster.ifPresent(known -> adopt(known.with(node, liveness)));
   }
 
+  /** Declares these clusters ended, now or as soon as this host has a roster. */
+  void absorb(List<String> clusterIds) {
+    toAbsorb.addAll(clusterIds);
+    roster.ifPresent(this::adopt);
+  }
+
   void leave() {
     leaving = true;
     declare(self.node(), Liveness.STOPPED);
@@ -113,6 +126,8 @@ final class QuorumState {
     if (roster.filter(ours -> ours.founder().equals(theirs.founder())).isPresent()) {
       adopt(roster.get().merge(theirs));
     } else if (roster.isEmpty() || yields(roster.get(), theirs, theyHaveQuorum)) {
+      // A host that is cut off from its majority cannot know who the other voters are by now.
+      roster.filter(ours -> holds() || isAlone(ours)).ifPresent(abandoned::add);
       peers.clear();
       roster = Optional.empty();
       deadline = latest(deadline, now);
@@ -127,15 +142,21 @@ final class QuorumState {
    */
   private boolean yields(Roster ours, Roster theirs, boolean theyHaveQuorum) {
     if (theirs.isOlderThan(ours)) {
-      return theyHaveQuorum || !holds() || ours.newest().voters().size() == 1;
+      return isAlone(ours) || (holds() ? theyHaveQuorum : isFenced());
     }
-    return theyHaveQuorum
-        && theirs.newest().voters().size() > 1
-        && hasPassed(deadline.plus(timeout));
+    return theyHaveQuorum && theirs.newest().voters().size() > 1 && isFenced();
+  }
+
+  private boolean isFenced() {
+    return hasPassed(deadline.plus(timeout));
+  }
+
+  private boolean isAlone(Roster ours) {
+    return ours.listed().stream().map(Voter::seat).allMatch(self.seat()::equals);
   }
 
   private void adopt(Roster learned) {
-    Roster next = leaving ? learned : learned.with(self.node(), Liveness.ALIVE);
+    Roster next = withAbsorbed(leaving ? learned : learned.with(self.node(), Liveness.ALIVE));
     if (roster.filter(next::equals).isPresent()) {
       return;
     }
@@ -151,6 +172,18 @@ final class QuorumState {
                     && hasPassed(peers.get(node).fencedAt.plus(PEER_RETENTION)));
     roster = Optional.of(next);
     digest = next.digest();
+  }
+
+  private Roster withAbsorbed(Roster next) {
+    for (Roster old : List.copyOf(abandoned)) {
+      if (old.isMajority(Stream.concat(Stream.of(self), next.listed().stream()).toList())) {
+        abandoned.remove(old);
+        toAbsorb.addAll(old.clusterIds());
+      }
+    }
+    Roster result = next.absorb(toAbsorb);
+    toAbsorb.clear();
+    return result;
   }
 
   private void noteChanges(Roster previous, Roster next) {
@@ -221,7 +254,10 @@ final class QuorumState {
   /** Only counts the votes; returns since when a majority has voted. */
   Optional<Duration> confirm() {
     Optional<Duration> confirmed = roster.flatMap(this::confirmedAt);
-    if (isVoter(self.node())) {
+    if (isFenced()) {
+      abandoned.clear();
+    }
+    if (isVoter(self.node()) && abandoned.isEmpty()) {
       confirmed.ifPresent(this::extend);
     }
     return confirmed;

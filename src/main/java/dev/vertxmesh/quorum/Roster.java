@@ -22,11 +22,18 @@ import java.util.stream.Stream;
  * of them are in force; then the newest is settled and the others are dropped. Two hosts that
  * change the list concurrently therefore cannot end up with disjoint majorities.
  *
- * @param founder the node that wrote the first list; rosters of different founders do not merge
+ * @param founder the node that wrote the first list, and the id of the cluster; rosters of
+ *     different founders do not merge
  * @param lists the settled list, then the pending ones, oldest first
  * @param facts the latest one for each node, newest first
+ * @param absorbed the ids of the clusters that have ended, and whose meshes this one continues
  */
-public record Roster(String founder, Instant foundedAt, List<VoterList> lists, List<Fact> facts) {
+public record Roster(
+    String founder,
+    Instant foundedAt,
+    List<VoterList> lists,
+    List<Fact> facts,
+    List<String> absorbed) {
 
   /** How many facts are kept, besides those about listed voters. */
   private static final int RECENT_FACTS = 32;
@@ -66,11 +73,15 @@ public record Roster(String founder, Instant foundedAt, List<VoterList> lists, L
       throw new IllegalArgumentException("there is no voter list");
     }
     facts = relevant(Objects.requireNonNullElse(facts, List.of()), lists);
+    absorbed =
+        absorbed == null
+            ? List.of()
+            : absorbed.stream().filter(id -> !id.equals(founder)).distinct().sorted().toList();
   }
 
   static Roster foundedBy(Voter founder, List<Voter> voters) {
     VoterList first = new VoterList(1, founder.node(), voters);
-    return new Roster(founder.node(), founder.startedAt(), List.of(first), List.of());
+    return new Roster(founder.node(), founder.startedAt(), List.of(first), List.of(), List.of());
   }
 
   private static List<Fact> relevant(List<Fact> facts, List<VoterList> lists) {
@@ -82,6 +93,10 @@ public record Roster(String founder, Instant foundedAt, List<VoterList> lists, L
       }
     }
     return List.copyOf(kept);
+  }
+
+  List<String> clusterIds() {
+    return absorbed.isEmpty() ? List.of(founder) : concat(List.of(founder), absorbed);
   }
 
   VoterList settled() {
@@ -147,6 +162,7 @@ public record Roster(String founder, Instant foundedAt, List<VoterList> lists, L
     StringBuilder text = new StringBuilder(founder);
     lists.forEach(list -> text.append(" " + list.version() + " " + list.author()));
     facts.forEach(fact -> text.append(" " + fact.sequence() + " " + fact.node() + fact.liveness()));
+    absorbed.forEach(id -> text.append(" " + id));
     return UUID.nameUUIDFromBytes(text.toString().getBytes(StandardCharsets.UTF_8)).toString();
   }
 
@@ -156,16 +172,20 @@ public record Roster(String founder, Instant foundedAt, List<VoterList> lists, L
     all.addAll(other.lists);
     VoterList settled = Collections.max(List.of(settled(), other.settled()), VoterList.ORDER);
     return new Roster(
-        founder, foundedAt, List.copyOf(all.tailSet(settled)), concat(facts, other.facts));
+        founder,
+        foundedAt,
+        List.copyOf(all.tailSet(settled)),
+        concat(facts, other.facts),
+        concat(absorbed, other.absorbed));
   }
 
   Roster propose(String author, List<Voter> voters) {
     VoterList next = new VoterList(newest().version() + 1, author, voters);
-    return new Roster(founder, foundedAt, concat(lists, List.of(next)), facts);
+    return new Roster(founder, foundedAt, concat(lists, List.of(next)), facts, absorbed);
   }
 
   Roster settle() {
-    return new Roster(founder, foundedAt, List.of(newest()), facts);
+    return new Roster(founder, foundedAt, List.of(newest()), facts, absorbed);
   }
 
   Roster with(String node, Liveness liveness) {
@@ -173,7 +193,13 @@ public record Roster(String founder, Instant foundedAt, List<VoterList> lists, L
       return this;
     }
     Fact fact = new Fact(facts.isEmpty() ? 1 : facts.get(0).sequence() + 1, node, liveness);
-    return new Roster(founder, foundedAt, lists, concat(facts, List.of(fact)));
+    return new Roster(founder, foundedAt, lists, concat(facts, List.of(fact)), absorbed);
+  }
+
+  Roster absorb(List<String> clusterIds) {
+    return clusterIds.isEmpty()
+        ? this
+        : new Roster(founder, foundedAt, lists, facts, concat(absorbed, clusterIds));
   }
 
   private static <T> List<T> concat(List<T> first, List<T> second) {

@@ -49,7 +49,6 @@ public final class VotingQuorum implements Quorum {
   private final Supplier<List<String>> hosts;
   private final VoterStore store;
   private final Duration patience;
-  private final Optional<String> earlierCluster;
   private final QuorumState state;
   private final Endpoint endpoint;
   private final PeriodicTask ticks;
@@ -80,14 +79,12 @@ public final class VotingQuorum implements Quorum {
    *
    * @param scheduler its clock must keep running while the machine is suspended
    * @param hosts the nodes that share a registry with this one, and may be hosts
-   * @param meshes what hosts with a voter list have left in that registry
    */
   public VotingQuorum(
       Voter self,
       Scheduler scheduler,
       Transport transport,
       Supplier<List<String>> hosts,
-      List<MeshRecord> meshes,
       VoterStore store,
       Settings settings) {
     this.self = self;
@@ -96,13 +93,10 @@ public final class VotingQuorum implements Quorum {
     this.hosts = hosts;
     this.store = store;
     this.patience = self.timeout().dividedBy(3);
-    this.earlierCluster = earlierCluster(store, meshes, settings);
     this.state =
         new QuorumState(
             self,
-            Math.max(
-                settings.get(MeshSettings.QUORUM_INITIAL_HOSTS),
-                earlierCluster.isPresent() ? 2 : 1),
+            Math.max(settings.get(MeshSettings.QUORUM_INITIAL_HOSTS), store.isDamaged() ? 2 : 1),
             settings.get(MeshSettings.LIFELINE_CLOSE_GRACE).plus(KILL_TIME),
             scheduler.now());
     this.endpoint =
@@ -111,25 +105,6 @@ public final class VotingQuorum implements Quorum {
             .on(Action.CONFIRM_QUORUM, Heartbeat.class, this::onRequest);
     Duration interval = Voter.heartbeatInterval(self.timeout());
     this.ticks = new PeriodicTask(scheduler, () -> interval, (due, now) -> tick());
-  }
-
-  /** Evidence of a cluster that may be running out of reach; one host alone then founds none. */
-  private static Optional<String> earlierCluster(
-      VoterStore store, List<MeshRecord> meshes, Settings settings) {
-    if (store.isDamaged()) {
-      return Optional.of(VoterFile.NAME + " is damaged");
-    }
-    if (settings.source(MeshSettings.QUORUM_INITIAL_HOSTS).equals(Settings.DEFAULT)
-        && meshes.stream().anyMatch(VotingQuorum::canFailOver)) {
-      return Optional.of(
-          "their meshes are in the registry; if they are all down, restart this host with %s=1"
-              .formatted(MeshSettings.QUORUM_INITIAL_HOSTS.name()));
-    }
-    return Optional.empty();
-  }
-
-  private static boolean canFailOver(MeshRecord mesh) {
-    return mesh.takeovers().isPresent() && mesh.isRunning();
   }
 
   /** Starts voting. Completes once this host has quorum, or has waited briefly for it in vain. */
@@ -192,6 +167,36 @@ public final class VotingQuorum implements Quorum {
         .ifPresent(nodes::add);
     nodes.forEach(node -> declare(node, Liveness.FORGOTTEN));
     return whenStored(() -> !nodes.isEmpty());
+  }
+
+  /** Declares the hosts of another cluster dead; false if none of {@code meshes} belongs to it. */
+  public synchronized Future<Boolean> forgetCluster(String id, List<MeshRecord> meshes) {
+    List<MeshRecord> its =
+        meshes.stream()
+            .filter(
+                mesh -> mesh.clusterId().equals(Optional.of(id)) && mesh.isForeignTo(clusterIds()))
+            .toList();
+    if (its.isEmpty()) {
+      return Future.succeededFuture(false);
+    }
+    its.stream()
+        .map(MeshRecord::node)
+        .filter(node -> !state().isMember(node))
+        .forEach(node -> state.declare(node, Liveness.FORGOTTEN));
+    absorb(List.of(id));
+    return whenStored(() -> true);
+  }
+
+  @Override
+  public void onStoredMeshes(List<String> clusterIds) {
+    if (store.restored().isEmpty() && !store.isDamaged()) {
+      scheduler.execute(() -> absorb(clusterIds));
+    }
+  }
+
+  private synchronized void absorb(List<String> clusterIds) {
+    state().absorb(clusterIds);
+    advance();
   }
 
   synchronized void declare(String node, Liveness liveness) {
@@ -397,8 +402,8 @@ public final class VotingQuorum implements Quorum {
     return new QuorumLease(
         state.deadline(),
         known.stream()
-            .filter(VotingQuorum::canFailOver)
-            .filter(mesh -> suspects.contains(mesh.node()))
+            .filter(mesh -> mesh.takeovers().isPresent() && mesh.isRunning())
+            .filter(mesh -> suspects.contains(mesh.node()) && !mesh.isForeignTo(clusterIds()))
             .map(MeshRecord::name)
             .toList());
   }
@@ -415,6 +420,11 @@ public final class VotingQuorum implements Quorum {
   @Override
   public synchronized List<String> unsyncedNodes() {
     return state().unsynced();
+  }
+
+  @Override
+  public synchronized List<String> clusterIds() {
+    return state.roster().map(Roster::clusterIds).orElse(List.of());
   }
 
   @Override
@@ -439,7 +449,10 @@ public final class VotingQuorum implements Quorum {
     List<String> missing = unreachableHosts();
     if (state.roster().isEmpty()) {
       return "this host has no voter list, and waits for other hosts (%s)"
-          .formatted(earlierCluster.orElse(MeshSettings.QUORUM_INITIAL_HOSTS.name()));
+          .formatted(
+              store.isDamaged()
+                  ? VoterFile.NAME + " is damaged"
+                  : MeshSettings.QUORUM_INITIAL_HOSTS);
     }
     if (missing.isEmpty()) {
       return state.holds() ? "" : "the other hosts have not confirmed this one yet";

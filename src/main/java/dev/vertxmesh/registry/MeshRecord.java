@@ -26,6 +26,7 @@ import java.util.Optional;
  * @param startedAt when it was spawned, by its controller's clock
  * @param takeovers how often its controller has failed over; absent if it cannot fail over
  * @param keyMapping how keys select ranks; modulo if absent
+ * @param clusterId the cluster whose quorum its controller follows; if absent, any may take over
  */
 public record MeshRecord(
     String name,
@@ -41,7 +42,8 @@ public record MeshRecord(
     String status,
     Instant startedAt,
     Optional<Long> takeovers,
-    Optional<KeyMapping> keyMapping) {
+    Optional<KeyMapping> keyMapping,
+    Optional<String> clusterId) {
 
   public MeshRecord {
     NameRules.require("name", name);
@@ -56,9 +58,10 @@ public record MeshRecord(
     members = members == null ? List.of() : List.copyOf(members);
     takeovers = Objects.requireNonNullElse(takeovers, Optional.empty());
     keyMapping = Objects.requireNonNullElse(keyMapping, Optional.empty());
+    clusterId = Objects.requireNonNullElse(clusterId, Optional.empty());
   }
 
-  /** A record with the default key mapping. */
+  /** A record with the default key mapping and no cluster id. */
   public MeshRecord(
       String name,
       MeshKind kind,
@@ -87,6 +90,7 @@ public record MeshRecord(
         status,
         startedAt,
         takeovers,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -133,6 +137,11 @@ public record MeshRecord(
   /** Whether the mesh has started, and is neither stopping nor terminated. */
   public boolean isRunning() {
     return status.equals("running");
+  }
+
+  /** Whether it belongs to another cluster than the one with these {@link Quorum#clusterIds}. */
+  public boolean isForeignTo(List<String> clusterIds) {
+    return clusterId.filter(id -> Quorum.isForeign(id, clusterIds)).isPresent();
   }
 
   public Term term() {

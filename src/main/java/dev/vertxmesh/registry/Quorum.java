@@ -39,6 +39,25 @@ public interface Quorum {
     return List.of();
   }
 
+  /**
+   * The id of this node's cluster, then those of the clusters that it has absorbed. The quorum says
+   * nothing about the meshes of any other. Empty if this node does not tell clusters apart.
+   */
+  default List<String> clusterIds() {
+    return List.of();
+  }
+
+  /** Whether {@code id} names another cluster than the one with these {@link #clusterIds}. */
+  static boolean isForeign(String id, List<String> clusterIds) {
+    return !clusterIds.isEmpty() && !clusterIds.contains(id);
+  }
+
+  /**
+   * Reports the clusters of the meshes that were on this host's disk at its start. Without a voter
+   * list beside them they are a restored backup, and this cluster absorbs those clusters.
+   */
+  default void onStoredMeshes(List<String> clusterIds) {}
+
   /** Whether there is proof that the host on {@code node} and all its procs have exited. */
   boolean isDead(String node);
 

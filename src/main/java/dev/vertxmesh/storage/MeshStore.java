@@ -93,6 +93,7 @@ public final class MeshStore extends VerticleBase implements ControllerStore {
         () ->
             replica
                 .load()
+                .onSuccess(loaded -> quorum.onStoredMeshes(replica.clusterIds()))
                 .compose(loaded -> replica.saveAll())
                 .compose(saved -> endpoint.open())
                 .compose(open -> follow()));

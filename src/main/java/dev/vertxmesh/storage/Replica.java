@@ -3,6 +3,7 @@ package dev.vertxmesh.storage;
 import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.registry.ControllerRecord;
+import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.storage.StoredMesh.Revision;
 import io.vertx.core.Future;
@@ -60,6 +61,12 @@ final class Replica {
 
   List<StoredMesh> all() {
     return List.copyOf(meshes.values());
+  }
+
+  List<String> clusterIds() {
+    return all().stream()
+        .flatMap(mesh -> mesh.listing().flatMap(MeshRecord::clusterId).stream())
+        .toList();
   }
 
   Revision revision(String name) {

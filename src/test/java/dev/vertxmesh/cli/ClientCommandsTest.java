@@ -77,6 +77,15 @@ final class ClientCommandsTest {
   }
 
   @Test
+  @DisplayName("hosts says how to release the meshes of another cluster")
+  void otherCluster() {
+    JsonObject cluster =
+        new JsonObject(api.answered("cluster")).put("other-clusters", List.of("0b9d7c52"));
+    assertThat(api.answer("cluster", cluster.encode()).run("hosts")).isZero();
+    assertThat(api.stderr()).contains("belong to another cluster", "mesh hosts forget 0b9d7c52`");
+  }
+
+  @Test
   @DisplayName("--json prints JSON alone")
   void json() {
     assertThat(api.run("meshes", "--json")).isZero();

@@ -70,6 +70,7 @@ class PollerTest implements Poller.Listener {
             Optional.empty(),
             new Term(7, 0),
             false,
+            new MeshQuorum(new VertxNode(mesh.vertx()).quorum()),
             AgentMetrics.ControllerMetrics.NONE);
     Poller.PollRequest question =
         new Poller.PollRequest(

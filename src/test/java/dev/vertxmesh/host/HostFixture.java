@@ -362,6 +362,11 @@ final class HostFixture implements AutoCloseable {
     }
 
     @Override
+    List<String> clusterIds() {
+      return List.of();
+    }
+
+    @Override
     List<String> unreachableHosts() {
       return List.of();
     }

@@ -121,7 +121,8 @@ public final class SimulatedHostAgent {
         host.quorum().holds(),
         host.quorum().unreachableHosts(),
         Optional.of(requests.isDrained()),
-        Optional.of(requests.readyFor()));
+        Optional.of(requests.readyFor()),
+        host.quorum().clusterIds());
   }
 
   /** Migrates or stops all procs, and reports that the host has stopped. */

@@ -15,6 +15,7 @@ import dev.vertxmesh.protocol.ControllerMessages.EventPage;
 import dev.vertxmesh.protocol.ControllerMessages.EventsQuery;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.HostMessages.HostState;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.registry.MeshRecord;
@@ -26,6 +27,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -80,6 +82,33 @@ class ClusterTest {
       assertThatThrownBy(() -> await(cluster.events("other", Optional.empty(), 1)))
           .hasMessageContaining("mesh 'other' has ended");
     }
+  }
+
+  @Test
+  @DisplayName("the summary names the other clusters that have meshes in the registry")
+  void otherClusters() {
+    JsonObject json =
+        new JsonObject()
+            .put("name", "alpha")
+            .put("node", "n")
+            .put("pid", 1)
+            .put("machine", "box")
+            .put("started-at", Instant.EPOCH.toString())
+            .put("stopping", false)
+            .put("max-procs", 1);
+    HostState older = Json.readNews(HostState.class, json);
+    HostState host =
+        Json.readNews(HostState.class, json.put("cluster-ids", List.of("own", "absorbed")));
+    List<MeshRecord> meshes =
+        Stream.of("own", "absorbed", "other", "other")
+            .map(
+                id ->
+                    Json.readNews(MeshRecord.class, Json.toJson(record("n")).put("cluster-id", id)))
+            .toList();
+
+    assertThat(Cluster.silence(host, meshes).getJsonArray("other-clusters"))
+        .containsExactly("other");
+    assertThat(Cluster.silence(older, meshes).fieldNames()).containsOnly("majority", "silent");
   }
 
   private static MeshRecord record(String node) {

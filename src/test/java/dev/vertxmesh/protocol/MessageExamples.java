@@ -422,7 +422,8 @@ public final class MessageExamples {
         true,
         List.of("gamma"),
         Optional.of(false),
-        Optional.of(Duration.ofMinutes(5)));
+        Optional.of(Duration.ofMinutes(5)),
+        List.of("0b9d7c52-83e1-4c7a-b6f4-5a0e2d91c3f8"));
   }
 
   private static ProcBootstrap procBootstrap() {

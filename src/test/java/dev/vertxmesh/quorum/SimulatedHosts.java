@@ -158,7 +158,7 @@ final class SimulatedHosts {
       String seat = restored().map(stored -> stored.host().seat()).orElse(node);
       Voter self =
           new Voter(seat, name, node, name, "", TIMEOUT.toMillis(), Instant.ofEpochMilli(now));
-      quorum = new VotingQuorum(self, this, this, () -> members, List.of(), this, settings);
+      quorum = new VotingQuorum(self, this, this, () -> members, this, settings);
       quorum.onExtended(this::onExtended);
       quorum.watch(this::checkFenced);
       watchMembers();

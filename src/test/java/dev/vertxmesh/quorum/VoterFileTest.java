@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.vertxmesh.quorum.VoterStore.Stored;
 import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,7 +50,7 @@ class VoterFileTest {
   }
 
   @Test
-  @DisplayName("format 1 is read and written unchanged, and the host keeps its seat")
+  @DisplayName("format 1 is read without its optional field and written with it; the seat is kept")
   void formatOne() throws IOException {
     Path path = write("alpha", Files.readString(GOLDEN));
     VoterFile file = open("alpha", MACHINE);
@@ -58,8 +59,21 @@ class VoterFileTest {
     assertThat(stored.roster().isExcused("node-2")).isTrue();
     Files.delete(path);
     file.save(stored).await();
-    assertThat(new JsonObject(Files.readString(path)))
-        .isEqualTo(new JsonObject(Files.readString(GOLDEN)));
+    JsonObject expected = new JsonObject(Files.readString(GOLDEN));
+    expected.getJsonObject("roster").put("absorbed", new JsonArray());
+    assertThat(new JsonObject(Files.readString(path))).isEqualTo(expected);
+  }
+
+  @Test
+  @DisplayName("the clusters that were absorbed survive a restart")
+  void absorbed() throws IOException {
+    write("alpha", Files.readString(GOLDEN));
+    VoterFile file = open("alpha", MACHINE);
+    Roster roster = file.restored().orElseThrow().roster();
+    file.save(new Stored(file.host(), roster.absorb(List.of("other", roster.founder())))).await();
+    file.close().await();
+    assertThat(open("alpha", MACHINE).restored().orElseThrow().roster().clusterIds())
+        .containsExactly(roster.founder(), "other");
   }
 
   @Test

@@ -17,6 +17,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -115,24 +116,18 @@ final class LanCluster implements AutoCloseable {
     hosts.set(index, startHost(index).awaitUp());
   }
 
-  /** Kills a host, and starts it with an empty state directory and {@code more} settings. */
-  TestJvm restartWithoutDisk(int index, Map<String, String> more) {
-    String address = lan.machine(index).address() + ":" + PORT;
-    RealCluster.eventually(
-        () -> assertThat(registry().membership().dataAddresses()).contains(address));
-    host(index).kill();
-    RealCluster.eventually(
-        () -> assertThat(registry().membership().dataAddresses()).doesNotContain(address));
-    settings.putAll(more);
-    settings.put("mesh.host.state-directory", directory.resolve("" + UUID.randomUUID()).toString());
-    restart(index);
-    return host(index);
+  /** Deletes the voter list of a host that has exited. */
+  void deleteVoters(int index) {
+    String host = "host-" + index;
+    Path state = directory.resolve(Path.of(host, "state", settings.get("mesh.cluster.name"), host));
+    try {
+      Files.delete(state.resolve("voters.json"));
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
   }
 
-  /**
-   * Joins an application that holds a copy of the registry. Hosts that start later join it at once,
-   * rather than by a merge. The caller closes it.
-   */
+  /** Joins an application that holds a copy of the registry. The caller closes it. */
   Vertx joinWithData() {
     Vertx application =
         await(
@@ -146,7 +141,6 @@ final class LanCluster implements AutoCloseable {
                     .ephemeralPort()));
     PartitionService partitions = Registry.hazelcast(application).getPartitionService();
     RealCluster.eventually(() -> assertThat(partitions.isClusterSafe()).isTrue());
-    settings.put("mesh.cluster.members", Registry.of(application).membership().localAddress());
     return application;
   }
 

@@ -13,21 +13,18 @@ import dev.vertxmesh.ProcSpec;
 import dev.vertxmesh.model.MeshEvent.Kind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
-import dev.vertxmesh.node.ClusteredVertx;
 import dev.vertxmesh.real.RealActors.Diarist;
 import dev.vertxmesh.real.RealActors.Obedient;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.Registry;
-import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -48,7 +45,6 @@ class PartitionIT {
   private static final Duration LONG_LEASE = Duration.ofSeconds(20);
 
   private static final Duration AT_ONCE = Duration.ofSeconds(3);
-  private static final String INITIAL_HOSTS = "mesh.quorum.initial-hosts";
 
   @TempDir private static Path directory;
 
@@ -226,32 +222,6 @@ class PartitionIT {
       assertThat(await(mesh.list()))
           .map(MeshRecord::name)
           .containsExactlyInAnyOrder("kept", "its-proc");
-    }
-  }
-
-  @Test
-  @DisplayName("a host without its disk that finds meshes at its start waits, unless told not to")
-  void emptyDiskBesideAnApplication() {
-    try (LanCluster cluster = LanCluster.start(1, directory)) {
-      Vertx application = cluster.joinWithData();
-      try {
-        JsonObject procs = new JsonObject().put("mesh", "huts").put("kind", "procs");
-        RealCluster.spawnAt(application, "host-0", procs);
-
-        TestJvm waiting = cluster.restartWithoutDisk(0, Map.of());
-        RealCluster.eventually(
-            () ->
-                assertThat(waiting.text()).contains("starts without quorum", INITIAL_HOSTS + "=1"));
-
-        cluster.restartWithoutDisk(0, Map.of(INITIAL_HOSTS, "1"));
-        RealCluster.eventually(
-            () ->
-                assertThat(await(Registry.of(application).meshes().get("huts")))
-                    .flatMap(MeshRecord::takeovers)
-                    .hasValue(1L));
-      } finally {
-        await(ClusteredVertx.leave(application, RealCluster.GENEROUS));
-      }
     }
   }
 

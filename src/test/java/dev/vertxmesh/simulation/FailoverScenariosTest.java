@@ -225,24 +225,6 @@ class FailoverScenariosTest extends Scenario {
     poolConvergesOn(1, V2);
   }
 
-  @Test
-  void hostWithAnEmptyDiskDoesNotResumeMeshesThatItCopiedInAPartition() {
-    deploySingleton(true);
-    Machine empty = world.machine("d");
-    faults.partition(List.of(world.machine("c"), empty), Block.DROP, ofMinutes(5));
-    world.run(ofSeconds(40));
-
-    Host copy = world.launch(empty.name);
-    faults.crash(world.host("c"));
-    world.run(ofMinutes(4));
-
-    assertThat(hostsOf(SHOP)).containsExactly("a");
-    assertThat(copy.quorum().reason()).contains("mesh.quorum.initial-hosts=1");
-    world.run(faults.remaining());
-    poolConvergesOn(1, V1);
-    assertThat(copy.quorum().holds()).isTrue();
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"d", "e", "f", "g"})
   void hostThatJoinsDuringAFailoverDoesNotDelayIt(String name) {

@@ -99,6 +99,12 @@ final class Faults {
     healAfter(time);
   }
 
+  /** Lets these machines reach each other again. */
+  void connect(List<Machine> machines) {
+    world.history.step("connect " + machines);
+    machines.forEach(from -> machines.forEach(to -> network.open(from, to)));
+  }
+
   /** Drops what {@code machine} sends, or else what it would receive. */
   void partitionOneWay(Machine machine, boolean outgoing, Duration time) {
     isolate("drop packets " + (outgoing ? "from " : "to ") + machine, time);

@@ -56,21 +56,15 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
     Duration timeout = settings.get(MeshSettings.QUORUM_TIMEOUT);
     Voter voter = new Voter(seat, name, node, name, "", timeout.toMillis(), now);
     Scheduler heartbeats = new QuorumScheduler(world, jvm, Voter.heartbeatInterval(timeout));
-    world.cluster.join(member);
     this.quorum =
         new VotingQuorum(
-            voter,
-            heartbeats,
-            transport(0),
-            member::nodes,
-            member.side.meshes.list(),
-            machine.voterStore(jvm),
-            settings);
+            voter, heartbeats, transport(0), member::nodes, machine.voterStore(jvm), settings);
     this.agent = new SimulatedHostAgent(this, record, settings);
     this.controllers = new SimulatedControllers(this, settings);
   }
 
   void start() {
+    world.cluster.join(member);
     member.side.hosts.removeIf(earlier -> earlier.name().equals(machine.name));
     member.side.hosts.put(record);
     quorum.onExtended(() -> agent.onLease(quorum.lease(this::meshesThatMayFailOver)));
@@ -151,6 +145,21 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
   /** Declares the unreachable hosts with this name dead, as an operator would. */
   void forget(String name) {
     jvm.execute(() -> quorum.forget(name));
+  }
+
+  /** The other clusters that have meshes in the registry of this host. */
+  List<String> foreignClusters() {
+    return member.side.meshes.list().stream()
+        .filter(mesh -> mesh.isForeignTo(quorum.clusterIds()))
+        .flatMap(mesh -> mesh.clusterId().stream())
+        .distinct()
+        .toList();
+  }
+
+  /** Declares all hosts of those clusters dead, as an operator would. */
+  void forgetForeignClusters() {
+    jvm.execute(
+        () -> foreignClusters().forEach(id -> quorum.forgetCluster(id, member.side.meshes.list())));
   }
 
   @Override

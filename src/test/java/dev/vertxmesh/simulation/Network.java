@@ -54,6 +54,10 @@ final class Network {
     blocks.put(new Link(from, to), block);
   }
 
+  void open(Machine from, Machine to) {
+    blocks.remove(new Link(from, to));
+  }
+
   void heal() {
     blocks.clear();
   }

@@ -36,7 +36,7 @@ final class RandomFaults {
   void injectSevere() {
     Machine machine = timeline.pick(world.machines());
     Duration time = duration();
-    switch (timeline.random.nextInt(13)) {
+    switch (timeline.random.nextInt(15)) {
       case 0, 1 -> remove(faults::crash);
       case 2, 3 -> remove(faults::powerOff);
       case 4 -> any(world.hostsUp(), host -> faults.freezeMachine(host, time));
@@ -46,8 +46,25 @@ final class RandomFaults {
       case 8 -> faults.partitionOneWay(machine, timeline.chance(0.5), time);
       case 9 -> faults.cutLink(machine, timeline.pick(faults.others(machine)), time);
       case 10, 11 -> faults.addNoise(new Network.Noise(rate(), rate(), rate()), time);
+      case 12 -> faults.partition(someMachines(), timeline.pick(List.of(Block.values())), time);
+      case 13 -> startHostsInAPartition(time.plusSeconds(30));
       default -> faults.failRegistryCalls(timeline.pick(List.of(0.1, 0.5)), time);
     }
+  }
+
+  private List<Machine> someMachines() {
+    return world.machines().stream().filter(any -> timeline.chance(0.4)).toList();
+  }
+
+  /** Hosts with empty disks form a cluster, which the machines on their side may merge with. */
+  private void startHostsInAPartition(Duration time) {
+    List<String> spares = spares().limit(timeline.random.nextInt(1, 3)).toList();
+    List<Machine> empty = spares.stream().map(world::machine).toList();
+    List<Machine> side = Stream.concat(empty.stream(), someMachines().stream()).toList();
+    faults.partition(empty, Block.DROP, time);
+    spares.forEach(world::launch);
+    faults.partition(side, Block.DROP, time);
+    timeline.after(timeline.between(1_000, 25_000), () -> faults.connect(side));
   }
 
   /** Most faults end before a failover, and a few outlast every lease. */
@@ -92,10 +109,11 @@ final class RandomFaults {
   }
 
   private void startHost() {
-    SPARE_HOSTS.stream()
-        .filter(name -> world.host(name) == null)
-        .findFirst()
-        .ifPresent(world::launch);
+    spares().findFirst().ifPresent(world::launch);
+  }
+
+  private Stream<String> spares() {
+    return SPARE_HOSTS.stream().filter(name -> world.host(name) == null);
   }
 
   /** Starts {@code host} again, with or without its disk, if it has exited. */

@@ -71,8 +71,16 @@ final class RandomRun {
       world.hosts().forEach(host -> world.machines().forEach(lost -> host.forget(lost.name)));
       world.await("a quorum", this::hasQuorum);
     }
+    if (!timeline.runUntil(this::isOneCluster, QUORUM_PATIENCE)) {
+      world.history.step("forget the lost clusters");
+      world.hosts().forEach(Host::forgetForeignClusters);
+    }
     world.history.step("the faults have ceased");
     world.becomeReliable();
+  }
+
+  private boolean isOneCluster() {
+    return world.hosts().stream().allMatch(host -> host.foreignClusters().isEmpty());
   }
 
   private boolean hasQuorum() {

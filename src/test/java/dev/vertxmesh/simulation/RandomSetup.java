@@ -2,7 +2,10 @@ package dev.vertxmesh.simulation;
 
 import java.util.List;
 
-/** Starts three hosts, a proc mesh and one or two actor meshes, with random properties. */
+/**
+ * Starts three hosts, perhaps an application, a proc mesh and one or two actor meshes, with random
+ * properties.
+ */
 final class RandomSetup {
 
   private static final List<String> HOSTS = List.of("a", "b", "c");
@@ -20,6 +23,9 @@ final class RandomSetup {
   void apply() {
     HOSTS.forEach(name -> limit(world.machine(name)));
     HOSTS.forEach(world::start);
+    if (timeline.chance(0.25)) {
+      world.startApplication();
+    }
     boolean allStartFirst = timeline.chance(0.2);
     spawn(allStartFirst && timeline.chance(0.5) ? pool().startFirst() : pool());
     spawn(actors("shop", allStartFirst || timeline.chance(0.15)));

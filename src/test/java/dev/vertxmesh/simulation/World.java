@@ -117,6 +117,14 @@ final class World {
     }
   }
 
+  /** Starts an application that holds a copy of the registry, and has no vote. */
+  Machine startApplication() {
+    Machine machine = machine("application");
+    history.step("start an application");
+    cluster.join(new Member(machine.name, machine, new Jvm(timeline, machine.name)));
+    return machine;
+  }
+
   /** Promises that from now on no host crashes, freezes or loses messages. */
   void becomeReliable() {
     reliable = true;

@@ -1,0 +1,142 @@
+package dev.vertxmesh.simulation;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.simulation.Network.Block;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Hosts with empty disks form a cluster of their own, and meet the records of another. */
+class SeparateClustersTest extends Scenario {
+
+  private static final Duration PARTITION = ofMinutes(6);
+
+  private List<Machine> machines(String... names) {
+    return Stream.of(names).map(world::machine).toList();
+  }
+
+  private void deploySingleton(String controllers) {
+    world.spawn(controllers, Spec.pool(1).fastFailover());
+    world.spawn(controllers, Spec.actors(SHOP));
+    world.run(ofSeconds(30));
+  }
+
+  /** Starts these hosts in isolation, and later puts {@code visitor} on their side. */
+  private void mergeWithNewCluster(Machine visitor, String... hosts) {
+    List<Machine> empty = machines(hosts);
+    List<Machine> side = Stream.concat(empty.stream(), Stream.of(visitor)).toList();
+    faults.partition(empty, Block.DROP, PARTITION);
+    world.start(hosts);
+    faults.partition(side, Block.DROP, PARTITION);
+    world.run(ofSeconds(25));
+    faults.connect(side);
+    world.run(ofMinutes(4));
+  }
+
+  private void assertRunsOnceUntilHealed(String newHost) {
+    assertThat(world.host(newHost).quorum().holds()).isTrue();
+    assertThat(world.host(newHost).foreignClusters()).hasSize(1);
+    assertThat(hostsOf(SHOP)).singleElement().isIn("a", "b", "c");
+    world.run(faults.remaining());
+    poolConvergesOn(1, V1);
+    assertThat(world.hosts()).allMatch(host -> host.foreignClusters().isEmpty());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"d", "d e"})
+  void newClusterResumesNothingFromAnApplication(String hosts) {
+    world.start("a", "b", "c");
+    Machine application = world.startApplication();
+    deploySingleton("a");
+
+    mergeWithNewCluster(application, hosts.split(" "));
+
+    assertRunsOnceUntilHealed("d");
+  }
+
+  @Test
+  void newClusterResumesNothingFromAnExitingHost() {
+    world.start("a", "b", "c");
+    deploySingleton("a");
+    faults.partition(machines("c", "d"), Block.DROP, PARTITION);
+    world.run(ofSeconds(40));
+
+    world.launch("d");
+    faults.crash(world.host("c"));
+    world.run(ofMinutes(4));
+
+    assertRunsOnceUntilHealed("d");
+  }
+
+  @Test
+  void controllerThatJoinsANewClusterAloneStartsNothing() {
+    world.start("a", "b", "c");
+    deploySingleton("a");
+
+    mergeWithNewCluster(world.machine("a"), "d", "e");
+
+    assertThat(world.host("a").quorum().holds()).isTrue();
+    assertRunsOnceUntilHealed("d");
+  }
+
+  @Test
+  void hostThatJoinsAsItsMajorityIsCutOffIsFenced() {
+    world.start("a", "b", "c");
+    faults.partition(machines("d", "e", "f"), Block.DROP, ofMinutes(1));
+    world.start("d", "e", "f");
+    deploySingleton("d");
+    assertThat(hostsOf(SHOP)).containsExactly("d");
+    world.await("the merge", () -> !world.cluster.isSplit());
+
+    faults.partition(machines("e", "f"), Block.DROP, PARTITION);
+    world.run(ofMinutes(4));
+
+    assertThat(world.host("a").quorum().voters()).contains(world.host("d").member.localNode());
+    assertThat(hostsOf(SHOP)).singleElement().isIn("e", "f");
+    world.run(faults.remaining());
+    poolConvergesOn(1, V1);
+  }
+
+  @Test
+  void meshesResumeOnceTheirClusterIsForgotten() {
+    world.start("a");
+    world.startApplication();
+    deploySingleton("a");
+    Instance first = instance(SHOP, 0);
+    faults.powerOff(world.host("a"));
+    world.run(ofSeconds(30));
+    world.start("b");
+    world.run(ofMinutes(4));
+    assertThat(running(SHOP)).isEmpty();
+
+    world.host("b").forgetForeignClusters();
+    world.run(ofSeconds(5));
+
+    assertThat(hostsOf(SHOP)).containsExactly("b");
+    poolConvergesOn(1, V1);
+    assertThat(instance(SHOP, 0).token).isGreaterThan(first.token);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"d", "d e"})
+  void meshesOfAClusterThatJoinsAsAWholeStillFailOver(String hosts) {
+    world.start("a", "b", "c");
+    faults.partition(machines(hosts.split(" ")), Block.DROP, ofMinutes(1));
+    world.start(hosts.split(" "));
+    deploySingleton("d");
+    world.run(faults.remaining().plusSeconds(30));
+    assertThat(hostsOf(SHOP)).containsExactly("d");
+
+    faults.powerOff(world.host("d"));
+    world.run(ofSeconds(30));
+
+    assertThat(hostsOf(SHOP)).singleElement().isNotEqualTo("d");
+    poolConvergesOn(1, V1);
+  }
+}
