@@ -73,6 +73,10 @@
       <!-- A pod has its own address, so its host takes the first port. Procs are no members; one that becomes a member takes any free port. -->
       <port auto-increment="true" port-count="20">5701</port>
       <reuse-address>true</reuse-address>
+      <!-- Without a limit, no cluster forms while the packets to one listed member are dropped. -->
+      <socket-options>
+        <connect-timeout-seconds>2</connect-timeout-seconds>
+      </socket-options>
       <!-- The pod has one address, which Hazelcast picks. Pods with several networks: enable, and name the right one. -->
       <interfaces enabled="false">
         <interface>10.*.*.*</interface>

@@ -72,6 +72,10 @@
       <!-- Several hosts on one machine take 5701, 5702 and so on, up to 5720. -->
       <port auto-increment="true" port-count="20">5701</port>
       <reuse-address>true</reuse-address>
+      <!-- Without a limit, no cluster forms while the packets to one listed member are dropped. -->
+      <socket-options>
+        <connect-timeout-seconds>2</connect-timeout-seconds>
+      </socket-options>
       <!-- EDIT: the network whose interface is used, by Hazelcast and by the event bus. A machine that has no address in
            it does not start. -->
       <interfaces enabled="true">

@@ -45,6 +45,9 @@ final class HazelcastConfigs {
   /** Applications may have clusters that look for each other after minutes only. */
   private static final Duration LONGEST_SEARCH = Duration.ofSeconds(50);
 
+  /** Allows for one lost packet. */
+  private static final int CONNECT_TIMEOUT_SECONDS = 2;
+
   private HazelcastConfigs() {}
 
   static Config load(ClusterOptions options) {
@@ -64,6 +67,7 @@ final class HazelcastConfigs {
     NetworkConfig network = config.getNetworkConfig();
     Optional<ServerSocketEndpointConfig> endpoint = membersEndpoint(config);
     endpoint.ifPresent(members -> describe(members, config));
+    limitConnectTime(config);
     options.members.ifPresent(members -> join(network.getJoin(), members));
     if (config.isLiteMember()) {
       awaitBusyHosts(network.getJoin().getTcpIpConfig(), options.joinDeadline);
@@ -77,6 +81,22 @@ final class HazelcastConfigs {
         ClusterProperty.MAX_JOIN_SECONDS.getName(),
         String.valueOf(Math.max(1, options.joinDeadline.toSeconds())));
     return config;
+  }
+
+  /**
+   * Hazelcast forms a cluster only once every listed member has answered or failed to connect, and
+   * by default waits for minutes where packets are dropped.
+   */
+  private static void limitConnectTime(Config config) {
+    membersEndpoint(config)
+        .filter(members -> members.getSocketConnectTimeoutSeconds() == 0)
+        .ifPresent(members -> members.setSocketConnectTimeoutSeconds(CONNECT_TIMEOUT_SECONDS));
+    if (new HazelcastProperties(config).getSeconds(ClusterProperty.SOCKET_CONNECT_TIMEOUT_SECONDS)
+        == 0) {
+      config.setProperty(
+          ClusterProperty.SOCKET_CONNECT_TIMEOUT_SECONDS.getName(),
+          String.valueOf(CONNECT_TIMEOUT_SECONDS));
+    }
   }
 
   /** What a configuration with an endpoint for members alone listens on; empty for others. */

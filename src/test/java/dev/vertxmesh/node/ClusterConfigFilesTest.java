@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.hazelcast.config.Config;
+import com.hazelcast.config.EndpointConfig;
 import com.hazelcast.config.JavaSerializationFilterConfig;
 import com.hazelcast.config.JoinConfig;
 import com.hazelcast.config.MultiMapConfig;
@@ -44,6 +45,20 @@ class ClusterConfigFilesTest {
         config.getSerializationConfig().getJavaSerializationFilterConfig();
     assertThat(filter.getWhitelist().isListed("io.vertx.core.json.JsonObject")).isTrue();
     assertThat(filter.getWhitelist().isListed("org.example.Gadget")).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 2", "9, 9"})
+  @DisplayName("A file without a connect timeout gets one, and a file with one keeps it")
+  void connectTimeout(int given, int effective, @TempDir Path directory) throws IOException {
+    String xml =
+        Files.readString(Path.of("cluster-config", "lan.xml"))
+            .replace("<connect-timeout-seconds>2", "<connect-timeout-seconds>" + given);
+    Config config = load(Files.writeString(directory.resolve("lan.xml"), xml));
+
+    assertThat(config.getAdvancedNetworkConfig().getEndpointConfigs().values())
+        .singleElement()
+        .returns(effective, EndpointConfig::getSocketConnectTimeoutSeconds);
   }
 
   @Test

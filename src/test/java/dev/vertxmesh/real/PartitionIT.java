@@ -225,6 +225,26 @@ class PartitionIT {
     }
   }
 
+  @Test
+  @DisplayName("after a restart of all hosts, two regain quorum while the third drops all packets")
+  void restartBesideASilentMachine() {
+    assumeTrue(Lan.hasFirewall(), "needs the command nft");
+    try (LanCluster cluster = LanCluster.start(3, directory)) {
+      RealCluster.eventually(
+          () -> assertThat(cluster.host(0).text()).containsPattern("voter list: \\S+, \\S+, \\S+"));
+      IntStream.range(0, 3).forEach(host -> cluster.host(host).kill());
+      List<Integer> survivors = List.of(0, 1);
+      survivors.forEach(host -> cluster.machine(2).block(cluster.machine(host).address(), "drop"));
+
+      survivors.forEach(cluster::restart);
+
+      RealCluster.eventually(
+          () ->
+              assertThat(survivors)
+                  .allMatch(host -> cluster.host(host).text().contains("has quorum")));
+    }
+  }
+
   private static ProcMesh spawnAgain(Mesh mesh) {
     return await(await(mesh.hosts(1)).spawn(ProcSpec.named("again")));
   }
