@@ -230,8 +230,7 @@ class PartitionIT {
   void restartBesideASilentMachine() {
     assumeTrue(Lan.hasFirewall(), "needs the command nft");
     try (LanCluster cluster = LanCluster.start(3, directory)) {
-      RealCluster.eventually(
-          () -> assertThat(cluster.host(0).text()).containsPattern("voter list: \\S+, \\S+, \\S+"));
+      awaitThreeVoters(cluster);
       IntStream.range(0, 3).forEach(host -> cluster.host(host).kill());
       List<Integer> survivors = List.of(0, 1);
       survivors.forEach(host -> cluster.machine(2).block(cluster.machine(host).address(), "drop"));
@@ -242,6 +241,41 @@ class PartitionIT {
           () ->
               assertThat(survivors)
                   .allMatch(host -> cluster.host(host).text().contains("has quorum")));
+    }
+  }
+
+  @Test
+  @DisplayName("behind a firewall that rejects packets, a singleton ends before it is replaced")
+  void rejectingFirewall() {
+    assumeTrue(Lan.hasFirewall(), "needs the command nft");
+    try (LanCluster cluster = LanCluster.start(3, directory)) {
+      awaitThreeVoters(cluster);
+      Mesh mesh = cluster.mesh();
+      ActorMesh one =
+          await(mesh.singleton(ActorSpec.of("one", Obedient.class), ProcSpec.named("its-proc")));
+      ProcRecord first = ProcessList.of(mesh, "its-proc").get(0);
+      Lan.Machine isolated = cluster.machine(Integer.parseInt(first.host().replace("host-", "")));
+
+      isolated.block("0.0.0.0/0", "reject with tcp reset");
+      RealCluster.eventually(
+          () ->
+              assertThat(await(cluster.registry().procs().list()))
+                  .anyMatch(proc -> proc.pid() != first.pid()));
+
+      assertThat(ProcessList.isAlive(first.pid())).isFalse();
+      isolated.unblock();
+      cluster.awaitDataNodes(3);
+      awaitTrue(cluster.registry(), "one", "its-proc");
+      awaitAnswers(one);
+      assertThat(ProcessList.of(mesh, "its-proc")).hasSize(1);
+    }
+  }
+
+  private static void awaitThreeVoters(LanCluster cluster) {
+    for (int host = 0; host < 3; host++) {
+      TestJvm jvm = cluster.host(host);
+      RealCluster.eventually(
+          () -> assertThat(jvm.text()).containsPattern("voter list: \\S+, \\S+, \\S+"));
     }
   }
 
