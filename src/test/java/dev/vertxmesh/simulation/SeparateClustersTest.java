@@ -132,6 +132,10 @@ class SeparateClustersTest extends Scenario {
     deploySingleton("d");
     world.run(faults.remaining().plusSeconds(30));
     assertThat(hostsOf(SHOP)).containsExactly("d");
+    Host oldest = world.host("a");
+    assertThat(oldest.member.side.meshes.list())
+        .extracting(mesh -> mesh.clusterId().orElseThrow())
+        .containsOnly(oldest.quorum().clusterIds().get(0));
 
     faults.powerOff(world.host("d"));
     world.run(ofSeconds(30));
