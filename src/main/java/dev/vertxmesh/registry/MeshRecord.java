@@ -61,7 +61,41 @@ public record MeshRecord(
     clusterId = Objects.requireNonNullElse(clusterId, Optional.empty());
   }
 
-  /** A record with the default key mapping and no cluster id. */
+  /** A record without a cluster id. */
+  public MeshRecord(
+      String name,
+      MeshKind kind,
+      long epoch,
+      String node,
+      String owner,
+      Extent extent,
+      String on,
+      List<String> members,
+      int perMember,
+      String type,
+      String status,
+      Instant startedAt,
+      Optional<Long> takeovers,
+      Optional<KeyMapping> keyMapping) {
+    this(
+        name,
+        kind,
+        epoch,
+        node,
+        owner,
+        extent,
+        on,
+        members,
+        perMember,
+        type,
+        status,
+        startedAt,
+        takeovers,
+        keyMapping,
+        Optional.empty());
+  }
+
+  /** A record with the default key mapping. */
   public MeshRecord(
       String name,
       MeshKind kind,
@@ -90,7 +124,6 @@ public record MeshRecord(
         status,
         startedAt,
         takeovers,
-        Optional.empty(),
         Optional.empty());
   }
 
