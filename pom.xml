@@ -430,6 +430,7 @@
             <configuration>
               <testClassesDirectory>${bench.classes}</testClassesDirectory>
               <forkCount>1</forkCount>
+              <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             </configuration>
           </execution>
         </executions>
