@@ -56,9 +56,14 @@ final class RegistryMirror {
   }
 
   private Future<?> onController(ControllerRecord record) {
-    return replica.isDeleted(record.mesh(), record.epoch())
-        ? registry.controllerMap().remove(record)
-        : withListing(record).onSuccess(mesh -> mesh.ifPresent(replica::learn));
+    if (replica.isDeleted(record.mesh(), record.epoch())) {
+      return registry.controllerMap().remove(record);
+    }
+    // After a restart, mesh files without a voter list would pass for a restored backup.
+    if (record.isPersistent() && !quorum.holds() && quorum.voters().isEmpty()) {
+      return Future.succeededFuture();
+    }
+    return withListing(record).onSuccess(mesh -> mesh.ifPresent(replica::learn));
   }
 
   /** Without quorum a removal proves nothing: the mesh may continue on the other side. */

@@ -108,6 +108,19 @@ class MeshStoreTest {
   }
 
   @Test
+  void hostWithoutVotersCopiesNothingToItsDisk() {
+    await(quorums.get(2).cutOff());
+    await(registry(0).controllerMap().put(controller(name, true, 1)));
+    awaitOnDisk(0, 1);
+
+    await(quorums.get(2).cutOff());
+    stop(2);
+
+    assertThat(state(0).resolve("meshes/" + name + ".json")).exists();
+    assertThat(state(2).resolve("meshes/" + name + ".json")).doesNotExist();
+  }
+
+  @Test
   void writeNeedsTheDisksOfMajority() throws IOException {
     breakDisk(0);
     put(1);
