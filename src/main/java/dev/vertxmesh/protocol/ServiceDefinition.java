@@ -1,7 +1,12 @@
 package dev.vertxmesh.protocol;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.vertxmesh.model.LogText;
+import dev.vertxmesh.settings.DurationText;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -12,12 +17,17 @@ import java.util.regex.Pattern;
  * What each proc of a service runs. It is part of the proc mesh's version, so that one rolling
  * update changes the jar, the configuration and the environment together.
  *
- * @param verticle the name to deploy, usually a class name
+ * @param verticle the name to deploy, usually a class name; {@link #NO_VERTICLE} if standalone
  * @param config the verticle's {@code config()}
  * @param instances how many instances of the verticle each proc deploys; 1 by default
  * @param health an HTTP path that must answer with a 2xx status
  * @param env environment variables; their values must never be logged or displayed
  * @param memory the maximum heap size, as for {@code -Xmx}
+ * @param standalone how the application's own {@code main} is run; absent if it is clustered
+ * @param jvmOptions options of the JVM; they may hold secrets
+ * @param workdir the working directory, an absolute path on each host
+ * @param startTimeout how long a replica may take to become ready
+ * @param stopTimeout how long a replica may take to finish its requests
  */
 public record ServiceDefinition(
     String verticle,
@@ -25,7 +35,32 @@ public record ServiceDefinition(
     Integer instances,
     Optional<String> health,
     Map<String, String> env,
-    Optional<String> memory) {
+    Optional<String> memory,
+    Optional<Standalone> standalone,
+    Optional<List<String>> jvmOptions,
+    Optional<String> workdir,
+    @JsonProperty("start-timeout-ms") Optional<Duration> startTimeout,
+    @JsonProperty("stop-timeout-ms") Optional<Duration> stopTimeout) {
+
+  /**
+   * The command line of a standalone service.
+   *
+   * @param main a jar within the uploaded archive, or a class; the manifest decides if absent
+   * @param arguments the program's arguments; they may hold secrets
+   */
+  public record Standalone(Optional<String> main, List<String> arguments) {
+
+    public Standalone {
+      main = main.map(name -> Checks.line("main", name));
+      arguments = checkArguments(Checks.orElse(arguments, List.of()));
+    }
+  }
+
+  /**
+   * The verticle of a standalone service. No jar contains it, so a host of an earlier release
+   * refuses the replica instead of starting an empty proc.
+   */
+  public static final String NO_VERTICLE = "(standalone)";
 
   /** The actor type that makes a proc deploy the service of its bootstrap message. */
   public static final String ACTOR_TYPE = "mesh:service";
@@ -36,6 +71,10 @@ public record ServiceDefinition(
   private static final int MAX_INSTANCES = 1024;
   private static final long MIN_MEGABYTES = 32;
   private static final long MAX_MEGABYTES = 512 * 1024;
+  private static final Duration MIN_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration MAX_TIMEOUT = Duration.ofMinutes(30);
+  private static final Pattern CHOOSES_PROGRAM =
+      Pattern.compile("-(jar|cp|classpath|m|-module|-class-path)(=.*)?");
   private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_.-]*");
   private static final Pattern MEMORY =
       Pattern.compile("(?i)(\\d{1,6}(?:\\.\\d{1,2})?) ?([mg])i?b?");
@@ -47,12 +86,93 @@ public record ServiceDefinition(
     env = checkEnv(Checks.orElse(env, Map.of()));
     health = health.map(ServiceDefinition::checkHealth);
     memory = memory.map(ServiceDefinition::checkMemory);
+    jvmOptions = jvmOptions.map(ServiceDefinition::checkJvmOptions).filter(all -> !all.isEmpty());
+    workdir = workdir.map(ServiceDefinition::checkWorkdir);
+    startTimeout.ifPresent(time -> checkTimeout("start-timeout-ms", time));
+    stopTimeout.ifPresent(time -> checkTimeout("stop-timeout-ms", time));
     requireFits("field 'config'", config.encode());
   }
 
-  /** Returns this definition without its environment. */
+  /** Defines a clustered service with default options. */
+  public ServiceDefinition(
+      String verticle,
+      JsonObject config,
+      Integer instances,
+      Optional<String> health,
+      Map<String, String> env,
+      Optional<String> memory) {
+    this(
+        verticle,
+        config,
+        instances,
+        health,
+        env,
+        memory,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  /** Returns this definition without its environment and JVM options. */
   public ServiceDefinition withoutEnv() {
-    return new ServiceDefinition(verticle, config, instances, health, Map.of(), memory);
+    return new ServiceDefinition(
+        verticle,
+        config,
+        instances,
+        health,
+        Map.of(),
+        memory,
+        standalone,
+        Optional.empty(),
+        workdir,
+        startTimeout,
+        stopTimeout);
+  }
+
+  static List<String> checkArguments(List<String> arguments) {
+    return checkWords("arguments", arguments);
+  }
+
+  /** An invalid option is not quoted, because it may hold a secret. */
+  static List<String> checkJvmOptions(List<String> options) {
+    for (String option : checkWords("jvm-options", options)) {
+      if (!option.startsWith("-") || option.chars().anyMatch(LogText::breaks)) {
+        throw new IllegalArgumentException(
+            "field 'jvm-options' takes one line each that begins with '-', as in -Dregion=eu or --add-opens=…");
+      }
+      if (CHOOSES_PROGRAM.matcher(option).matches()) {
+        throw new IllegalArgumentException(
+            "field 'jvm-options' cannot choose the program or its class path: deploy a directory, and name the jar or class with --main");
+      }
+    }
+    return List.copyOf(options);
+  }
+
+  private static List<String> checkWords(String field, List<String> words) {
+    if (words.stream().anyMatch(word -> word == null || word.indexOf(0) >= 0)) {
+      throw new IllegalArgumentException(
+          "field '" + field + "' must be a list of texts without NUL characters");
+    }
+    requireFits("field '" + field + "'", String.join(" ", words));
+    return List.copyOf(words);
+  }
+
+  static String checkWorkdir(String path) {
+    if (!Checks.line("workdir", path).startsWith("/")) {
+      throw new IllegalArgumentException(
+          "field 'workdir' is '" + path + "': give an absolute path that exists on each host");
+    }
+    return path;
+  }
+
+  static void checkTimeout(String field, Duration time) {
+    if (time.compareTo(MIN_TIMEOUT) < 0 || time.compareTo(MAX_TIMEOUT) > 0) {
+      throw new IllegalArgumentException(
+          "field '%s' is %s: give a time from 1s to 30m"
+              .formatted(field, DurationText.spoken(time)));
+    }
   }
 
   static int checkInstances(int instances) {
