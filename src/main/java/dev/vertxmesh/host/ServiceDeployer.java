@@ -1,7 +1,6 @@
 package dev.vertxmesh.host;
 
 import dev.vertxmesh.model.Ranks;
-import dev.vertxmesh.process.ApplicationJar;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
@@ -21,13 +20,13 @@ import dev.vertxmesh.registry.ControllerClient;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.service.VersionResolver;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -145,34 +144,20 @@ final class ServiceDeployer {
                     false));
   }
 
-  /** A verticle that came from the previous manifest follows the new one; a chosen one stays. */
   private Version inspect(
       DeployService request,
       String name,
       Optional<String> previous,
       Optional<ServiceDefinition> current)
       throws IOException {
-    Path file = UploadedJars.find(options, name);
-    ApplicationJar jar = ApplicationJar.open(file);
-    Optional<String> running = current.map(ServiceDefinition::verticle);
-    Optional<Path> old = previous.map(one -> UploadedJars.find(options, one)).filter(Files::exists);
-    boolean followsManifest =
-        running.isEmpty()
-            || (old.isPresent() && ApplicationJar.open(old.get()).mainVerticle().equals(running));
-    Optional<String> declared = followsManifest ? jar.mainVerticle() : Optional.empty();
-    String verticle =
-        request
-            .verticle()
-            .or(() -> declared)
-            .or(() -> running)
-            .orElseThrow(
-                () ->
-                    ErrorCode.BAD_REQUEST.because(
-                        file.getFileName()
-                            + " has no Main-Verticle in its manifest: name the class with --verticle"));
-    jar.require(verticle);
-    return new Version(
-        name, request.applyTo(current, verticle), jar.checkVertx().stream().toList());
+    VersionResolver.Resolved resolved =
+        VersionResolver.resolve(
+            request,
+            UploadedJars.find(options, name),
+            previous.map(one -> UploadedJars.find(options, one)).filter(Files::exists),
+            current,
+            options.settings());
+    return new Version(name, resolved.definition(), resolved.warnings());
   }
 
   /** One mesh without the other serves nothing: an interrupted command has left it. */

@@ -2,6 +2,8 @@ package dev.vertxmesh.protocol;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.vertxmesh.model.NameRules;
+import dev.vertxmesh.model.UpdateOrder;
+import dev.vertxmesh.protocol.ServiceDefinition.Standalone;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,13 +14,21 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The messages that deploy services. A service NAME is the actor mesh NAME on the proc mesh
- * NAME-procs.
+ * The messages that deploy services. A service NAME is the proc mesh NAME-procs. If it is
+ * clustered, the actor mesh NAME runs on it.
  */
 public final class ServiceMessages {
 
-  /** The value of {@code health} or {@code memory} that removes the option. */
+  /** The value of a text option that removes the option. */
   public static final String NONE = "none";
+
+  /** How the replicas of a service run. */
+  public enum ServiceRuntime {
+    /** As a verticle in a proc, with the cluster's event bus and shared data. */
+    CLUSTERED,
+    /** As the application's own {@code main}. */
+    STANDALONE
+  }
 
   private static final Pattern JAR_SUFFIX =
       Pattern.compile(
@@ -47,6 +57,14 @@ public final class ServiceMessages {
    * @param config replaces the whole configuration
    * @param env variables to add or change
    * @param unsetEnv variables to remove
+   * @param runtime chosen by the jar for a new service, if absent
+   * @param main the jar or class that a standalone service runs; {@link #NONE} removes it
+   * @param arguments replaces the program arguments of a standalone service
+   * @param jvmOptions replaces the options of the JVM
+   * @param workdir an absolute path; {@link #NONE} removes it
+   * @param updateOrder start-first for a new service, if absent
+   * @param startTimeout zero restores the default
+   * @param stopTimeout zero restores the default
    */
   public record DeployService(
       String service,
@@ -59,7 +77,15 @@ public final class ServiceMessages {
       List<String> unsetEnv,
       Optional<String> memory,
       Optional<String> health,
-      @JsonProperty("min-healthy-ms") Optional<Duration> minHealthy)
+      @JsonProperty("min-healthy-ms") Optional<Duration> minHealthy,
+      Optional<ServiceRuntime> runtime,
+      Optional<String> main,
+      Optional<List<String>> arguments,
+      Optional<List<String>> jvmOptions,
+      Optional<String> workdir,
+      Optional<UpdateOrder> updateOrder,
+      @JsonProperty("start-timeout-ms") Optional<Duration> startTimeout,
+      @JsonProperty("stop-timeout-ms") Optional<Duration> stopTimeout)
       implements Audit.Order {
 
     /** How long a sender should wait for the answer. */
@@ -79,9 +105,55 @@ public final class ServiceMessages {
       unsetEnv = List.copyOf(Checks.orElse(unsetEnv, List.of()));
       unlessNone(memory).ifPresent(ServiceDefinition::checkMemory);
       unlessNone(health).ifPresent(ServiceDefinition::checkHealth);
+      main = main.map(name -> Checks.line("main", name));
+      arguments = arguments.map(ServiceDefinition::checkArguments);
+      jvmOptions = jvmOptions.map(ServiceDefinition::checkJvmOptions);
+      unlessNone(workdir).ifPresent(ServiceDefinition::checkWorkdir);
+      unlessZero(startTimeout)
+          .ifPresent(time -> ServiceDefinition.checkTimeout("start-timeout-ms", time));
+      unlessZero(stopTimeout)
+          .ifPresent(time -> ServiceDefinition.checkTimeout("stop-timeout-ms", time));
     }
 
-    /** Returns the definition that results from this request, with the verticle {@code type}. */
+    /** Creates a request that leaves the runtime and its options as they are. */
+    public DeployService(
+        String service,
+        Optional<String> jar,
+        Optional<String> verticle,
+        Optional<Integer> replicas,
+        Optional<Integer> instances,
+        Optional<JsonObject> config,
+        Map<String, String> env,
+        List<String> unsetEnv,
+        Optional<String> memory,
+        Optional<String> health,
+        Optional<Duration> minHealthy) {
+      this(
+          service,
+          jar,
+          verticle,
+          replicas,
+          instances,
+          config,
+          env,
+          unsetEnv,
+          memory,
+          health,
+          minHealthy,
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
+    }
+
+    /**
+     * Returns the definition that results from this request, with the verticle {@code type}. It is
+     * standalone if that is {@link ServiceDefinition#NO_VERTICLE}.
+     */
     public ServiceDefinition applyTo(Optional<ServiceDefinition> current, String type) {
       Map<String, String> variables =
           new HashMap<>(current.map(ServiceDefinition::env).orElse(Map.of()));
@@ -93,7 +165,24 @@ public final class ServiceMessages {
           instances.or(() -> current.map(ServiceDefinition::instances)).orElse(1),
           unlessNone(health.or(() -> current.flatMap(ServiceDefinition::health))),
           variables,
-          unlessNone(memory.or(() -> current.flatMap(ServiceDefinition::memory))));
+          unlessNone(memory.or(() -> current.flatMap(ServiceDefinition::memory))),
+          type.equals(ServiceDefinition.NO_VERTICLE)
+              ? Optional.of(commandLine(current.flatMap(ServiceDefinition::standalone)))
+              : Optional.empty(),
+          jvmOptions.or(() -> current.flatMap(ServiceDefinition::jvmOptions)),
+          unlessNone(workdir.or(() -> current.flatMap(ServiceDefinition::workdir))),
+          unlessZero(startTimeout.or(() -> current.flatMap(ServiceDefinition::startTimeout))),
+          unlessZero(stopTimeout.or(() -> current.flatMap(ServiceDefinition::stopTimeout))));
+    }
+
+    private Standalone commandLine(Optional<Standalone> current) {
+      return new Standalone(
+          unlessNone(main.or(() -> current.flatMap(Standalone::main))),
+          arguments.or(() -> current.map(Standalone::arguments)).orElse(List.of()));
+    }
+
+    private static Optional<Duration> unlessZero(Optional<Duration> option) {
+      return option.filter(time -> !time.isZero());
     }
 
     private static Optional<String> unlessNone(Optional<String> option) {
