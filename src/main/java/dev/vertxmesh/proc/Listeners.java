@@ -2,6 +2,8 @@ package dev.vertxmesh.proc;
 
 import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.agent.Deadlines;
+import dev.vertxmesh.logging.StderrLogging;
+import dev.vertxmesh.serving.PortBookings;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
@@ -15,10 +17,12 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.StandardSocketOptions;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
 
 /**
  * The listening sockets of a proc's actors. Servers of one JVM share a socket through Vert.x; procs
@@ -33,6 +38,7 @@ import java.util.function.Supplier;
  */
 public final class Listeners {
 
+  private static final Logger LOG = StderrLogging.logger(Listeners.class);
   private static final long MAX_PAUSE_MS = 500;
 
   private final Set<Listener> listeners = ConcurrentHashMap.newKeySet();
@@ -113,7 +119,7 @@ public final class Listeners {
       Context blocking = Contexts.eventBus(vertx);
       return blocking.executeBlocking(
           () -> {
-            if (PortBookings.book(wanted, group.get())) {
+            if (tryBooking(wanted, group.get())) {
               channel
                   .config()
                   .setOption(NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT), true);
@@ -126,6 +132,16 @@ public final class Listeners {
             }
             return null;
           });
+    }
+
+    private static boolean tryBooking(int port, String group) {
+      try {
+        return PortBookings.book(Path.of(System.getProperty("java.io.tmpdir")), port, group);
+      } catch (IOException failure) {
+        LOG.warn(
+            "Cannot book port {}, so no other proc can share it: {}", port, failure.toString());
+        return false;
+      }
     }
 
     private void onBound(InetSocketAddress address, Throwable failure, ChannelPromise promise) {

@@ -38,6 +38,7 @@ import dev.vertxmesh.protocol.ProcMessages.ProcBootstrap;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.serving.ThreadDumper;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.MeshSettings.HangAction;
 import dev.vertxmesh.settings.Settings;

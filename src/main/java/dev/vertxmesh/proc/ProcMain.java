@@ -11,6 +11,7 @@ import dev.vertxmesh.protocol.ControlMessage.ThreadDumpPart;
 import dev.vertxmesh.protocol.ControlMessage.Verb;
 import dev.vertxmesh.protocol.ProcMessages.ProcBootstrap;
 import dev.vertxmesh.protocol.QuorumLease;
+import dev.vertxmesh.serving.ThreadDumper;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.DeploymentOptions;

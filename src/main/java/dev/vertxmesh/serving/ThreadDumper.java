@@ -1,4 +1,4 @@
-package dev.vertxmesh.proc;
+package dev.vertxmesh.serving;
 
 import java.lang.management.LockInfo;
 import java.lang.management.ManagementFactory;
@@ -10,12 +10,12 @@ import java.util.Comparator;
 import java.util.List;
 
 /** Writes a thread dump of this JVM. Needs no event loop. */
-final class ThreadDumper {
+public final class ThreadDumper {
 
   private ThreadDumper() {}
 
   /** Each thread with its state, below it its frames and monitors, then an empty line. */
-  static List<String> lines() {
+  public static List<String> lines() {
     ThreadInfo[] threads = ManagementFactory.getThreadMXBean().dumpAllThreads(true, false);
     List<String> lines = new ArrayList<>();
     Arrays.stream(threads)

@@ -1,6 +1,5 @@
-package dev.vertxmesh.proc;
+package dev.vertxmesh.serving;
 
-import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.process.UserDirectory;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -13,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.slf4j.Logger;
 
 /**
  * Books shared ports per mesh, across all hosts and clusters of this user on this machine. The
@@ -23,18 +21,26 @@ import org.slf4j.Logger;
  * the mesh's name, so it expires with its process. File locks belong to the JVM, hence the static
  * state. Every call blocks.
  */
-final class PortBookings {
+public final class PortBookings {
 
-  private static final Logger LOG = StderrLogging.logger(PortBookings.class);
   private static final Map<Integer, Booking> BOOKINGS = new HashMap<>();
 
   private record Booking(String group, FileChannel file, AtomicInteger sockets) {}
 
   private PortBookings() {}
 
-  /** Whether {@code group} may share the port; if so, {@link #release} must follow. */
-  static synchronized boolean book(int port, String group) {
-    Booking booking = BOOKINGS.computeIfAbsent(port, free -> acquire(port, group).orElse(null));
+  /**
+   * Whether {@code group} may share the port; if so, {@link #release} must follow.
+   *
+   * @param temporary the host's directory for temporary files, below which the bookings are kept
+   * @throws IOException if the bookings cannot be read; nothing is booked then
+   */
+  public static synchronized boolean book(Path temporary, int port, String group)
+      throws IOException {
+    if (!BOOKINGS.containsKey(port)) {
+      acquire(temporary, port, group).ifPresent(booking -> BOOKINGS.put(port, booking));
+    }
+    Booking booking = BOOKINGS.get(port);
     if (booking == null || !booking.group().equals(group)) {
       return false;
     }
@@ -42,37 +48,31 @@ final class PortBookings {
     return true;
   }
 
-  static synchronized void release(int port) {
+  public static synchronized void release(int port) {
     if (BOOKINGS.get(port).sockets().decrementAndGet() == 0) {
       try {
         BOOKINGS.remove(port).file().close();
       } catch (IOException failure) {
-        LOG.warn("Cannot release the booking of port {}", port, failure);
+        // The file is empty, and the kernel drops its locks even if closing reports an error.
       }
     }
   }
 
-  private static Optional<Booking> acquire(int port, String group) {
+  private static Optional<Booking> acquire(Path temporary, int port, String group)
+      throws IOException {
+    Path directory = UserDirectory.claim(temporary);
+    Path path = UserDirectory.make(directory.resolve(".ports")).resolve(port + ".lock");
+    FileChannel file =
+        FileChannel.open(
+            path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    boolean locked = false;
     try {
-      Path directory = UserDirectory.claim(Path.of(System.getProperty("java.io.tmpdir")));
-      Path path = UserDirectory.make(directory.resolve(".ports")).resolve(port + ".lock");
-      FileChannel file =
-          FileChannel.open(
-              path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
-      boolean locked = false;
-      try {
-        locked = lock(file, position(group));
-        return locked
-            ? Optional.of(new Booking(group, file, new AtomicInteger()))
-            : Optional.empty();
-      } finally {
-        if (!locked) {
-          file.close();
-        }
+      locked = lock(file, position(group));
+      return locked ? Optional.of(new Booking(group, file, new AtomicInteger())) : Optional.empty();
+    } finally {
+      if (!locked) {
+        file.close();
       }
-    } catch (IOException failure) {
-      LOG.warn("Cannot book port {}, so no other proc can share it: {}", port, failure.toString());
-      return Optional.empty();
     }
   }
 

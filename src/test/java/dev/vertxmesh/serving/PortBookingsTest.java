@@ -1,4 +1,4 @@
-package dev.vertxmesh.proc;
+package dev.vertxmesh.serving;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +11,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class PortBookingsTest {
+
+  private static final Path TEMPORARY = Path.of(System.getProperty("java.io.tmpdir"));
 
   @Test
   @DisplayName(
@@ -32,13 +34,13 @@ class PortBookingsTest {
         assertThat(
                 holder.inputReader().lines().filter(line -> line.startsWith("booked")).findFirst())
             .contains("booked: true");
-        assertThat(PortBookings.book(port, "blog")).isFalse();
-        assertThat(PortBookings.book(port, "shop")).isTrue();
+        assertThat(PortBookings.book(TEMPORARY, port, "blog")).isFalse();
+        assertThat(PortBookings.book(TEMPORARY, port, "shop")).isTrue();
         PortBookings.release(port);
       } finally {
         holder.destroyForcibly().waitFor();
       }
-      assertThat(PortBookings.book(port, "blog")).isTrue();
+      assertThat(PortBookings.book(TEMPORARY, port, "blog")).isTrue();
       PortBookings.release(port);
     }
   }
@@ -48,7 +50,8 @@ class PortBookingsTest {
     private Holder() {}
 
     public static void main(String[] arguments) throws IOException {
-      System.out.println("booked: " + PortBookings.book(Integer.parseInt(arguments[0]), "shop"));
+      System.out.println(
+          "booked: " + PortBookings.book(TEMPORARY, Integer.parseInt(arguments[0]), "shop"));
       System.in.transferTo(OutputStream.nullOutputStream());
     }
   }

@@ -1,0 +1,171 @@
+package dev.vertxmesh.protocol;
+
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.protocol.ControlMessage.Verb;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a host and the Java agent in a standalone replica say to each other on the control socket.
+ * The host installs the agent from its own classes, so both ends are always of one build.
+ *
+ * <p>Besides the notes here, the agent sends HELLO and BEAT as every proc does, READY once (without
+ * text), and LAST_WORDS before it ends its JVM; and it answers {@link
+ * ControlMessage.ThreadDumpPart#ask}. After a stop the JVM exits as on SIGTERM, usually with 143.
+ * Deadlines are times of {@code Ticker.sinceBoot()}.
+ */
+public final class ReplicaMessages {
+
+  private ReplicaMessages() {}
+
+  /**
+   * Host → agent, in the environment variable {@value #VARIABLE}.
+   *
+   * @param mesh the name under which ports are booked: JVMs with the same name share them
+   * @param health the path that must answer 2xx before the replica gets traffic and is ready
+   * @param expectsPort whether the replica is ready only once it listens on a port
+   * @param beat the period of BEAT, above zero
+   * @param hangTimeout after how long a blocked event loop is reported; zero for never
+   * @param closeGrace how long the application may take to exit once the host is gone
+   * @param leaseDeadline the first deadline of the lease; without one, none until {@link #lease}
+   */
+  public record AgentOptions(
+      String mesh,
+      Optional<String> health,
+      boolean expectsPort,
+      Duration beat,
+      Duration hangTimeout,
+      Duration closeGrace,
+      Optional<Duration> leaseDeadline) {
+
+    public static final String VARIABLE = "MESH_AGENT_OPTIONS";
+
+    public static AgentOptions decode(String text) {
+      return RecordText.read(AgentOptions.class, text);
+    }
+
+    public String encode() {
+      return RecordText.write(this);
+    }
+  }
+
+  /** A message in either direction that travels as a NOTE. */
+  public sealed interface Note {
+
+    /** Throws {@link IllegalArgumentException} if the note does not fit one line. */
+    default ControlMessage message() {
+      return new ControlMessage(
+          Verb.NOTE, getClass().getSimpleName() + " " + RecordText.write((Record) this));
+    }
+  }
+
+  /** Host → agent: see {@link #lease}. */
+  public record Lease(Duration deadline) implements Note {}
+
+  /** Host → agent: see {@link #stop}. */
+  public record Stop(Duration drainTimeout, String reason) implements Note {}
+
+  /** Host → agent: see {@link #describe}. */
+  public record Describe(long question) implements Note {}
+
+  /**
+   * Agent → host, the answer to {@link #describe}. Counters are totals since the JVM started, and
+   * leave out health probes.
+   *
+   * @param ports the TCP ports on which the application listens
+   * @param addresses what it consumes on its own event bus, which no other service shares
+   * @param requests the HTTP requests; counted only for servers on Netty, such as those of Vert.x
+   * @param failures how many of them were answered with 5xx
+   * @param messages the event-bus messages that its consumers received
+   * @param failedMessages how many of them were answered with a failure
+   * @param unhealthy before READY, what the agent waits for; then, why the health path fails now
+   * @param heapUsed in bytes, as is {@code heapMax}
+   * @param routes the requests by method and route, as in {@code GET /orders/:id}; bounded
+   * @param consumers the messages by address; bounded
+   * @param warnings what the agent cannot do for this application, as sentences for its operator
+   */
+  public record State(
+      long question,
+      List<Integer> ports,
+      List<String> addresses,
+      long requests,
+      long failures,
+      long messages,
+      long failedMessages,
+      Optional<String> unhealthy,
+      long heapUsed,
+      long heapMax,
+      int threads,
+      List<Count> routes,
+      List<Count> consumers,
+      List<String> warnings)
+      implements Note {}
+
+  /** The traffic of one route or address. */
+  public record Count(String name, long requests, long failures) {}
+
+  /**
+   * Agent → host: an uncaught exception; the application runs on. The first is sent at once; while
+   * more come, those from one place in the code are one note a second ("… (12 times)").
+   */
+  public record Thrown(Cause cause) implements Note {}
+
+  /**
+   * Agent → host, after READY: an event loop is blocked beyond the hang timeout. Sent once for each
+   * blockage; the stack of the loop is in {@link Cause#thrown()}. The agent does not end the JVM.
+   */
+  public record Blocked(Cause cause) implements Note {}
+
+  /**
+   * Agent → host, once and instead of READY: the application cannot start. Its JVM may be exiting,
+   * or stay up until the host ends it.
+   *
+   * @param conflict whether a port or a file lock was taken, so that stop-first may help
+   */
+  public record StartFailed(Cause cause, boolean conflict) implements Note {}
+
+  /** Agent → host, before LAST_WORDS: so many requests, at least 1, outlasted the drain timeout. */
+  public record Interrupted(int requests) implements Note {}
+
+  /** Extends the lease. When it expires, the agent says LAST_WORDS and kills its process group. */
+  public static ControlMessage lease(Duration deadline) {
+    return new Lease(deadline).message();
+  }
+
+  /**
+   * Makes the agent close the listeners, drain for at most {@code drainTimeout}, say LAST_WORDS and
+   * send SIGTERM to its JVM. The host kills a JVM that does not exit then. A plain STOP does the
+   * same, and drains for half of {@link AgentOptions#closeGrace}.
+   */
+  public static ControlMessage stop(Duration drainTimeout, String reason) {
+    return new Stop(drainTimeout, reason).message();
+  }
+
+  /** Asks for a {@link State}, which comes even while every event loop is blocked. */
+  public static ControlMessage describe(long question) {
+    return new Describe(question).message();
+  }
+
+  /**
+   * The note in a message; empty if it is another message.
+   *
+   * @throws IllegalArgumentException if it has the name of a note, but not its form
+   */
+  public static Optional<Note> read(ControlMessage message) {
+    if (message.verb() == Verb.NOTE) {
+      for (Class<?> type : Note.class.getPermittedSubclasses()) {
+        String name = type.getSimpleName() + " ";
+        if (message.text().startsWith(name)) {
+          return Optional.of((Note) RecordText.read(type, message.text().substring(name.length())));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The note in a message if it is of the given type. */
+  public static <T extends Note> Optional<T> read(ControlMessage message, Class<T> type) {
+    return read(message).filter(type::isInstance).map(type::cast);
+  }
+}
