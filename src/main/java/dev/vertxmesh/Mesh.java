@@ -1,5 +1,6 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.agent.VertxVersion;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.protocol.Action;
@@ -60,7 +61,7 @@ public final class Mesh implements Shareable {
    * Returns the shared instance for {@code vertx}. It has the settings last passed to {@link
    * #create(Vertx, MeshOptions)}, or else those of the process.
    *
-   * @throws IllegalStateException if the Vertx is not clustered by Hazelcast
+   * @throws IllegalStateException if the Vertx is not clustered by Hazelcast, or is older than 5.2
    */
   public static Mesh create(Vertx vertx) {
     return known(vertx).computeIfAbsent("", first -> separate(vertx, new MeshOptions()));
@@ -79,6 +80,7 @@ public final class Mesh implements Shareable {
 
   /** Creates an instance that is not shared, so that the settings apply only to it. */
   public static Mesh separate(Vertx vertx, MeshOptions options) {
+    VertxVersion.requireSupported();
     return new Mesh(new MeshClient(vertx, options.resolve()));
   }
 

@@ -20,6 +20,7 @@ public abstract class AgentVerticle implements Deployable {
 
   @Override
   public final Future<?> deploy(Context own) {
+    VertxVersion.requireSupported();
     vertx = own.owner();
     context = Contexts.inPlaceOf(own);
     return Contexts.on(context, this::start);

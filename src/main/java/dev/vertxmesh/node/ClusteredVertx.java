@@ -8,6 +8,7 @@ import com.hazelcast.instance.BuildInfoProvider;
 import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.agent.PeriodicTask.Ticker;
+import dev.vertxmesh.agent.VertxVersion;
 import dev.vertxmesh.metrics.MeshMetrics;
 import dev.vertxmesh.metrics.ProcMetrics;
 import dev.vertxmesh.proc.Inboxes;
@@ -82,9 +83,10 @@ public final class ClusteredVertx {
     Config config;
     Optional<KeyFile> keys;
     try {
+      VertxVersion.requireSupported();
       config = HazelcastConfigs.load(options);
       keys = keys(options, config);
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException | IllegalStateException e) {
       return Future.failedFuture(e);
     }
     Promise<Vertx> joined = Promise.promise();

@@ -1,5 +1,6 @@
 package dev.vertxmesh.node;
 
+import dev.vertxmesh.agent.VertxVersion;
 import dev.vertxmesh.host.HostAgent;
 import dev.vertxmesh.logging.LogSetup;
 import dev.vertxmesh.logging.StderrLogging;
@@ -33,6 +34,7 @@ public final class HostVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
+    VertxVersion.requireSupported();
     Settings settings = Settings.ofVerticle(Json.flatten(config()));
     if (!StderrLogging.hasProvider()) {
       LOG.warn(
