@@ -40,6 +40,14 @@
       <fileMode>0644</fileMode>
     </fileSet>
     <fileSet>
+      <directory>${project.basedir}/src/dist</directory>
+      <outputDirectory>sysctl.d</outputDirectory>
+      <includes>
+        <include>60-vertx-mesh.conf</include>
+      </includes>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
       <directory>${project.basedir}</directory>
       <outputDirectory></outputDirectory>
       <includes>

@@ -7,8 +7,12 @@ import dev.vertxmesh.node.UnresponsivePorts;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.json.JsonObject;
+import java.io.BufferedReader;
 import java.io.File;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
@@ -31,6 +35,8 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
   /** Its control socket and its event bus, and what its start takes. */
   private static final int FILES_OF_PROC = 5;
 
+  private static final Path MIGRATE_REQUESTS = Path.of("/proc/sys/net/ipv4/tcp_migrate_req");
+
   @Option(names = "--json", description = "Prints JSON.")
   private boolean json;
 
@@ -42,7 +48,8 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
             check("start", () -> start(settings)),
             check("members", () -> members(settings)),
             check("files", () -> files(mostFiles(), settings.get(MeshSettings.HOST_MAX_PROCS))),
-            check("directory", () -> directory(settings)));
+            check("directory", () -> directory(settings)),
+            sysctl(MIGRATE_REQUESTS));
     if (json) {
       console.json(findings);
     } else {
@@ -68,6 +75,9 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
         finding.getBoolean("ok")
             ? console.paint(Colour.GREEN, "ok")
             : console.paint(Colour.RED, "FAIL");
+    if (finding.containsKey("warning")) {
+      verdict = console.paint(Colour.YELLOW, "warning");
+    }
     String found = finding.getString("found");
     console.line("%-11s%s: %s".formatted(finding.getString("check"), verdict, found));
   }
@@ -104,6 +114,27 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
                 + " with too many open files. Raise the limit (`ulimit -n`, LimitNOFILE of systemd),"
                 + " or lower %s.")
             .formatted(most, procs, needed, MeshSettings.HOST_MAX_PROCS));
+  }
+
+  /** A host works without this kernel setting, so its absence is only a warning. */
+  static JsonObject sysctl(Path file) {
+    String name = "net.ipv4.tcp_migrate_req";
+    JsonObject finding = JsonObject.of("check", "sysctl", "found", name + " is 1", "ok", true);
+    String remedy;
+    try (BufferedReader value = Files.newBufferedReader(file)) {
+      if ("1".equals(value.readLine())) {
+        return finding;
+      }
+      remedy =
+          ("%s is 0. As root, run `sysctl -w %1$s=1`; to keep it, copy sysctl.d/60-vertx-mesh.conf"
+                  + " of the binary archive to /etc/sysctl.d.")
+              .formatted(name);
+    } catch (IOException missing) {
+      remedy = name + " cannot be read. It needs Linux 5.14 or newer.";
+    }
+    return finding
+        .put("found", "an update may reset a few new connections, because " + remedy)
+        .put("warning", true);
   }
 
   /** Where the host would keep its files, or the nearest directory above that exists. */

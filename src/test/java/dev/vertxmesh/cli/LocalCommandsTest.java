@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
 @DisplayName("Commands that need no host")
+@Tag("slow")
 final class LocalCommandsTest {
   private FakeApi mesh;
 
@@ -146,11 +148,23 @@ final class LocalCommandsTest {
   }
 
   @Test
+  void doctorWarnsIfUpdatesWouldResetConnections(@TempDir Path folder) throws IOException {
+    Path file = folder.resolve("tcp_migrate_req");
+    assertThat(DoctorCommand.sysctl(file).encode())
+        .contains("\"ok\":true", "\"warning\":true", "Linux 5.14");
+    assertThat(DoctorCommand.sysctl(Files.writeString(file, "0\n")).encode())
+        .contains("\"ok\":true", "\"warning\":true", "sysctl -w net.ipv4.tcp_migrate_req=1");
+    assertThat(DoctorCommand.sysctl(Files.writeString(file, "1\n")).encode())
+        .contains("\"ok\":true")
+        .doesNotContain("warning");
+  }
+
+  @Test
   @DisplayName("doctor fails with a remedy if the host could not keep its files")
   void doctor() {
     assertThat(mesh.runAlone("doctor", "--set", "mesh.host.directory=/proc/version")).isEqualTo(1);
     assertThat(mesh.stdout())
-        .contains("start ", "members ")
+        .contains("start ", "members ", "net.ipv4.tcp_migrate_req")
         .contains("FAIL: /proc/version cannot be written to", "Set mesh.host.directory to");
   }
 
