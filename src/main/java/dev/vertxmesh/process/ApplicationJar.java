@@ -6,10 +6,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.jar.JarFile;
@@ -32,6 +35,7 @@ public final class ApplicationJar {
           "(dev/vertxmesh|io/(vertx|netty|micrometer|prometheus|opentelemetry)"
               + "|com/(hazelcast|fasterxml/jackson)|org/slf4j|ch/qos/logback)/");
 
+  private static final String LOGBACK = "logback.xml";
   private static final String VERTX_VERSION = "META-INF/vertx/vertx-version.txt";
   private static final Pattern MAJOR_MINOR = Pattern.compile("(\\d{1,4})\\.(\\d{1,4})[\\w.-]*");
   private static final int MAX_VERSION_BYTES = 40;
@@ -73,12 +77,55 @@ public final class ApplicationJar {
 
   /** Returns the manifest's {@code Main-Verticle}. */
   public Optional<String> mainVerticle() throws IOException {
+    return attribute(file, "Main-Verticle");
+  }
+
+  /** Returns a main attribute of a jar's manifest. */
+  public static Optional<String> attribute(Path file, String name) throws IOException {
     try (JarFile jar = new JarFile(file.toFile(), false)) {
       return Optional.ofNullable(jar.getManifest())
-          .map(manifest -> manifest.getMainAttributes().getValue("Main-Verticle"))
+          .map(manifest -> manifest.getMainAttributes().getValue(name))
           .map(String::strip)
-          .filter(name -> !name.isEmpty());
+          .filter(value -> !value.isEmpty());
     }
+  }
+
+  /** Returns the jar itself, and what was unpacked from it. */
+  public List<Path> classPath() {
+    return elements;
+  }
+
+  /** Returns the names of its classes and resources. */
+  public Set<String> contents() {
+    return Collections.unmodifiableSet(contents);
+  }
+
+  /** Returns the JVM options that {@code java -jar} would apply for this jar. */
+  public List<String> jvmOptions() throws IOException {
+    List<String> options = new ArrayList<>();
+    for (String name : List.of("Add-Opens", "Add-Exports")) {
+      for (String part : attribute(file, name).orElse("").split("\\s+", -1)) {
+        if (part.matches("[\\w.]+/[\\w.]+")) {
+          options.add("--" + name.toLowerCase(Locale.ROOT) + "=" + part + "=ALL-UNNAMED");
+        }
+      }
+    }
+    if (contents.contains(LOGBACK)) {
+      options.add("-Dlogback.configurationFile=" + loggingConfiguration());
+    }
+    return options;
+  }
+
+  /** A URL, because the name alone would find the file of an application that embeds the host. */
+  private String loggingConfiguration() throws IOException {
+    for (Path element : elements) {
+      if (list(element).contains(LOGBACK)) {
+        return Files.isDirectory(element)
+            ? element.resolve(LOGBACK).toUri().toString()
+            : "jar:" + element.toUri() + "!/" + LOGBACK;
+      }
+    }
+    throw new NoSuchFileException(file + "!/" + LOGBACK);
   }
 
   /** Whether a verticle's class is missing. Names with a factory's prefix cannot be checked. */

@@ -31,6 +31,8 @@ import java.util.stream.Stream;
  * @param environment is added to this JVM's own environment, less its secrets
  * @param readyTimeout how long until READY; zero waits for ever
  * @param tailLines how many of its last lines to read at its end, 0 or more
+ * @param arguments follow the command as they are, without substitution
+ * @param directory the working directory; that of this JVM if empty
  */
 public record LaunchPlan(
     String name,
@@ -38,7 +40,9 @@ public record LaunchPlan(
     List<String> command,
     Map<String, String> environment,
     Duration readyTimeout,
-    int tailLines) {
+    int tailLines,
+    List<String> arguments,
+    Optional<Path> directory) {
   /** What the name of a cache ends in, to which Vert.x adds a dash and an id. */
   static final String CACHE = ".cache";
 
@@ -74,6 +78,26 @@ public record LaunchPlan(
     }
     command = List.copyOf(command);
     environment = Map.copyOf(environment);
+    arguments = List.copyOf(arguments);
+  }
+
+  /** A plan without arguments, in the working directory of this JVM. */
+  public LaunchPlan(
+      String name,
+      Path logDirectory,
+      List<String> command,
+      Map<String, String> environment,
+      Duration readyTimeout,
+      int tailLines) {
+    this(
+        name,
+        logDirectory,
+        command,
+        environment,
+        readyTimeout,
+        tailLines,
+        List.of(),
+        Optional.empty());
   }
 
   /** A plan with nothing added to the environment, and 30 s until READY. */
@@ -94,15 +118,30 @@ public record LaunchPlan(
   }
 
   public LaunchPlan running(List<String> other) {
-    return new LaunchPlan(name, logDirectory, other, environment, readyTimeout, tailLines);
+    return new LaunchPlan(
+        name, logDirectory, other, environment, readyTimeout, tailLines, arguments, directory);
   }
 
   public LaunchPlan withEnvironment(Map<String, String> other) {
-    return new LaunchPlan(name, logDirectory, command, other, readyTimeout, tailLines);
+    return new LaunchPlan(
+        name, logDirectory, command, other, readyTimeout, tailLines, arguments, directory);
   }
 
   public LaunchPlan with(Duration otherTimeout, int otherLines) {
-    return new LaunchPlan(name, logDirectory, command, environment, otherTimeout, otherLines);
+    return new LaunchPlan(
+        name, logDirectory, command, environment, otherTimeout, otherLines, arguments, directory);
+  }
+
+  public LaunchPlan with(List<String> otherArguments, Optional<Path> otherDirectory) {
+    return new LaunchPlan(
+        name,
+        logDirectory,
+        command,
+        environment,
+        readyTimeout,
+        tailLines,
+        otherArguments,
+        otherDirectory);
   }
 
   /** The words to execute, with the places filled in. */
@@ -162,10 +201,12 @@ public record LaunchPlan(
     return lines.stream().map(line -> option(line, version)).flatMap(Optional::stream).toList();
   }
 
-  private static String program(String java) {
-    return java.isEmpty()
-        ? Path.of(System.getProperty("java.home"), "bin", "java").toString()
-        : java;
+  /** The program {@code java}, found from any working directory; that of this JVM if empty. */
+  public static String program(String java) {
+    if (java.isEmpty()) {
+      return Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    }
+    return java.contains(File.separator) ? Path.of(java).toAbsolutePath().toString() : java;
   }
 
   /** What the installation of a Java says of itself; it may be missing. */

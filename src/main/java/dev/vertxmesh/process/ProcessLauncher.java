@@ -198,6 +198,7 @@ public final class ProcessLauncher {
     List<String> words = new ArrayList<>();
     setsid.ifPresent(program -> words.add(program.toString()));
     words.addAll(plan.words(PidFile.folder(directory)));
+    words.addAll(plan.arguments());
     String input = plan.input();
     try {
       Path logs = UserDirectory.make(plan.logDirectory());
@@ -206,6 +207,7 @@ public final class ProcessLauncher {
       Files.deleteIfExists(plan.crashReport());
       ProcessBuilder builder =
           new ProcessBuilder(words)
+              .directory(plan.directory().map(Path::toFile).orElse(null))
               .redirectInput(
                   input.isEmpty()
                       ? ProcessBuilder.Redirect.from(new File("/dev/null"))

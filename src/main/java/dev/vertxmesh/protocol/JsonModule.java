@@ -254,6 +254,7 @@ final class JsonModule {
     constants(module, SpawnActors.Threading.class, null);
     constants(module, EscapeAction.class, null);
     constants(module, UpdateOrder.class, null);
+    constants(module, ServiceMessages.ServiceRuntime.class, null);
     constants(module, KeyMapping.class, null);
     constants(module, MeshKind.class, null);
     constants(module, LogStream.class, null);

@@ -1,26 +1,48 @@
 package dev.vertxmesh.service;
 
 import dev.vertxmesh.process.ApplicationJar;
+import dev.vertxmesh.process.Program;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
+import dev.vertxmesh.protocol.ServiceMessages.ServiceRuntime;
+import dev.vertxmesh.protocol.SpawnPermission;
+import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Inspects an uploaded application, and decides what the replicas of its service run. */
+/**
+ * Inspects an uploaded application, and decides what the replicas of its service run. A service
+ * keeps its runtime until a request names the other. A new one is clustered if its jar runs
+ * correctly there, because scripts of earlier releases rely on the shared event bus.
+ */
 public final class VersionResolver {
+
+  private static final String TRY_STANDALONE = "; --standalone runs it as `java -jar` does";
 
   /** A definition that has passed the checks of its jar. */
   public record Resolved(ServiceDefinition definition, List<String> warnings) {}
 
-  private VersionResolver() {}
+  private final DeployService request;
+  private final Path file;
+  private final Optional<ServiceDefinition> current;
+  private final Settings settings;
+
+  private VersionResolver(
+      DeployService request, Path file, Optional<ServiceDefinition> current, Settings settings) {
+    this.request = request;
+    this.file = file;
+    this.current = current;
+    this.settings = settings;
+  }
 
   /**
-   * Returns the definition that a deployment asks for. A verticle that came from the previous
-   * manifest follows the new one; a chosen one stays. Blocks.
+   * Returns the definition that a deployment asks for. Blocks.
    *
    * @param file the uploaded application
    * @param previous the application that the service runs now, if this host has it
@@ -34,12 +56,62 @@ public final class VersionResolver {
       Optional<ServiceDefinition> current,
       Settings settings)
       throws IOException {
+    VersionResolver resolver = new VersionResolver(request, file, current, settings);
+    Optional<Boolean> standalone =
+        request
+            .runtime()
+            .map(runtime -> runtime == ServiceRuntime.STANDALONE)
+            .or(() -> current.map(definition -> definition.standalone().isPresent()));
+    if (standalone.isEmpty()) {
+      return resolver.choose();
+    }
+    return standalone.get() ? resolver.standalone(List.of()) : resolver.clustered(previous);
+  }
+
+  private Resolved choose() throws IOException {
+    if (request.verticle().isPresent()) {
+      return clustered(Optional.empty());
+    }
+    Optional<String> verticle = ApplicationJar.attribute(file, "Main-Verticle");
+    boolean executable =
+        Program.isArchive(file) || ApplicationJar.attribute(file, "Main-Class").isPresent();
+    if (hasCommandLine() || (executable && verticle.isEmpty())) {
+      return standalone(List.of());
+    }
+    if (!executable) {
+      return clustered(Optional.empty());
+    }
     ApplicationJar jar = ApplicationJar.open(file);
-    Optional<String> running = current.map(ServiceDefinition::verticle);
+    ClusteredFit fit = ClusteredFit.of(file, jar, verticle.get());
+    boolean replicated = request.replicas().orElse(1) > 1;
+    Optional<String> obstacle =
+        fit.brokenModule().or(() -> fit.localCodec().filter(any -> replicated));
+    if (fit.unsupported().isPresent() || obstacle.isPresent()) {
+      return standalone(obstacle.map(why -> "it runs standalone: " + why).stream().toList());
+    }
+    return clustered(jar, verticle.get(), fit);
+  }
+
+  private boolean hasCommandLine() {
+    return request.main().filter(main -> !main.equals(ServiceMessages.NONE)).isPresent()
+        || request.arguments().filter(arguments -> !arguments.isEmpty()).isPresent();
+  }
+
+  // Clustered
+
+  /** A verticle that came from the previous manifest follows the new one; a chosen one stays. */
+  private Resolved clustered(Optional<Path> previous) throws IOException {
+    if (hasCommandLine()) {
+      throw ErrorCode.BAD_REQUEST.because(
+          "--main and program arguments need --standalone: a clustered service runs a verticle, which takes --conf");
+    }
+    ApplicationJar jar = ApplicationJar.open(file);
+    Optional<String> running =
+        current.filter(one -> one.standalone().isEmpty()).map(ServiceDefinition::verticle);
     boolean followsManifest =
         running.isEmpty()
             || (previous.isPresent()
-                && ApplicationJar.open(previous.get()).mainVerticle().equals(running));
+                && ApplicationJar.attribute(previous.get(), "Main-Verticle").equals(running));
     Optional<String> declared = followsManifest ? jar.mainVerticle() : Optional.empty();
     String verticle =
         request
@@ -50,8 +122,49 @@ public final class VersionResolver {
                 () ->
                     ErrorCode.BAD_REQUEST.because(
                         file.getFileName()
-                            + " has no Main-Verticle in its manifest: name the class with --verticle"));
+                            + " has no Main-Verticle in its manifest: name the class with --verticle,"
+                            + " or run a main class with --standalone and --main"));
+    return clustered(jar, verticle, ClusteredFit.of(file, jar, verticle));
+  }
+
+  /** A broken module may be unused, so it is only refused where no earlier release could ask. */
+  private Resolved clustered(ApplicationJar jar, String verticle, ClusteredFit fit) {
+    Optional<String> refusal =
+        fit.unsupported().or(() -> fit.brokenModule().filter(any -> request.runtime().isPresent()));
+    if (refusal.isPresent()) {
+      throw ErrorCode.BAD_REQUEST.because(refusal.get() + TRY_STANDALONE);
+    }
     jar.require(verticle);
-    return new Resolved(request.applyTo(current, verticle), jar.checkVertx().stream().toList());
+    List<String> warnings = new ArrayList<>(fit.warnings());
+    fit.brokenModule().ifPresent(why -> warnings.add(why + TRY_STANDALONE));
+    fit.localCodec()
+        .ifPresent(
+            why ->
+                warnings.add(why + ", so requests fail while two replicas run" + TRY_STANDALONE));
+    return new Resolved(request.applyTo(current, verticle), warnings);
+  }
+
+  // Standalone
+
+  private Resolved standalone(List<String> warnings) throws IOException {
+    if (request.verticle().isPresent()) {
+      throw ErrorCode.BAD_REQUEST.because(
+          "--verticle needs --clustered: a standalone service runs its main class, to which arguments after -- can name a verticle");
+    }
+    ServiceDefinition definition = request.applyTo(current, ServiceDefinition.NO_VERTICLE);
+    Program program =
+        Program.of(
+            file,
+            definition.standalone().orElseThrow().main(),
+            ServiceMessages.procMesh(request.service()));
+    SpawnPermission.require(program.mainClass(), settings.get(MeshSettings.SPAWN_ALLOW), false);
+    if (!program.hasVertxLauncher()
+        && (!definition.config().isEmpty() || definition.instances() > 1)) {
+      throw ErrorCode.BAD_REQUEST.because(
+          ("--conf and --instances reach only the launchers of Vert.x, and %s is none: pass arguments"
+                  + " after --, or variables with --env; --conf '{}' --instances 1 removes them")
+              .formatted(program.mainClass()));
+    }
+    return new Resolved(definition, warnings);
   }
 }

@@ -9,8 +9,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,17 +22,8 @@ class ApplicationJarTest {
 
   @TempDir private Path folder;
 
-  /** Each entry is a name, or {@code name=content}. */
   private Path jar(String name, String... entries) throws IOException {
-    Path file = folder.resolve(name);
-    try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(file))) {
-      for (String entry : entries) {
-        String[] parts = entry.split("=", 2);
-        out.putNextEntry(new ZipEntry(parts[0]));
-        out.write(parts[parts.length - 1].getBytes(ISO_8859_1));
-      }
-    }
-    return file;
+    return Jars.write(folder.resolve(name), entries);
   }
 
   private String library(String name, String... entries) throws IOException {
@@ -91,6 +80,19 @@ class ApplicationJarTest {
       assertThatThrownBy(ApplicationJar.open(file)::checkVertx)
           .hasMessageContainingAll("contains Vert.x " + version, "not supported");
     }
+  }
+
+  @Test
+  void theManifestAndTheLoggingConfigurationBecomeJvmOptions() throws IOException {
+    String manifest =
+        Jars.manifest("Add-Opens: java.base/java.util  java.base/java.io", "Add-Exports: -Xmx1");
+    Path file = jar("fat.jar", manifest, "logback.xml");
+    assertThat(ApplicationJar.open(file).jvmOptions())
+        .containsExactly(
+            "--add-opens=java.base/java.util=ALL-UNNAMED",
+            "--add-opens=java.base/java.io=ALL-UNNAMED",
+            "-Dlogback.configurationFile=jar:" + file.toUri() + "!/logback.xml");
+    assertThat(ApplicationJar.open(jar("thin.jar", SHOP)).jvmOptions()).isEmpty();
   }
 
   @Test

@@ -1,0 +1,118 @@
+package dev.vertxmesh.process;
+
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileVisitOption;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.LocalDateTime;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+
+/** Turns a directory or a tar archive into the zip file that hosts accept. */
+public final class ApplicationArchive {
+
+  static final String SUFFIX = ".zip";
+
+  private static final Pattern TAR = Pattern.compile("(?i)(.+)\\.(tar(\\.(gz|bz2|xz))?|tgz)");
+
+  /** With a fixed time the same files make the same archive, whose deployment changes nothing. */
+  private static final LocalDateTime TIME = LocalDateTime.of(2000, 1, 1, 0, 0);
+
+  private ApplicationArchive() {}
+
+  /**
+   * Returns the file to upload: {@code source} itself if it is a jar or a zip file, otherwise a new
+   * file in {@code scratch}. Blocks.
+   *
+   * @throws IllegalArgumentException if {@code source} holds no application
+   */
+  public static Path pack(Path source, Path scratch) throws IOException {
+    Path path = source.toAbsolutePath().normalize();
+    String name = String.valueOf(path.getFileName());
+    if (Files.isDirectory(path)) {
+      return zip(path, scratch.resolve(name + SUFFIX), source);
+    }
+    Matcher tar = TAR.matcher(name);
+    if (!tar.matches()) {
+      return source;
+    }
+    Path files = Files.createTempDirectory(scratch, "tar");
+    try {
+      extract(path, files);
+      return zip(files, scratch.resolve(tar.group(1) + SUFFIX), source);
+    } finally {
+      UserDirectory.delete(files);
+    }
+  }
+
+  private static void extract(Path archive, Path directory) throws IOException {
+    Process tar =
+        new ProcessBuilder("tar", "-xf", archive.toString(), "-C", directory.toString())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(tar.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    try {
+      if (tar.waitFor() != 0) {
+        throw new IllegalArgumentException(
+            "%s is not a usable archive (%s): build it again"
+                .formatted(archive.getFileName(), output.strip().lines().findFirst().orElse("")));
+      }
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("extracting " + archive + " was interrupted");
+    }
+    // A link of the archive must not bring other files of this machine into the upload.
+    for (Path link : list(directory).stream().filter(Files::isSymbolicLink).toList()) {
+      if (!Files.exists(link) || !link.toRealPath().startsWith(directory.toRealPath())) {
+        throw new IllegalArgumentException(
+            "%s has a link that leads outside it: %s"
+                .formatted(archive.getFileName(), directory.relativize(link)));
+      }
+    }
+  }
+
+  private static Path zip(Path directory, Path archive, Path source) throws IOException {
+    List<Path> files = list(directory, FileVisitOption.FOLLOW_LINKS);
+    if (files.stream().map(Path::toString).noneMatch(name -> name.matches(".*\\.(jar|class)"))) {
+      throw new IllegalArgumentException(
+          source + " contains no jar and no class: build the application first");
+    }
+    try (ZipOutputStream out =
+        new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(archive)))) {
+      for (Path file : files) {
+        boolean isDirectory = Files.isDirectory(file);
+        if (isDirectory || Files.isRegularFile(file)) {
+          ZipEntry entry = new ZipEntry(directory.relativize(file) + (isDirectory ? "/" : ""));
+          entry.setTimeLocal(TIME);
+          out.putNextEntry(entry);
+          if (!isDirectory) {
+            Files.copy(file, out);
+          }
+        }
+      }
+    }
+    return archive;
+  }
+
+  private static List<Path> list(Path directory, FileVisitOption... options) throws IOException {
+    try (Stream<Path> all = Files.walk(directory, options)) {
+      List<Path> files = all.skip(1).limit(Unpacker.MAX_FILES + 1).sorted().toList();
+      if (files.size() > Unpacker.MAX_FILES) {
+        throw new IllegalArgumentException(
+            "%s has more than %s files: deploy the directory of the built application alone"
+                .formatted(directory, Unpacker.MAX_FILES));
+      }
+      return files;
+    } catch (UncheckedIOException unreadable) {
+      throw unreadable.getCause();
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package dev.vertxmesh.service;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.ClassVisitor;
+import org.objectweb.asm.FieldVisitor;
+import org.objectweb.asm.MethodVisitor;
+import org.objectweb.asm.Opcodes;
+
+/**
+ * What a class declares and uses, read without loading it. Names are the JVM's, with slashes.
+ *
+ * @param members its fields and methods, each as its name followed by its descriptor
+ */
+record ClassFile(String name, List<String> supertypes, Set<String> members, Set<Use> uses) {
+
+  private static final int MAX_BYTES = 4 << 20;
+
+  /** The method {@code caller} uses a field or method of {@code owner}. */
+  record Use(String caller, String owner, String name, String descriptor) {}
+
+  /** Returns nothing for a class that is missing, damaged or of a Java that is too new. Blocks. */
+  static Optional<ClassFile> read(ClassLoader loader, String name) throws IOException {
+    try (InputStream in = loader.getResourceAsStream(name + ".class")) {
+      if (in == null) {
+        return Optional.empty();
+      }
+      ClassReader reader = new ClassReader(in.readNBytes(MAX_BYTES));
+      List<String> supertypes = new ArrayList<>(List.of(reader.getInterfaces()));
+      Optional.ofNullable(reader.getSuperName()).ifPresent(supertypes::add);
+      ClassFile file = new ClassFile(name, supertypes, new HashSet<>(), new LinkedHashSet<>());
+      reader.accept(new Collector(file), ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
+      return Optional.of(file);
+    } catch (IllegalArgumentException | IndexOutOfBoundsException unreadable) {
+      return Optional.empty();
+    }
+  }
+
+  private static final class Collector extends ClassVisitor {
+
+    private final ClassFile file;
+
+    Collector(ClassFile file) {
+      super(Opcodes.ASM9);
+      this.file = file;
+    }
+
+    @Override
+    public FieldVisitor visitField(
+        int access, String name, String descriptor, String signature, Object value) {
+      file.members.add(name + descriptor);
+      return null;
+    }
+
+    @Override
+    public MethodVisitor visitMethod(
+        int access, String caller, String descriptor, String signature, String[] exceptions) {
+      file.members.add(caller + descriptor);
+      return new MethodVisitor(Opcodes.ASM9) {
+        @Override
+        public void visitFieldInsn(int opcode, String owner, String name, String type) {
+          file.uses.add(new Use(caller, owner, name, type));
+        }
+
+        @Override
+        public void visitMethodInsn(
+            int opcode, String owner, String name, String type, boolean isInterface) {
+          file.uses.add(new Use(caller, owner, name, type));
+        }
+      };
+    }
+  }
+}

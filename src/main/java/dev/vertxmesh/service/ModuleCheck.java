@@ -1,0 +1,113 @@
+package dev.vertxmesh.service;
+
+import dev.vertxmesh.process.ApplicationJar;
+import dev.vertxmesh.process.Program;
+import dev.vertxmesh.service.ClassFile.Use;
+import java.io.IOException;
+import java.net.URLClassLoader;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the Vert.x modules of a jar that do not link against the host's Vert.x. A module uses
+ * internals of its own minor version: vertx-pg-client 5.0 starts on 5.2, and fails every query.
+ */
+final class ModuleCheck {
+
+  private static final String VERTX = "io/vertx/";
+  private static final String CLASS = ".class";
+  private static final ClassLoader HOST = ModuleCheck.class.getClassLoader();
+  private static final Set<String> OF_OBJECT =
+      Arrays.stream(Object.class.getDeclaredMethods())
+          .map(method -> method.getName())
+          .collect(Collectors.toUnmodifiableSet());
+
+  private final ClassLoader application;
+  private final Map<String, Optional<ClassFile>> classes = new HashMap<>();
+
+  private ModuleCheck(ClassLoader application) {
+    this.application = application;
+  }
+
+  /** Names the modules that cannot link, and a member that one of them misses. Blocks. */
+  static Optional<String> problem(ApplicationJar jar) throws IOException {
+    SortedMap<String, Use> broken = new TreeMap<>();
+    try (URLClassLoader loader = Program.loader(jar.classPath())) {
+      ModuleCheck check = new ModuleCheck(loader);
+      for (String name : classesOfOtherModules(jar)) {
+        for (Use use : check.find(name).map(ClassFile::uses).orElse(Set.of())) {
+          if (use.owner().startsWith(VERTX)
+              && isOfHost(use.owner())
+              && !check.has(use.owner(), use)) {
+            broken.putIfAbsent(moduleOf(name), use);
+          }
+        }
+      }
+    }
+    return broken.values().stream()
+        .findFirst()
+        .map(
+            use ->
+                "%s cannot run on it, because it lacks %s.%s"
+                    .formatted(
+                        String.join(", ", broken.keySet()),
+                        use.owner().replace('/', '.'),
+                        use.name()));
+  }
+
+  /** The host's modules precede the jar's copies, which therefore never run. */
+  private static List<String> classesOfOtherModules(ApplicationJar jar) {
+    return jar.contents().stream()
+        .filter(name -> name.startsWith(VERTX) && name.endsWith(CLASS))
+        .filter(name -> !name.startsWith(VERTX + "core/"))
+        .filter(name -> HOST.getResource(name.substring(0, name.lastIndexOf('/') + 1)) == null)
+        .map(name -> name.substring(0, name.length() - CLASS.length()))
+        .sorted()
+        .toList();
+  }
+
+  /** The usual name of the artifact: vertx-pg-client for io/vertx/pgclient/impl/Pool. */
+  private static String moduleOf(String type) {
+    return "vertx-"
+        + type.replaceFirst("^io/vertx/(ext/)?", "")
+            .replaceFirst("/(impl/.*|spi/.*|internal/.*|[^/]*)$", "")
+            .replaceFirst("(?<=\\w)client", "-client")
+            .replace('/', '-');
+  }
+
+  private static boolean isOfHost(String type) {
+    return HOST.getResource(type + CLASS) != null;
+  }
+
+  /** A type that cannot be read is taken to have any member. */
+  private boolean has(String type, Use use) throws IOException {
+    if (type.equals("java/lang/Object")) {
+      return OF_OBJECT.contains(use.name());
+    }
+    Optional<ClassFile> file = find(type);
+    if (file.isEmpty() || file.get().members().contains(use.name() + use.descriptor())) {
+      return true;
+    }
+    for (String supertype :
+        use.name().equals("<init>") ? List.<String>of() : file.get().supertypes()) {
+      if (has(supertype, use)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private Optional<ClassFile> find(String type) throws IOException {
+    if (!classes.containsKey(type)) {
+      classes.put(type, ClassFile.read(isOfHost(type) ? HOST : application, type));
+    }
+    return classes.get(type);
+  }
+}
