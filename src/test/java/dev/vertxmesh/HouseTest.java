@@ -66,6 +66,7 @@ class HouseTest {
           Map.entry("node.SecureHazelcast", "node.StrangersTest"),
           Map.entry("proc.EventLoopMonitor", "proc.EventLoopMonitorTest"),
           Map.entry("proc.ActorCodecs", "proc.PlainVerticlesTest"),
+          Map.entry("proc.HealthProbe", "proc.ServiceServersTest"),
           Map.entry("proc.LingeringShutdown", "proc.HandoverTest"),
           Map.entry("proc.Registrations", "proc.HandoverTest"),
           Map.entry("proc.TrackedConsumer", "proc.HandoverTest"),

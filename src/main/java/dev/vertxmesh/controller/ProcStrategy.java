@@ -21,6 +21,7 @@ import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.MeshState.Place;
 import dev.vertxmesh.protocol.ProcListing;
+import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.reconciler.Assignments.Assignment;
 import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Instance;
@@ -266,11 +267,31 @@ final class ProcStrategy extends MeshStrategy {
     long overdue = mesh.runner.now() - scope.lease().toMillis() / 3;
     for (Assignment one : assignments().slots()) {
       Slot slot = one.slot();
-      renew(one.ranks(), slot.current(), true, false, polls);
       boolean slow = slot.change().filter(change -> change.since() < overdue).isPresent();
+      // A standalone replica holds its lease while its application starts, which may take minutes.
+      boolean starts =
+          slot.current().status() == Status.INITIALIZING && isStandalone(slot.current());
+      renew(one.ranks(), slot.current(), !starts, starts && slow, polls);
       slot.replacement().ifPresent(next -> renew(one.ranks(), next, false, slow, polls));
     }
+    for (Placed leftover : assignments().leftovers()) {
+      if (outlastsItsLease(leftover.instance())) {
+        renew(leftover.ranks(), leftover.instance(), false, false, polls);
+      }
+    }
     return polls;
+  }
+
+  private boolean isStandalone(Instance proc) {
+    return specOf(proc).service().flatMap(ServiceDefinition::standalone).isPresent();
+  }
+
+  /** A replaced replica finishes its requests for as long as the stop timeout of its service. */
+  private boolean outlastsItsLease(Instance proc) {
+    return proc.status() == Status.STOPPING
+        && !mesh.lost.contains(proc.member())
+        && mesh.spec().startsFirst()
+        && mesh.spec().service().flatMap(ServiceDefinition::stopTimeout).isPresent();
   }
 
   private void renew(

@@ -68,6 +68,10 @@ final class ClassArchives {
   private static final String UNTOUCHED_HEAP = "-XX:-AlwaysPreTouch";
 
   private static final String AGENT = "(\\$\\{hidden})?-(java)?agent.*";
+
+  /** It names a file of one upload, and would otherwise cost an archive for each version. */
+  private static final String OWN_LOGGING = "-Dlogback.configurationFile=(jar:)?file:.*";
+
   private static final String CHOSEN_BY_USER = "(?s).*-X\\S*(share:|Archive|AOT).*";
   private static final String NAME = "class-archive";
   private static final String ACTORS = "archived-actors";
@@ -106,7 +110,7 @@ final class ClassArchives {
   }
 
   Future<LaunchedProcess> launch(LaunchPlan plan) {
-    if (idle.isZero()) {
+    if (idle.isZero() || !plan.environment().containsKey(ProcBootstrap.VARIABLE)) {
       return launcher.launch(plan);
     }
     return vertx
@@ -187,6 +191,7 @@ final class ClassArchives {
 
   private static String key(LaunchPlan plan) throws IOException {
     List<String> words = new ArrayList<>(plan.command());
+    words.removeIf(word -> word.matches(OWN_LOGGING));
     words.set(words.indexOf("-cp") + 1, jars(plan).toString());
     StringBuilder text = new StringBuilder(words.toString());
     text.append(LaunchPlan.release(plan.command().get(0)).toFile().lastModified());
@@ -232,7 +237,7 @@ final class ClassArchives {
       throw new IOException("another host on this machine is creating it");
     }
     List<String> words = new ArrayList<>(with(MAKE, part, plan).command());
-    words.removeIf(word -> word.matches(AGENT));
+    words.removeIf(word -> word.matches(AGENT) || word.matches(OWN_LOGGING));
     words.set(words.indexOf("-cp") + 1, String.join(File.pathSeparator, jars(plan)));
     words.add(words.indexOf("-cp"), UNTOUCHED_HEAP);
     ProcBootstrap proc = ProcBootstrap.from(plan.environment());

@@ -10,6 +10,7 @@ import dev.vertxmesh.process.LaunchException;
 import dev.vertxmesh.process.LaunchedProcess;
 import dev.vertxmesh.process.LaunchedProcess.EndedBy;
 import dev.vertxmesh.process.LaunchedProcess.ProcessExit;
+import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
@@ -86,8 +87,13 @@ final class ExitReporter {
                                 MeshSettings.HOST_SPAWN_READY_TIMEOUT,
                                 MeshSettings.PROC_SPAWN_MAX_IDLE)
                         : "";
-                String message = proc.plan().place() + ": " + failure.getMessage() + advice;
-                Cause cause = Cause.of(DetectedBy.START, message).found(proc.alive(procs.host()));
+                Cause known =
+                    proc.startFailure()
+                        .orElseGet(() -> Cause.of(DetectedBy.START, failure.getMessage() + advice));
+                Cause cause =
+                    known
+                        .says(proc.plan().place() + ": " + known.message())
+                        .found(proc.alive(procs.host()));
                 procs.failed(proc, cause.printed(output == null ? List.of() : output));
               }
               return process.kill().compose(killed -> proc.gone());
@@ -120,7 +126,9 @@ final class ExitReporter {
           case ITSELF -> exit.signal().isPresent() ? exit.toString() : "exit code " + exit.code();
         };
     String reason = proc.stopReason().orElseThrow();
-    return Cause.of(DetectedBy.REQUEST, "it was stopped (" + reason + "): " + how)
+    String interrupted =
+        proc.interrupted() == 0 ? "" : "; " + ServiceMessages.interrupted(proc.interrupted());
+    return Cause.of(DetectedBy.REQUEST, "it was stopped (" + reason + "): " + how + interrupted)
         .exited(exit)
         .found(found);
   }
@@ -137,9 +145,21 @@ final class ExitReporter {
         last.isEmpty() ? "; it wrote nothing" : "; its last output: " + String.join(" | ", last);
     String message =
         "%s exited before it was ready: %s%s%s%s"
-            .formatted(proc.plan().place(), exit, found.aside(), printed, remains.advice());
-    procs.failed(
-        proc, Cause.of(DetectedBy.START, message).exited(exit).printed(output).found(found));
+            .formatted(
+                proc.plan().place(),
+                exit,
+                found.aside(),
+                printed,
+                proc.replica().isPresent() ? "" : remains.advice());
+    Cause cause =
+        proc.startFailure()
+            .map(
+                known ->
+                    known.says(
+                        "%s %s before it was ready: %s"
+                            .formatted(proc.plan().place(), exit, known.message())))
+            .orElseGet(() -> Cause.of(DetectedBy.START, message));
+    procs.failed(proc, cause.exited(exit).printed(output).found(found));
   }
 
   private void over(LaunchedProc proc) {

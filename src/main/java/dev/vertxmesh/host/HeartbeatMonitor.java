@@ -163,11 +163,12 @@ final class HeartbeatMonitor {
         .live()
         .forEach(
             proc -> meshes.merge(proc.plan().mesh(), Ranks.of(proc.plan().rank()), Ranks::union));
-    meshes.forEach((mesh, ranks) -> warn(mesh, ranks, event));
+    meshes.forEach((mesh, ranks) -> warn(mesh, ranks, 1, event));
   }
 
-  private void warn(String mesh, Ranks ranks, MeshEvent event) {
-    ResourceState state = new ResourceState(Status.RUNNING, 1, 0, Optional.of(event));
+  /** Reports an event that does not change the status of the ranks. */
+  void warn(String mesh, Ranks ranks, long incarnation, MeshEvent event) {
+    ResourceState state = new ResourceState(Status.RUNNING, incarnation, 0, Optional.of(event));
     StateReport report =
         new StateReport(mesh, procs.host(), true, List.of(new RankReport(ranks, state)));
     procs.reporter().receivers(mesh).forEach(to -> handOn(to, report, MOST_ATTEMPTS));
@@ -179,6 +180,13 @@ final class HeartbeatMonitor {
 
   private static boolean isJudgeable(LaunchedProc proc) {
     return !proc.isGivenUp() && proc.isWanted() && !proc.hasExited();
+  }
+
+  /** Kills a proc and reports it as timed out, unless it has exited or is being killed. */
+  void terminate(LaunchedProc proc, Cause cause) {
+    if (!proc.isGivenUp() && !proc.hasExited()) {
+      giveUp(proc, cause);
+    }
   }
 
   private void giveUp(LaunchedProc proc, Cause cause) {

@@ -26,6 +26,8 @@ import dev.vertxmesh.protocol.HostMessages.HostStopped;
 import dev.vertxmesh.protocol.HostMessages.ReadJar;
 import dev.vertxmesh.protocol.HostMessages.ReadLog;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
+import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
+import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.protocol.ServiceMessages.UploadJar;
 import dev.vertxmesh.protocol.Transport;
@@ -62,6 +64,7 @@ public final class HostAgent extends AgentVerticle {
   private static final Logger LOG = LoggerFactory.getLogger(HostAgent.class);
   private static final String GOODBYE = "its host is stopping";
   private static final String CACHE_PROPERTY = "vertx.cacheDirBase";
+  private static final Duration SIBLING_TIMEOUT = Duration.ofSeconds(2);
   private static final String NOT_DEPLOYED = "the host agent is not deployed";
 
   private final Settings process;
@@ -279,12 +282,24 @@ public final class HostAgent extends AgentVerticle {
       this.usage = new ProcUsage(vertx, procs, machine);
       this.runner =
           new ProcRunner(
-              vertx, archives, directory::attach, procs, heartbeats, diagnostics, settings);
+              vertx,
+              archives,
+              directory::attach,
+              procs,
+              heartbeats,
+              diagnostics,
+              this::replica,
+              settings);
       ProcReplacer replacer =
           new ProcReplacer(scheduler, transport, directory, procs, runner, settings);
       this.requests = new ProcRequests(scheduler, record, procs, runner, replacer, this::plan);
       this.logs = new ProcLogs(vertx, procs, options.logs(), settings);
       this.registration = new HostRegistration(vertx, directory, record, consumer(), settings);
+    }
+
+    private StandaloneReplica replica(LaunchedProc proc) {
+      return new StandaloneReplica(
+          vertx, proc, heartbeats, diagnostics::onDumpThreads, directory, settings);
     }
 
     private ActionConsumer consumer() {
@@ -366,7 +381,37 @@ public final class HostAgent extends AgentVerticle {
                   obstacle.isPresent()
                       ? Future.failedFuture(ErrorCode.UNAVAILABLE.because(obstacle.get()))
                       : jars.provide(request.classPath()))
-          .compose(there -> vertx.executeBlocking(() -> planner.plan(request), false));
+          .compose(there -> expectsPort(request))
+          .compose(port -> vertx.executeBlocking(() -> planner.plan(request, port), false));
+    }
+
+    /**
+     * Whether other replicas of a standalone service listen. A slow start must then not be taken
+     * for a program without a port, which would replace them before it serves.
+     */
+    private Future<Boolean> expectsPort(SpawnProcs request) {
+      boolean known = procs.hasListened(request.mesh(), request.epoch());
+      if (known || !request.isStandalone() || request.incarnation() == 1) {
+        return Future.succeededFuture(known);
+      }
+      EventBusClient client = new EventBusClient(vertx);
+      Future<ProcState> sibling =
+          directory
+              .procs()
+              .map(all -> all.stream().filter(one -> one.mesh().equals(request.mesh())).findFirst())
+              .compose(
+                  found ->
+                      found.isEmpty()
+                          ? Future.failedFuture("no other replica runs")
+                          : client.ask(
+                              found.get().address(),
+                              Action.DESCRIBE_PROC,
+                              new DescribeProc(false),
+                              ProcState.class,
+                              SIBLING_TIMEOUT));
+      return Deadlines.within(vertx, SIBLING_TIMEOUT, "asking another replica", sibling)
+          .map(state -> state.traffic().stream().anyMatch(one -> !one.ports().isEmpty()))
+          .otherwise(false);
     }
 
     private Future<Ack> onForgetHost(ForgetHost request) {

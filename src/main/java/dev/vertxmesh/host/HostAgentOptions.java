@@ -109,6 +109,11 @@ record HostAgentOptions(
     return directory.resolve("jars").resolve(name);
   }
 
+  /** Holds the working directory of each standalone service. */
+  Path services() {
+    return directory.resolve("services").resolve(name);
+  }
+
   /** Where archives of classes are: hosts of one user share them, unless they have a directory. */
   Path archives() {
     boolean isChosen = !settings.get(MeshSettings.HOST_DIRECTORY).isEmpty();

@@ -12,6 +12,7 @@ import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
@@ -164,6 +165,10 @@ final class HostRegistration {
 
     Future<List<HostRecord>> hosts() {
       return registry().hosts().list();
+    }
+
+    Future<List<ProcRecord>> procs() {
+      return registry().procs().list();
     }
 
     /** Removes what this node wrote. */

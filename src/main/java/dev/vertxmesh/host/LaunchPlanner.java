@@ -3,11 +3,13 @@ package dev.vertxmesh.host;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.process.ApplicationJar;
 import dev.vertxmesh.process.LaunchPlan;
+import dev.vertxmesh.process.Program;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ProcMessages.ProcBootstrap;
+import dev.vertxmesh.protocol.ReplicaMessages.AgentOptions;
 import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.PrefixSetting;
@@ -29,6 +31,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -44,7 +47,7 @@ final class LaunchPlanner {
 
   private static final Logger LOG = LoggerFactory.getLogger(LaunchPlanner.class);
   private static final String WILDCARD = File.separator + "*";
-  private static final Pattern MAY_HOLD_SECRET = Pattern.compile("-(D|javaagent|agent)");
+  private static final Pattern MAY_HOLD_SECRET = Pattern.compile("-(D|javaagent|agent)|.*\\$\\{");
   private static final String OF_HOSTS = "mesh.host.";
   private static final String OF_ADMIN = "mesh.admin.";
 
@@ -89,6 +92,11 @@ final class LaunchPlanner {
    * @throws IOException if they cannot be read
    */
   List<ProcPlan> plan(SpawnProcs request) throws IOException {
+    return plan(request, false);
+  }
+
+  /** As {@link #plan(SpawnProcs)}; a standalone replica may be expected to listen on a port. */
+  List<ProcPlan> plan(SpawnProcs request, boolean expectsPort) throws IOException {
     refuseImpossible(request);
     if (!request.classPath().isEmpty() || !request.jvmOptions().isEmpty()) {
       readEntries();
@@ -102,7 +110,6 @@ final class LaunchPlanner {
         versions.add(ClassPathVersion.of(entry, elements(entry)));
       }
     }
-    List<String> classPath = classPath(versions, uploaded, request.service());
     List<String> described = new ArrayList<>();
     for (Path jar : uploaded) {
 
@@ -112,30 +119,95 @@ final class LaunchPlanner {
       described.add(version.describe(hashes));
     }
     String version = String.join("; ", described);
-    Settings own = options.settings();
-    String java = own.get(MeshSettings.HOST_JAVA);
-    List<String> flags = new ArrayList<>(LaunchPlan.standardOptions(java));
-    if (!request.jvmOptions().isEmpty()) {
-      require(request.jvmOptions(), options.jvmOptions(), MeshSettings.HOST_JVM_OPTIONS).stream()
-          .map(
-              option ->
-                  MAY_HOLD_SECRET.matcher(option).lookingAt() ? LaunchPlan.hidden(option) : option)
-          .forEach(flags::add);
+    Optional<Path> workdir = request.service().flatMap(ServiceDefinition::workdir).map(Path::of);
+    workdir.ifPresent(this::requireDirectory);
+    JoinInfo here = joinInfo.get();
+    Map<String, String> settings = settings(here, request.settings());
+    List<String> flags = flags(request);
+    if (request.isStandalone()) {
+      Path upload =
+          uploaded.stream()
+              .findFirst()
+              .orElseThrow(() -> ErrorCode.BAD_REQUEST.because("a standalone service needs a jar"));
+      StandaloneLaunch launch =
+          StandaloneLaunch.prepare(
+              options, here.clusterName(), request, upload, flags, expectsPort);
+      Optional<Path> directory = workdir.or(() -> Optional.of(launch.directory()));
+      return plans(
+          request,
+          version,
+          (id, rank) ->
+              launch(request, id, launch.command(), AgentOptions.VARIABLE, launch.agent().encode())
+                  .with(launch.arguments(), directory));
     }
+    List<String> command = command(request, versions, uploaded, flags);
+    if (workdir.isPresent()) {
+      settings.computeIfPresent(
+          MeshSettings.CLUSTER_CONFIG.name(),
+          (key, file) -> Files.isRegularFile(Path.of(file)) ? absolute(file).get(0) : file);
+    }
+    return plans(
+        request,
+        version,
+        (id, rank) ->
+            launch(
+                    request,
+                    id,
+                    command,
+                    ProcBootstrap.VARIABLE,
+                    bootstrap(request, id, rank, settings))
+                .with(List.of(), workdir));
+  }
+
+  /** The JVM options of the spawn's entry and of its service. */
+  private List<String> flags(SpawnProcs request) {
+    List<String> flags = new ArrayList<>();
+    if (!request.jvmOptions().isEmpty()) {
+      flags.addAll(
+          require(request.jvmOptions(), options.jvmOptions(), MeshSettings.HOST_JVM_OPTIONS));
+    }
+    request.service().flatMap(ServiceDefinition::jvmOptions).ifPresent(flags::addAll);
+    flags.replaceAll(
+        option -> MAY_HOLD_SECRET.matcher(option).lookingAt() ? LaunchPlan.hidden(option) : option);
     request
         .service()
         .flatMap(ServiceDefinition::memory)
         .ifPresent(size -> flags.add("-Xmx" + size));
-    List<String> command = LaunchPlan.java(java, flags, classPath, ProcBootstrap.MAIN_CLASS);
-    JoinInfo here = joinInfo.get();
-    Map<String, String> settings = settings(here, request.settings());
-    return request.ranks().stream()
-        .mapToObj(rank -> plan(request, rank, command, settings, version))
-        .toList();
+    return flags;
+  }
+
+  private List<String> command(
+      SpawnProcs request, List<ClassPathVersion> entries, List<Path> uploaded, List<String> flags)
+      throws IOException {
+    String java = options.settings().get(MeshSettings.HOST_JAVA);
+    List<String> all = new ArrayList<>(LaunchPlan.standardOptions(java));
+    List<ApplicationJar> jars = new ArrayList<>();
+    for (Path file : uploaded) {
+      ApplicationJar jar = ApplicationJar.open(file);
+      jars.add(jar);
+      if (request.service().isPresent()) {
+        all.addAll(jar.jvmOptions());
+      }
+    }
+    all.addAll(flags);
+    List<String> classPath = classPath(entries, jars, request.service());
+    return LaunchPlan.java(java, all, classPath, ProcBootstrap.MAIN_CLASS);
+  }
+
+  private void requireDirectory(Path workdir) {
+    if (!Files.isDirectory(workdir)) {
+      throw ErrorCode.BAD_REQUEST.because(
+          onHost()
+              + "the working directory "
+              + workdir
+              + " does not exist: create it, or change --workdir");
+    }
   }
 
   private List<String> classPath(
-      List<ClassPathVersion> entries, List<Path> uploaded, Optional<ServiceDefinition> service)
+      List<ClassPathVersion> entries,
+      List<ApplicationJar> jars,
+      Optional<ServiceDefinition> service)
       throws IOException {
     List<String> host = absolute(System.getProperty("java.class.path"));
     List<String> classPath = new ArrayList<>(host);
@@ -144,8 +216,7 @@ final class LaunchPlanner {
       warnOfOtherVertx(entry);
     }
     requirePaths(entries, classPath);
-    for (Path file : uploaded) {
-      ApplicationJar jar = ApplicationJar.open(file);
+    for (ApplicationJar jar : jars) {
       jar.checkVertx().ifPresent(LOG::warn);
       service.map(ServiceDefinition::verticle).ifPresent(jar::require);
       classPath = jar.addTo(classPath, host);
@@ -228,7 +299,7 @@ final class LaunchPlanner {
     if (classPath.stream().anyMatch(element -> element.endsWith(WILDCARD))) {
       return;
     }
-    try (URLClassLoader procs = UploadedJars.loader(classPath)) {
+    try (URLClassLoader procs = Program.loader(classPath.stream().map(Path::of).toList())) {
       if (procs.findResource(ProcBootstrap.MAIN_CLASS.replace('.', '/') + ".class") == null) {
         throw ErrorCode.BAD_REQUEST.because(
             onHost()
@@ -266,16 +337,20 @@ final class LaunchPlanner {
     }
   }
 
-  private ProcPlan plan(
-      SpawnProcs request,
-      int rank,
-      List<String> command,
-      Map<String, String> settings,
-      String version) {
-    String id =
-        NameRules.require(
-            "the proc's id",
-            InternalNames.proc(request.mesh(), rank, request.epoch(), request.incarnation()));
+  private List<ProcPlan> plans(
+      SpawnProcs request, String version, BiFunction<String, Integer, LaunchPlan> launches) {
+    List<ProcPlan> plans = new ArrayList<>();
+    for (int rank : request.ranks().stream().toArray()) {
+      String id =
+          NameRules.require(
+              "the proc's id",
+              InternalNames.proc(request.mesh(), rank, request.epoch(), request.incarnation()));
+      plans.add(new ProcPlan(id, request, rank, version, change.apply(launches.apply(id, rank))));
+    }
+    return plans;
+  }
+
+  private String bootstrap(SpawnProcs request, String id, int rank, Map<String, String> settings) {
     ProcBootstrap bootstrap =
         new ProcBootstrap(
             id,
@@ -290,22 +365,22 @@ final class LaunchPlanner {
             settings,
             request.service().map(ServiceDefinition::withoutEnv),
             request.fastFailover());
+    return Json.toJson(bootstrap).encode();
+  }
+
+  private LaunchPlan launch(
+      SpawnProcs request, String id, List<String> command, String variable, String value) {
     Map<String, String> environment =
         new HashMap<>(request.service().map(ServiceDefinition::env).orElse(Map.of()));
-    environment.put(ProcBootstrap.VARIABLE, Json.toJson(bootstrap).encode());
-    LaunchPlan launch =
-        LaunchPlan.of(id, options.logs(), command)
-            .withEnvironment(environment)
-            .with(readyTimeout(request), options.settings().get(MeshSettings.HOST_TAIL_LINES));
-    return new ProcPlan(
-        id,
-        request.mesh(),
-        rank,
-        request.epoch(),
-        request.incarnation(),
-        version,
-        request.fastFailover().orElse(false),
-        change.apply(launch));
+    environment.put(variable, value);
+    // A replica enforces the start timeout of its service itself.
+    boolean limited =
+        request.isStandalone() && request.service().orElseThrow().startTimeout().isPresent();
+    return LaunchPlan.of(id, options.logs(), command)
+        .withEnvironment(environment)
+        .with(
+            limited ? Duration.ZERO : readyTimeout(request),
+            options.settings().get(MeshSettings.HOST_TAIL_LINES));
   }
 
   /** A spawn may give its procs less time than the host does. */
@@ -354,19 +429,35 @@ final class LaunchPlanner {
    *
    * @param version its classes, for people; "" if it has those of the host alone
    */
-  record ProcPlan(
-      String id,
-      String mesh,
-      int rank,
-      long epoch,
-      long incarnation,
-      String version,
-      boolean fastFailover,
-      LaunchPlan launch) {
+  record ProcPlan(String id, SpawnProcs request, int rank, String version, LaunchPlan launch) {
+
+    String mesh() {
+      return request.mesh();
+    }
+
+    long epoch() {
+      return request.epoch();
+    }
+
+    long incarnation() {
+      return request.incarnation();
+    }
+
+    boolean fastFailover() {
+      return request.fastFailover().orElse(false);
+    }
+
+    Optional<Duration> startTimeout() {
+      return request.service().flatMap(ServiceDefinition::startTimeout);
+    }
+
+    Optional<Duration> stopTimeout() {
+      return request.service().flatMap(ServiceDefinition::stopTimeout);
+    }
 
     /** For people: "rank 3 of procs". */
     String place() {
-      return "rank " + rank + " of " + mesh;
+      return "rank " + rank + " of " + mesh();
     }
   }
 

@@ -21,6 +21,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +54,7 @@ final class ProcRunner implements ProcLauncher {
   private final HeartbeatMonitor heartbeats;
   private final ProcDiagnostics diagnostics;
   private final ProcFencer fencer;
+  private final Function<LaunchedProc, StandaloneReplica> replicas;
   private final Duration exitTimeout;
   private final Duration terminateTimeout;
   private final ConcurrencyLimit starts;
@@ -66,6 +69,7 @@ final class ProcRunner implements ProcLauncher {
       Procs procs,
       HeartbeatMonitor heartbeats,
       ProcDiagnostics diagnostics,
+      Function<LaunchedProc, StandaloneReplica> replicas,
       Settings settings) {
     this.vertx = vertx;
     this.client = new EventBusClient(vertx);
@@ -78,6 +82,7 @@ final class ProcRunner implements ProcLauncher {
     this.fencer =
         new ProcFencer(
             Scheduler.of(vertx, Ticker.sinceBoot()), procs, this::kill, ProcRunner::send);
+    this.replicas = replicas;
     this.exitTimeout = settings.get(MeshSettings.PROCESS_EXIT_TIMEOUT);
     this.terminateTimeout = settings.get(MeshSettings.PROCESS_TERMINATE_TIMEOUT);
     this.starts = new ConcurrencyLimit(settings.get(MeshSettings.HOST_LAUNCH_CONCURRENCY));
@@ -89,7 +94,12 @@ final class ProcRunner implements ProcLauncher {
   }
 
   private static void send(LaunchedProc proc, QuorumLease lease) {
-    proc.process().ifPresent(process -> process.send(lease.message()));
+    if (proc.replica().isEmpty()) {
+      proc.process().ifPresent(process -> process.send(lease.message()));
+    } else if (lease.failingOver().contains(proc.plan().mesh())
+        && Ticker.sinceBoot().now().compareTo(lease.deadline()) < 0) {
+      proc.replica().get().renewLease();
+    }
   }
 
   /** Launches it when fewer than the limit are starting, unless it was stopped before. */
@@ -124,14 +134,18 @@ final class ProcRunner implements ProcLauncher {
                 process
                     .send(new ControlMessage(Verb.CLUSTER, text))
                     .onFailure(gone -> LOG.debug("{} did not receive {}", proc.id(), text)));
+    if (proc.plan().request().isStandalone()) {
+      proc.standsIn(replicas.apply(proc));
+    }
     process.onMessage(message -> hear(proc, node, message));
     process
         .ended()
         .onComplete(
             ended -> vertx.setTimer(LaunchedProcess.TIDY_AFTER.toMillis(), reported -> node.end()));
     process.remains().onSuccess(remains -> exits.exited(proc, process, remains));
-    return process
-        .ready()
+    return proc.replica()
+        .map(StandaloneReplica::start)
+        .orElseGet(process::ready)
         .onSuccess(address -> fencer.onReady(proc))
         .compose(address -> node.enter(record(proc, process, node.node(), address)))
         .transform(
@@ -161,7 +175,7 @@ final class ProcRunner implements ProcLauncher {
   }
 
   private void hear(LaunchedProc proc, Attachment node, ControlMessage message) {
-    if (diagnostics.hear(message)) {
+    if (diagnostics.hear(message) || proc.replica().filter(one -> one.hear(message)).isPresent()) {
       return;
     }
     switch (message.verb()) {
@@ -176,17 +190,22 @@ final class ProcRunner implements ProcLauncher {
   /**
    * Ends all of {@code wanted}; each is reported as stopping at once.
    *
-   * @param deadline how long each may take to end by itself, if that is less than the exit timeout
+   * @param deadline how long each may take to end by itself, if that is less than the stop timeout
+   *     of its service, or else the exit timeout
    * @return how many of them have ended, after all ends or their deadlines
    */
   @Override
   public Future<Integer> end(List<LaunchedProc> wanted, String reason, Duration deadline) {
-    Duration grace = deadline.compareTo(exitTimeout) < 0 ? deadline : exitTimeout;
     wanted.forEach(proc -> procs.stopping(proc, reason));
-    return Future.join(wanted.stream().map(proc -> end(proc, reason, grace)).toList())
+    return Future.join(
+            wanted.stream().map(proc -> end(proc, reason, grace(proc, deadline))).toList())
         .transform(
             done ->
                 Future.succeededFuture((int) wanted.stream().filter(LaunchedProc::isGone).count()));
+  }
+
+  private Duration grace(LaunchedProc proc, Duration deadline) {
+    return Collections.min(List.of(deadline, proc.plan().stopTimeout().orElse(exitTimeout)));
   }
 
   /** Ends it and all that it started by KILL, now. */
@@ -216,7 +235,7 @@ final class ProcRunner implements ProcLauncher {
             () ->
                 bounded(
                     proc,
-                    grace.plus(terminateTimeout),
+                    grace.plus(terminateTimeout.multipliedBy(2)),
                     proc.launched()
                         .compose(launched -> endInOrder(proc, reason, grace))
                         .compose(signalled -> proc.gone())));
@@ -238,6 +257,14 @@ final class ProcRunner implements ProcLauncher {
     if (proc.isGivenUp()) {
       return process.kill();
     }
+    if (proc.isReady() && proc.replica().isPresent()) {
+      // The Java agent sends SIGTERM itself, once the requests have finished.
+      return proc.replica()
+          .get()
+          .stop(reason, grace)
+          .compose(asked -> awaitExit(proc, process, grace.plus(terminateTimeout)))
+          .transform(over -> process.end(over.succeeded() ? Duration.ZERO : terminateTimeout));
+    }
     return (proc.isReady() ? leave(proc, process, reason, grace) : Future.<Void>succeededFuture())
         .compose(over -> process.end(terminateTimeout));
   }
@@ -248,11 +275,16 @@ final class ProcRunner implements ProcLauncher {
    */
   private Future<Void> leave(
       LaunchedProc proc, LaunchedProcess process, String reason, Duration grace) {
+    // The stop timeout of a service is all for its requests, so its stop() needs more time.
+    boolean extended = proc.plan().stopTimeout().isPresent();
     client
         .tell(
             Addresses.proc(proc.id()),
             Action.STOP_ALL,
-            new StopAll(reason, Deadlines.forThoseBelow(grace), Optional.of(proc.isMoving())),
+            new StopAll(
+                reason,
+                extended ? grace : Deadlines.forThoseBelow(grace),
+                Optional.of(proc.isMoving())),
             grace)
         .recover(
             failure ->
@@ -265,7 +297,11 @@ final class ProcRunner implements ProcLauncher {
                 LOG.warn("{} was not asked to stop: {}", proc.id(), failure.getMessage());
               }
             });
-    return Deadlines.within(vertx, grace, "the end of " + proc.id(), process.ended())
+    return awaitExit(proc, process, extended ? grace.plus(terminateTimeout) : grace);
+  }
+
+  private Future<Void> awaitExit(LaunchedProc proc, LaunchedProcess process, Duration limit) {
+    return Deadlines.within(vertx, limit, "the end of " + proc.id(), process.ended())
         .<Void>mapEmpty()
         .otherwiseEmpty();
   }

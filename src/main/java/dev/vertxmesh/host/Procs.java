@@ -272,6 +272,16 @@ final class Procs {
     return procs.values().stream().filter(proc -> !proc.isGone()).toList();
   }
 
+  /** Whether a replica of that mesh, running or recently exited, has listened on a port. */
+  boolean hasListened(String mesh, long epoch) {
+    return procs.values().stream()
+        .anyMatch(
+            proc ->
+                proc.hasListened()
+                    && proc.plan().mesh().equals(mesh)
+                    && proc.plan().epoch() == epoch);
+  }
+
   /** Those of them that end when this proc begins: of its rank, or of an earlier mesh. */
   List<LaunchedProc> replacedBy(ProcPlan next) {
     return live().stream()

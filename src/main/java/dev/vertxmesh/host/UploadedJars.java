@@ -26,8 +26,6 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -40,7 +38,6 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -109,15 +106,6 @@ final class UploadedJars implements JarCache {
   static boolean isOne(Path jar) {
     return jar.getParent() != null
         && InternalNames.isUploadedJar(String.valueOf(jar.getParent().getFileName()));
-  }
-
-  /** Finds what is in a class path without wildcards, and nothing else. */
-  static URLClassLoader loader(List<String> classPath) throws IOException {
-    List<URL> places = new ArrayList<>();
-    for (String element : classPath) {
-      places.add(Path.of(element).toUri().toURL());
-    }
-    return new URLClassLoader(places.toArray(URL[]::new), null);
   }
 
   /** For people: its name, when it was built, and the hash in its folder's name. Blocks. */

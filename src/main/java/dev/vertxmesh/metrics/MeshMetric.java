@@ -182,6 +182,24 @@ record MeshMetric(
           Label.MESH,
           Label.RANK);
 
+  static final MeshMetric REPLICA_REQUESTS =
+      counter(
+          "vertx.mesh.replica.requests",
+          "How many HTTP requests and event-bus messages a standalone replica has received.",
+          "Add replicas with `mesh scale`.",
+          Label.CLUSTER,
+          Label.MESH,
+          Label.RANK);
+
+  static final MeshMetric REPLICA_FAILURES =
+      counter(
+          "vertx.mesh.replica.failures",
+          "How many of them it has answered with a 5xx status or a failure.",
+          "`mesh describe SERVICE` shows its exceptions, and `mesh logs SERVICE` its output.",
+          Label.CLUSTER,
+          Label.MESH,
+          Label.RANK);
+
   static final MeshMetric LEFTOVERS =
       counter(
           "vertx.mesh.host.leftovers.ended",

@@ -49,6 +49,9 @@ final class EventBusTransport implements Transport {
         server.handler(new OwnUserOnly());
       }
     }
+    if (method.getName().equals("serverChannelFactory") && arguments[0].equals(false)) {
+      return Listeners.channelFactory();
+    }
     try {
       return method.invoke(NIO.implementation(), arguments);
     } catch (InvocationTargetException failed) {

@@ -39,7 +39,11 @@ final class ActorCodecs {
       remove(key);
     }
     if (!registrations.containsKey(key) || registrations.get(key).codecType() != codec.getClass()) {
-      method.invoke(bus, arguments);
+      Object[] given = arguments.clone();
+      if (SupervisedVertx.currentActor().filter(SupervisedActor::isService).isPresent()) {
+        given[given.length - 1] = new ServiceCodec<>(codec);
+      }
+      method.invoke(bus, given);
       registrations.put(key, new Registration(codec.getClass(), ConcurrentHashMap.newKeySet()));
     }
     Set<Context> users = registrations.get(key).users();

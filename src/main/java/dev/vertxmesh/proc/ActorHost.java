@@ -1,6 +1,7 @@
 package dev.vertxmesh.proc;
 
 import dev.vertxmesh.agent.Deadlines;
+import dev.vertxmesh.agent.LeaseMonitor;
 import dev.vertxmesh.agent.PendingSpawns;
 import dev.vertxmesh.model.Cause.ExceptionInfo;
 import dev.vertxmesh.model.MeshEvent;
@@ -16,6 +17,7 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.protocol.SpawnPermission;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.MeshSettings.FatalErrorPolicy;
 import io.vertx.core.Future;
@@ -269,19 +271,7 @@ final class ActorHost {
               .formatted(agent.proc(), fatalError().result(), MeshSettings.POISON));
     }
     String verticle = serviceOf(spawn).map(ServiceDefinition::verticle).orElse(spawn.type());
-    requireAllowed(verticle, agent.settings().get(MeshSettings.SPAWN_ALLOW), exposed);
-  }
-
-  /** Rejects a class whose name begins with none of {@code prefixes}, if there are any. */
-  static void requireAllowed(String type, List<String> prefixes, boolean exposed) {
-    if ((exposed || !prefixes.isEmpty()) && prefixes.stream().noneMatch(type::startsWith)) {
-      String allowed =
-          prefixes.isEmpty()
-              ? " is empty, and other machines can reach this proc"
-              : " allows " + String.join(", ", prefixes);
-      throw ErrorCode.FORBIDDEN.because(
-          "class " + type + " may not be spawned: " + MeshSettings.SPAWN_ALLOW + allowed);
-    }
+    SpawnPermission.require(verticle, agent.settings().get(MeshSettings.SPAWN_ALLOW), exposed);
   }
 
   // Controllers

@@ -28,6 +28,9 @@ final class Drain {
   /** With a successor in service, a wider margin costs no availability. */
   private static final Duration QUIET_WITH_SUCCESSOR = Duration.ofSeconds(1);
 
+  /** Servers close their connections this much later, so that those can be counted first. */
+  private static final Duration COUNTING = Duration.ofMillis(100);
+
   private final Vertx vertx;
   private final Duration quiet;
   private final Consumer<Ranks> onDrained;
@@ -85,7 +88,7 @@ final class Drain {
           Future<?> closed =
               Future.join(
                   endpoints.servers().stream()
-                      .map(server -> server.shutDown(linger, limit))
+                      .map(server -> server.shutDown(linger, limit.plus(COUNTING)))
                       .toList());
           long quietPolls =
               serving(endpoints).findAny().isPresent() ? linger.toMillis() / POLL_MS : 0;
@@ -106,6 +109,14 @@ final class Drain {
     Ranks.Builder ranks = Ranks.builder();
     actors.keySet().forEach(ranks::add);
     return ranks.build();
+  }
+
+  /** How many requests the given ranks have not finished. */
+  int inFlight(Ranks ranks) {
+    return actors.entrySet().stream()
+        .filter(actor -> ranks.contains(actor.getKey()))
+        .mapToInt(actor -> actor.getValue().endpoints.inFlight())
+        .sum();
   }
 
   void cancel(Ranks ranks) {

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The consumers and servers of one actor and its child verticles, and the requests that they
@@ -27,13 +28,20 @@ final class Endpoints {
   private final LongAdder requests = new LongAdder();
   private final LongAdder failures = new LongAdder();
   private final AtomicInteger openMessages = new AtomicInteger();
+  private final AtomicInteger connections = new AtomicInteger();
+  private final List<Supplier<Future<?>>> held = new ArrayList<>();
+  private boolean holding;
   private int pruneAt = FIRST_PRUNING;
   private boolean started;
   private Optional<Throwable> listenFailure = Optional.empty();
   private volatile boolean remoteActivity;
 
-  /** {@code reporter} receives the failures of {@code listen()} that do not fail the start. */
-  Endpoints(boolean started, Consumer<Throwable> reporter) {
+  /**
+   * {@code reporter} receives the failures of {@code listen()} that do not fail the start. If
+   * {@code holding}, servers get no connections before {@link #release}.
+   */
+  Endpoints(boolean started, boolean holding, Consumer<Throwable> reporter) {
+    this.holding = holding;
     this.started = started;
     this.reporter = reporter;
   }
@@ -100,7 +108,38 @@ final class Endpoints {
     return Future.succeededFuture();
   }
 
+  synchronized boolean isHolding() {
+    return holding;
+  }
+
+  /** Runs {@code bind} at the release, or now if that has happened. */
+  synchronized void onRelease(Supplier<Future<?>> bind) {
+    if (holding) {
+      held.add(bind);
+    } else {
+      bind.get().onFailure(this::onListenFailure);
+    }
+  }
+
+  /** Lets the servers listen; completes when they do. */
+  synchronized Future<?> release() {
+    holding = false;
+    List<Future<?>> binds = held.stream().<Future<?>>map(Supplier::get).toList();
+    held.clear();
+    return Future.all(binds);
+  }
+
   // Traffic
+
+  /** Counts the open connections of the sockets that this actor has bound. */
+  AtomicInteger connections() {
+    return connections;
+  }
+
+  /** The messages and connections that a stop would interrupt, once idle ones have closed. */
+  int inFlight() {
+    return openMessages.get() + connections.get();
+  }
 
   void onRequest() {
     requests.increment();

@@ -15,6 +15,8 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.RequestOptions;
+import io.vertx.core.internal.http.HttpServerRequestInternal;
+import io.vertx.core.internal.http.HttpServerRequestWrapper;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -61,7 +63,7 @@ final class HealthProbe {
             late ->
                 Future.failedFuture(
                     new VertxException(
-                        "not healthy within %s ms: %s"
+                        "not healthy within %s ms: %s. Raise --start-timeout if it needs longer"
                             .formatted(limit.toMillis(), failure.orElse(path)),
                         true)));
   }
@@ -76,7 +78,7 @@ final class HealthProbe {
     closed = true;
     vertx.cancelTimer(timer);
     client.close();
-    passed.tryComplete();
+    passed.tryFail("it was stopped before its health path passed");
   }
 
   private void probe() {
@@ -143,7 +145,10 @@ final class HealthProbe {
     Handler<HttpServerRequest> healthOnly =
         request -> {
           if (request.method().equals(HttpMethod.GET) && request.uri().equals(path)) {
-            server.handler().orElseThrow().handle(request);
+            server
+                .handler()
+                .orElseThrow()
+                .handle(server.usesTls() ? new OverTls(request) : request);
           } else {
             request.response().setStatusCode(NOT_FOUND).end();
           }
@@ -151,5 +156,28 @@ final class HealthProbe {
     return Contexts.on(
         server.context(),
         () -> vertx.createHttpServer().requestHandler(healthOnly).listen(0, LOOPBACK));
+  }
+
+  /** A probe that looks like the other requests of a TLS server, which may redirect plain ones. */
+  private static final class OverTls extends HttpServerRequestWrapper {
+
+    OverTls(HttpServerRequest request) {
+      super((HttpServerRequestInternal) request);
+    }
+
+    @Override
+    public boolean isSSL() {
+      return true;
+    }
+
+    @Override
+    public String scheme() {
+      return "https";
+    }
+
+    @Override
+    public String absoluteURI() {
+      return super.absoluteURI().replaceFirst("^http:", "https:");
+    }
   }
 }

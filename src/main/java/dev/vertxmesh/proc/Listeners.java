@@ -7,9 +7,11 @@ import dev.vertxmesh.serving.PortBookings;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.MaxMessagesRecvByteBufAllocator;
+import io.netty.channel.ServerChannel;
 import io.netty.channel.nio.AbstractNioChannel.NioUnsafe;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.util.NetUtil;
@@ -22,6 +24,7 @@ import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.StandardSocketOptions;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -29,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 
@@ -49,12 +53,19 @@ public final class Listeners {
   /** Called by the transport before a server binds; ignores servers that belong to no actor. */
   public static void configure(ServerBootstrap bootstrap) {
     SupervisedVertx.currentActor()
-        .map(SupervisedActor::spawn)
         .ifPresent(
-            spawn ->
+            actor ->
                 bootstrap.handler(
-                    spawn.vertx().listeners()
-                    .new Listener(Vertx.currentContext().owner(), spawn.portGroup())));
+                    actor.spawn().vertx().listeners()
+                    .new Listener(
+                        Vertx.currentContext().owner(),
+                        actor.spawn().portGroup(),
+                        actor.endpoints())));
+  }
+
+  /** Creates the transport's TCP listeners, so that they can wait for a health path. */
+  public static ChannelFactory<ServerChannel> channelFactory() {
+    return HeldChannel::new;
   }
 
   void add(TrackedServer server) {
@@ -85,14 +96,18 @@ public final class Listeners {
 
     private final Vertx vertx;
     private final Optional<String> group;
+    private final Endpoints owner;
+    private final AtomicInteger connections;
     private Channel channel;
     private int port;
     private int pauses;
     private volatile Duration linger = Duration.ZERO;
 
-    Listener(Vertx vertx, Optional<String> group) {
+    Listener(Vertx vertx, Optional<String> group, Endpoints owner) {
       this.vertx = vertx;
       this.group = group;
+      this.owner = owner;
+      this.connections = owner.connections();
     }
 
     @Override
@@ -102,13 +117,41 @@ public final class Listeners {
       if (address instanceof InetSocketAddress inet) {
         book(inet.getPort())
             .onComplete(
-                booked ->
-                    socket
-                        .bind(address)
-                        .addListener(bound -> onBound(inet, bound.cause(), promise)));
+                booked -> socket.executor().execute(() -> bindOrHold(socket, inet, promise)));
       } else {
         super.bind(socket, address, promise);
       }
+    }
+
+    private void bindOrHold(
+        ChannelHandlerContext socket, InetSocketAddress address, ChannelPromise promise) {
+      if (address.getPort() != 0 && channel instanceof HeldChannel held && owner.isHolding()) {
+        try {
+          held.reserve(address);
+          owner.onRelease(() -> bindHeld(socket, address));
+          onBound(address, null, promise);
+        } catch (IOException taken) {
+          onBound(address, taken, promise);
+        }
+      } else {
+        socket.bind(address).addListener(bound -> onBound(address, bound.cause(), promise));
+      }
+    }
+
+    /** A server that the application has closed meanwhile stays closed. */
+    private Future<?> bindHeld(ChannelHandlerContext socket, InetSocketAddress address) {
+      Promise<Void> listening = Promise.promise();
+      socket
+          .bind(address)
+          .addListener(
+              bound -> {
+                if (bound.isSuccess() || bound.cause() instanceof ClosedChannelException) {
+                  listening.complete();
+                } else {
+                  listening.fail(explain(address, bound.cause()));
+                }
+              });
+      return listening.future();
     }
 
     /** Without a booking the socket is exclusive, so the kernel reports any conflict. */
@@ -167,7 +210,10 @@ public final class Listeners {
 
     @Override
     public void channelRead(ChannelHandlerContext socket, Object accepted) {
-      ((Channel) accepted).pipeline().addFirst(new LingeringShutdown(() -> linger));
+      Channel connection = (Channel) accepted;
+      connection.pipeline().addFirst(new LingeringShutdown(() -> linger));
+      connections.incrementAndGet();
+      connection.closeFuture().addListener(closed -> connections.decrementAndGet());
       socket.fireChannelRead(accepted);
     }
 

@@ -2,6 +2,8 @@ package dev.vertxmesh.proc;
 
 import dev.vertxmesh.agent.AgentVerticle;
 import dev.vertxmesh.agent.Contexts;
+import dev.vertxmesh.agent.HeldLeases.Lease;
+import dev.vertxmesh.agent.LeaseMonitor;
 import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.agent.RegistrationKeeper;
 import dev.vertxmesh.agent.Scheduler;
@@ -14,7 +16,6 @@ import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
-import dev.vertxmesh.proc.HeldLeases.Lease;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;

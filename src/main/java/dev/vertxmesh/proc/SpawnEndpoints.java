@@ -2,6 +2,7 @@ package dev.vertxmesh.proc;
 
 import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -19,15 +20,19 @@ final class SpawnEndpoints {
 
   private final AgentContext agent;
   private final Optional<String> healthPath;
+  private final Optional<Duration> startTimeout;
   private final BiConsumer<Integer, Throwable> reporter;
   private final Map<Integer, Endpoints> endpoints = new ConcurrentHashMap<>();
   private final Map<Integer, HealthProbe> probes = new HashMap<>();
   private final BitSet deployed = new BitSet();
 
   SpawnEndpoints(
-      AgentContext agent, Optional<String> healthPath, BiConsumer<Integer, Throwable> reporter) {
+      AgentContext agent,
+      Optional<ServiceDefinition> service,
+      BiConsumer<Integer, Throwable> reporter) {
     this.agent = agent;
-    this.healthPath = healthPath;
+    this.healthPath = service.flatMap(ServiceDefinition::health);
+    this.startTimeout = service.flatMap(ServiceDefinition::startTimeout);
     this.reporter = reporter;
   }
 
@@ -38,7 +43,8 @@ final class SpawnEndpoints {
 
   private Endpoints create(int rank) {
     synchronized (deployed) {
-      return new Endpoints(deployed.get(rank), failure -> reporter.accept(rank, failure));
+      return new Endpoints(
+          deployed.get(rank), healthPath.isPresent(), failure -> reporter.accept(rank, failure));
     }
   }
 
@@ -64,8 +70,10 @@ final class SpawnEndpoints {
     HealthProbe probe = new HealthProbe(agent.vertx(), of(rank), healthPath.get());
     probes.put(rank, probe);
     // The cause must reach the controller before it gives up on the spawn.
-    Duration limit = Deadlines.forAnswers(agent.settings().get(MeshSettings.ACTOR_SPAWN_MAX_IDLE));
-    return Future.all(serving, probe.start(limit));
+    Duration limit =
+        startTimeout.orElseGet(
+            () -> Deadlines.forAnswers(agent.settings().get(MeshSettings.ACTOR_SPAWN_MAX_IDLE)));
+    return Future.all(serving, probe.start(limit)).compose(healthy -> of(rank).release());
   }
 
   Optional<String> unhealthy() {

@@ -15,6 +15,7 @@ import dev.vertxmesh.protocol.ActorAddress.ActorAddresses;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.settings.EscapeAction;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Context;
@@ -114,9 +115,7 @@ final class SpawnedActors {
     this.awaited = new AtomicReferenceArray<>(deployments.length);
     this.states = new ActorStates(first, deployments.length, spawn.incarnation());
     this.escapes = new EscapeReporter(agent, spawn, this::subject);
-    this.endpoints =
-        new SpawnEndpoints(
-            agent, type.service().flatMap(ServiceDefinition::health), this::onListenFailure);
+    this.endpoints = new SpawnEndpoints(agent, type.service(), this::onListenFailure);
     this.drain =
         new Drain(agent.vertx(), startsFirst(), drained -> undeploy(drained.minus(answering)));
     this.loops = agent.loops().assignments(spawn, rank -> subject(Ranks.of(rank)), this::onHang);
@@ -345,7 +344,12 @@ final class SpawnedActors {
    *
    * @param asked the ranks that have not answered all asks
    */
-  void stop(Ranks ranks, Stop stop, Ranks asked) {
+  void stop(Ranks ranks, Stop requested, Ranks asked) {
+    Stop stop =
+        type.service()
+            .flatMap(ServiceDefinition::stopTimeout)
+            .map(requested::forRequests)
+            .orElse(requested);
     Ranks live = live(ranks);
     if (live.isEmpty()) {
       return;
@@ -395,6 +399,13 @@ final class SpawnedActors {
 
   private void stopWaiting(Ranks ranks) {
     Ranks over = busy().intersect(ranks);
+    int interrupted = drain.inFlight(over);
+    if (interrupted > 0) {
+      String text = ServiceMessages.interrupted(interrupted);
+      LOG.warn("{}: {} by the deadline of its stop", name(over), text);
+      Cause cause = orders[over.first() - first].cause;
+      order(over, cause.says(cause.message() + "; " + text));
+    }
     drain.cancel(over);
     answering = answering.minus(over);
     undeploy(over);

@@ -4,6 +4,8 @@ import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * How actors are to stop.
@@ -14,12 +16,23 @@ import java.time.Duration;
  */
 record Stop(Cause cause, Duration deadline, Duration forAnswers) {
 
+  private static final Duration OWN_STOP = Duration.ofSeconds(5);
+
   static Stop graceful(Cause cause, Duration deadline) {
     return new Stop(cause, deadline, Deadlines.forAnswers(deadline));
   }
 
   static Stop atOnce(Cause cause, Duration deadline) {
     return new Stop(cause, deadline, Duration.ZERO);
+  }
+
+  /** Gives requests up to {@code timeout} of a graceful stop, and adds the time for stop(). */
+  Stop forRequests(Duration timeout) {
+    if (forAnswers.isZero()) {
+      return this;
+    }
+    Duration requests = Collections.min(List.of(timeout, deadline));
+    return new Stop(cause, Collections.max(List.of(deadline, requests.plus(OWN_STOP))), requests);
   }
 
   static Cause requested(String reason) {

@@ -35,13 +35,17 @@ final class SupervisedActor implements Deployable {
     return actors.startsFirst();
   }
 
+  boolean isService() {
+    return actors.type().service().isPresent();
+  }
+
   Endpoints endpoints() {
     return actors.endpoints().of(rank);
   }
 
   /** The config of a service is the user's alone, so its contexts hold its address instead. */
   void identify(Context verticleContext) {
-    if (actors.type().service().isPresent()) {
+    if (isService()) {
       verticleContext.put(ActorAddress.CONTEXT_KEY, actors.address(rank));
     }
   }

@@ -12,11 +12,15 @@ import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.http.HttpServerBuilder;
+import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.deployment.DeploymentContext;
+import io.vertx.core.net.ServerSSLOptions;
 import java.lang.reflect.Method;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
@@ -44,7 +48,7 @@ final class SupervisedVertx {
                       case "eventBus" -> eventBus;
                       case "deployVerticle" -> deployVerticle(method, arguments);
                       case "createHttpServer", "createNetServer", "httpServerBuilder" ->
-                          supervise(method.invoke(vertx, arguments));
+                          supervise(method.invoke(vertx, arguments), enablesTls(arguments));
                       case "close" -> refuseClose();
                       default -> method.invoke(vertx, arguments);
                     });
@@ -207,18 +211,29 @@ final class SupervisedVertx {
 
   // Servers
 
-  private Object supervise(Object created) {
+  private Object supervise(Object created, boolean tls) {
     if (created instanceof HttpServerBuilder) {
+      AtomicBoolean builderTls = new AtomicBoolean();
       return Proxies.of(
           created,
           (method, arguments) -> {
+            builderTls.compareAndSet(false, enablesTls(arguments));
             Object result = method.invoke(created, arguments);
-            return result == created ? result : supervise(result);
+            return result == created ? result : supervise(result, builderTls.get());
           });
     }
     return currentActor()
-        .map(actor -> new TrackedServer(created, actor.endpoints(), listeners).proxy())
+        .map(actor -> new TrackedServer(created, tls, actor, listeners).proxy())
         .orElse(created);
+  }
+
+  private static boolean enablesTls(Object[] arguments) {
+    return arguments != null
+        && Arrays.stream(arguments)
+            .anyMatch(
+                one ->
+                    one instanceof ServerSSLOptions
+                        || (one instanceof HttpServerOptions options && options.isSsl()));
   }
 
   Listeners listeners() {

@@ -14,6 +14,7 @@ import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.http.HttpServerInternal;
 import io.vertx.core.internal.net.NetServerInternal;
 import io.vertx.core.net.NetServer;
+import io.vertx.core.net.NetSocket;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -28,6 +29,10 @@ final class TrackedServer {
   private final Object server;
   private final Endpoints owner;
   private final Listeners listeners;
+  private final boolean tls;
+
+  /** Other actors are unavailable while they stop, and must not wait for idle connections. */
+  private final boolean drainsTcp;
 
   /**
    * The requests whose status is not counted yet; confined to the server's context. They are polled
@@ -38,13 +43,16 @@ final class TrackedServer {
   private boolean sweepScheduled;
   private boolean closing;
   private volatile Handler<HttpServerRequest> handler;
+  private volatile Handler<NetSocket> connectHandler;
   private volatile ContextInternal context;
   private volatile int port;
   private volatile boolean draining;
 
-  TrackedServer(Object server, Endpoints owner, Listeners listeners) {
+  TrackedServer(Object server, boolean tls, SupervisedActor actor, Listeners listeners) {
     this.server = server;
-    this.owner = owner;
+    this.tls = tls;
+    this.owner = actor.endpoints();
+    this.drainsTcp = actor.startsFirst() || actor.isService();
     this.listeners = listeners;
     this.context = ContextInternal.current().unwrap();
   }
@@ -59,6 +67,10 @@ final class TrackedServer {
                   arguments == null
                       ? handler
                       : intercept((HttpServer) method.invoke(server, arguments));
+              case "connectHandler" ->
+                  arguments == null
+                      ? connectHandler
+                      : intercept((NetServer) method.invoke(server, arguments));
               default -> method.invoke(server, arguments);
             });
   }
@@ -66,6 +78,25 @@ final class TrackedServer {
   private HttpServer intercept(HttpServer http) {
     handler = http.requestHandler();
     return handler == null ? http : http.requestHandler(this::handle);
+  }
+
+  private NetServer intercept(NetServer tcp) {
+    connectHandler = tcp.connectHandler();
+    return connectHandler == null || !drainsTcp ? tcp : tcp.connectHandler(this::connect);
+  }
+
+  /**
+   * Vert.x closes a socket without a shutdown handler as soon as its server shuts down. It also
+   * calls that handler, without a timeout, instead of closing a socket.
+   */
+  private void connect(NetSocket socket) {
+    socket.shutdownHandler(
+        timeout -> {
+          if (timeout.isZero() || !draining) {
+            socket.close();
+          }
+        });
+    connectHandler.handle(socket);
   }
 
   private Future<?> onListen(Future<?> bound) {
@@ -91,6 +122,10 @@ final class TrackedServer {
 
   int port() {
     return port;
+  }
+
+  boolean usesTls() {
+    return tls;
   }
 
   Context context() {
@@ -161,8 +196,8 @@ final class TrackedServer {
   }
 
   /**
-   * Stops accepting connections. Completes when the HTTP connections are closed; plain TCP
-   * connections are left to the verticle's stop().
+   * Stops accepting connections. Completes when the connections are closed; TCP connections that
+   * are not drained are left to the verticle's stop().
    *
    * @param linger how long an idle connection may still send a request
    */
@@ -179,6 +214,8 @@ final class TrackedServer {
                     closing = true;
                     open.forEach(TrackedServer::endKeepAlive);
                     http.shutdown(timeout).onComplete(closed);
+                  } else if (drainsTcp) {
+                    ((NetServer) server).shutdown(timeout).onComplete(closed);
                   } else {
                     closed.complete();
                   }

@@ -271,6 +271,11 @@ public final class HostMessages {
           Optional.empty());
     }
 
+    /** Whether the procs run an application's own {@code main}. */
+    public boolean isStandalone() {
+      return service.flatMap(ServiceDefinition::standalone).isPresent();
+    }
+
     /** Creates the request that starts {@code ranks} as {@code spec} describes them. */
     public static SpawnProcs of(
         SpawnMesh spec,

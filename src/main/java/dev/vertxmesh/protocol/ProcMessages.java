@@ -184,6 +184,7 @@ public final class ProcMessages {
      * @param requests the total of HTTP requests and messages
      * @param failures how many of the requests failed
      * @param unhealthy why the health path fails now
+     * @param warnings what the Java agent has changed or cannot do in a standalone replica
      */
     public record Traffic(
         String mesh,
@@ -191,7 +192,19 @@ public final class ProcMessages {
         List<String> addresses,
         long requests,
         long failures,
-        Optional<String> unhealthy) {
+        Optional<String> unhealthy,
+        Optional<List<String>> warnings) {
+
+      /** Describes traffic without warnings. */
+      public Traffic(
+          String mesh,
+          List<Integer> ports,
+          List<String> addresses,
+          long requests,
+          long failures,
+          Optional<String> unhealthy) {
+        this(mesh, ports, addresses, requests, failures, unhealthy, Optional.empty());
+      }
 
       public Traffic {
         ports = List.copyOf(Checks.orElse(ports, List.of()));

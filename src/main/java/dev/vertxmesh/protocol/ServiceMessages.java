@@ -41,6 +41,16 @@ public final class ServiceMessages {
     return service + "-procs";
   }
 
+  /** Returns the name of the service that has this proc mesh. */
+  public static String serviceOf(String procMesh) {
+    return procMesh.replaceFirst("-procs$", "");
+  }
+
+  /** What the cause of a stop says if requests outlasted its timeout. */
+  public static String interrupted(int requests) {
+    return requests == 1 ? "1 request was interrupted" : requests + " requests were interrupted";
+  }
+
   /** Returns a jar's name without version and classifier: "shop" for shop-1.0-fat.jar. */
   public static String defaultName(Path jar) {
     return JAR_SUFFIX

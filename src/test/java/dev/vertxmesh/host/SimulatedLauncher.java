@@ -27,7 +27,6 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,7 +44,6 @@ final class SimulatedLauncher implements ProcLauncher {
   private final Procs procs;
   private final Settings settings;
   private final ProcFencer fencer;
-  private final IdentityHashMap<ProcPlan, SpawnProcs> requests = new IdentityHashMap<>();
   private final Map<LaunchedProc, Child> children = new HashMap<>();
   private final Set<LaunchedProc> stopping = new HashSet<>();
 
@@ -91,18 +89,12 @@ final class SimulatedLauncher implements ProcLauncher {
   }
 
   private ProcPlan plan(SpawnProcs request, int rank) {
-    ProcPlan plan =
-        new ProcPlan(
-            InternalNames.proc(request.mesh(), rank, request.epoch(), request.incarnation()),
-            request.mesh(),
-            rank,
-            request.epoch(),
-            request.incarnation(),
-            String.join("; ", request.classPath()),
-            request.fastFailover().orElse(false),
-            NO_COMMAND);
-    requests.put(plan, request);
-    return plan;
+    return new ProcPlan(
+        InternalNames.proc(request.mesh(), rank, request.epoch(), request.incarnation()),
+        request,
+        rank,
+        String.join("; ", request.classPath()),
+        NO_COMMAND);
   }
 
   @Override
@@ -110,7 +102,7 @@ final class SimulatedLauncher implements ProcLauncher {
     if (!proc.beginLaunch()) {
       return;
     }
-    Child child = host.launch(proc.id(), proc.plan().rank(), requests.remove(proc.plan()));
+    Child child = host.launch(proc.id(), proc.plan().rank(), proc.plan().request());
     children.put(proc, child);
     child.exited().onSuccess(exit -> onExit(proc, exit));
     scheduler

@@ -7,6 +7,7 @@ import dev.vertxmesh.agent.AgentMetrics.ProcSample;
 import dev.vertxmesh.metrics.MeshMetric.Label;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.ReplicaMessages.State;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -17,6 +18,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -65,7 +67,9 @@ class MeshMetricsTest {
     meters.mesh("scores", true);
     meters.host("alpha", 64, 2, () -> true, MeshMetricsTest::oneWorker);
 
-    Exposition page = new Exposition(await(metrics.scrape(vertx)) + ofProc(3));
+    Exposition page =
+        new Exposition(
+            JoinedScrapes.join(List.of(await(metrics.scrape(vertx)), ofProc(3), ofReplica())));
 
     Set<String> declared =
         MeshMetric.all().stream()
@@ -82,6 +86,29 @@ class MeshMetricsTest {
                 case TIMER -> "histogram";
               });
     }
+  }
+
+  private static String ofReplica() {
+    State state =
+        new State(
+            1,
+            List.of(80),
+            List.of(),
+            5,
+            1,
+            0,
+            0,
+            Optional.empty(),
+            1,
+            2,
+            9,
+            List.of(),
+            List.of(),
+            List.of());
+    String scrape = ReplicaMetrics.scrape("shop", "web-procs", 0, state);
+    assertThat(new Exposition(scrape).names())
+        .contains("jvm_memory_used_bytes", "jvm_threads_live_threads");
+    return scrape.replaceAll("(?m)^.*jvm_.*\\n", "");
   }
 
   private static String ofProc(int rank) {

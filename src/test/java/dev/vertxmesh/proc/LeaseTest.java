@@ -3,12 +3,13 @@ package dev.vertxmesh.proc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.vertxmesh.agent.HeldLeases.Lease;
+import dev.vertxmesh.agent.LeaseMonitor;
 import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Status;
-import dev.vertxmesh.proc.HeldLeases.Lease;
 import dev.vertxmesh.proc.TestActors.Obedient;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.AgentMessages.GetStates;

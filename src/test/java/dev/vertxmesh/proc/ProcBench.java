@@ -128,9 +128,18 @@ final class ProcBench implements AutoCloseable {
   }
 
   static ProcBench service(ServiceDefinition service, Map<String, String> settings) {
-    ProcBootstrap bootstrap =
+    return new ProcBench(settings, bootstrap("workers-0", service));
+  }
+
+  static ProcBench service(TestCluster cluster, String proc, ServiceDefinition service) {
+    return new ProcBench(
+        cluster.attachProc(proc), proc, Map.of(), bootstrap(proc, service), Optional.empty());
+  }
+
+  private static Optional<ProcBootstrap> bootstrap(String proc, ServiceDefinition service) {
+    return Optional.of(
         new ProcBootstrap(
-            "workers-0",
+            proc,
             "alpha",
             "workers",
             0,
@@ -141,8 +150,7 @@ final class ProcBench implements AutoCloseable {
             Duration.ZERO,
             Map.of(),
             Optional.of(service),
-            Optional.empty());
-    return new ProcBench(settings, Optional.of(bootstrap));
+            Optional.empty()));
   }
 
   /** Starts rank 0 of a start-first mesh whose exceptions are only reported. */

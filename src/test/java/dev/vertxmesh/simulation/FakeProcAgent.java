@@ -1,5 +1,7 @@
 package dev.vertxmesh.simulation;
 
+import dev.vertxmesh.agent.HeldLeases.Lease;
+import dev.vertxmesh.agent.LeaseMonitor;
 import dev.vertxmesh.agent.PendingSpawns;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
@@ -7,8 +9,6 @@ import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
-import dev.vertxmesh.proc.HeldLeases.Lease;
-import dev.vertxmesh.proc.LeaseMonitor;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.GetStates;

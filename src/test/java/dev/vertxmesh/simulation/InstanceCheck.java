@@ -1,8 +1,8 @@
 package dev.vertxmesh.simulation;
 
+import dev.vertxmesh.agent.HeldLeases;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
-import dev.vertxmesh.proc.HeldLeases;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;

@@ -1,13 +1,10 @@
-package dev.vertxmesh.proc;
+package dev.vertxmesh.agent;
 
-import dev.vertxmesh.agent.LocalHealth;
-import dev.vertxmesh.agent.PeriodicTask;
-import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.agent.HeldLeases.Lease;
+import dev.vertxmesh.agent.HeldLeases.Outcome;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
-import dev.vertxmesh.proc.HeldLeases.Lease;
-import dev.vertxmesh.proc.HeldLeases.Outcome;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
@@ -98,7 +95,12 @@ public final class LeaseMonitor {
                     lease.epoch()));
   }
 
-  void stop() {
+  /** When the lease of {@code mesh} expires; empty if there is none that can. */
+  public Optional<Duration> deadline(String mesh) {
+    return leases.find(mesh).filter(lease -> !lease.length().isZero()).map(Lease::lapsesAt);
+  }
+
+  public void stop() {
     checks.stop();
   }
 

@@ -1,9 +1,9 @@
-package dev.vertxmesh.proc;
+package dev.vertxmesh.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vertxmesh.proc.HeldLeases.Lease;
-import dev.vertxmesh.proc.HeldLeases.Outcome;
+import dev.vertxmesh.agent.HeldLeases.Lease;
+import dev.vertxmesh.agent.HeldLeases.Outcome;
 import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package dev.vertxmesh.proc;
+package dev.vertxmesh.agent;
 
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,26 +1,25 @@
-package dev.vertxmesh.proc;
+package dev.vertxmesh.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-class ActorHostTest {
+class SpawnPermissionTest {
 
   private static RequestRejectedException rejection(String type, String... prefixes) {
     return catchThrowableOfType(
         RequestRejectedException.class,
-        () -> ActorHost.requireAllowed(type, List.of(prefixes), true));
+        () -> SpawnPermission.require(type, List.of(prefixes), true));
   }
 
   @Test
   @DisplayName("On loopback any class may be spawned unless a setting says otherwise")
   void loopback() {
-    ActorHost.requireAllowed("com.acme.Score", List.of(), false);
+    SpawnPermission.require("com.acme.Score", List.of(), false);
   }
 
   @Test
@@ -28,7 +27,7 @@ class ActorHostTest {
   void exposed() {
     assertThat(rejection("com.acme.Score").getMessage())
         .contains("com.acme.Score", "mesh.spawn.allow is empty", "other machines");
-    ActorHost.requireAllowed("com.acme.Score", List.of("com.acme."), true);
+    SpawnPermission.require("com.acme.Score", List.of("com.acme."), true);
     assertThat(rejection("java.lang.Runtime", "com.acme.").refusal())
         .isEqualTo(ErrorCode.FORBIDDEN);
   }

@@ -1,0 +1,109 @@
+package dev.vertxmesh.host;
+
+import dev.vertxmesh.agent.PeriodicTask.Ticker;
+import dev.vertxmesh.javaagent.JavaAgent;
+import dev.vertxmesh.process.LaunchPlan;
+import dev.vertxmesh.process.Program;
+import dev.vertxmesh.process.UserDirectory;
+import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
+import dev.vertxmesh.protocol.ReplicaMessages.AgentOptions;
+import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.protocol.ServiceDefinition.Standalone;
+import dev.vertxmesh.protocol.ServiceMessages;
+import dev.vertxmesh.protocol.SpawnPermission;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.storage.AtomicFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * How the replicas of a standalone service start: by the application's own {@code main}, with the
+ * Java agent.
+ *
+ * @param directory their working directory, unless the service names one
+ */
+record StandaloneLaunch(
+    List<String> command, List<String> arguments, Path directory, AgentOptions agent) {
+
+  /** The options of procs that concern the JVM alone; the others configure the host's libraries. */
+  private static final String JVM_OPTIONS =
+      "-XX:(\\+ExitOnOutOfMemoryError|ErrorFile=.*)|-D(java.io.tmpdir|vertx.cacheDirBase)=.*";
+
+  private static final Duration BEAT_WITHOUT_HANG_TIMEOUT = Duration.ofMillis(2500);
+
+  /**
+   * Prepares the files of a spawn. Blocks.
+   *
+   * @param jvmOptions those of the spawn and the service
+   * @param expectsPort whether other replicas of the service listen on a port
+   */
+  static StandaloneLaunch prepare(
+      HostAgentOptions host,
+      String cluster,
+      SpawnProcs request,
+      Path upload,
+      List<String> jvmOptions,
+      boolean expectsPort)
+      throws IOException {
+    Settings settings = host.settings();
+    ServiceDefinition service = request.service().orElseThrow();
+    Standalone standalone = service.standalone().orElseThrow();
+    Program program = Program.of(upload, standalone.main(), request.mesh());
+    SpawnPermission.require(program.mainClass(), settings.get(MeshSettings.SPAWN_ALLOW), false);
+
+    String java = settings.get(MeshSettings.HOST_JAVA);
+    List<String> command = new ArrayList<>(List.of(LaunchPlan.program(java)));
+    LaunchPlan.standardOptions(java).stream()
+        .filter(option -> option.matches(JVM_OPTIONS))
+        .forEach(command::add);
+    command.addAll(JavaAgent.jvmOptions(host.directory()));
+    command.addAll(jvmOptions);
+    command.addAll(program.words());
+
+    List<String> arguments = new ArrayList<>(standalone.arguments());
+    if (!service.config().isEmpty()) {
+      arguments.addAll(List.of("-conf", writeConfig(service, upload).toString()));
+    }
+    if (service.instances() > 1) {
+      arguments.addAll(List.of("-instances", service.instances().toString()));
+    }
+
+    String name = ServiceMessages.serviceOf(request.mesh());
+    Path directory =
+        program.home().isPresent()
+            ? program.home().get()
+            : UserDirectory.make(host.services().resolve(name));
+    Duration hang = settings.get(MeshSettings.HANG_TIMEOUT);
+    AgentOptions agent =
+        new AgentOptions(
+            // As a clustered replica books them, so that a change of runtime can overlap.
+            cluster + "/" + name,
+            service.health(),
+            expectsPort,
+            hang.isZero() ? BEAT_WITHOUT_HANG_TIMEOUT : hang.dividedBy(4),
+            hang,
+            settings.get(MeshSettings.LIFELINE_CLOSE_GRACE),
+            Optional.of(request.lease())
+                .filter(lease -> !lease.isZero())
+                .map(Ticker.sinceBoot().now()::plus));
+    return new StandaloneLaunch(command, arguments, directory, agent);
+  }
+
+  /** A file keeps secrets out of the process list. It is removed together with the upload. */
+  private static synchronized Path writeConfig(ServiceDefinition service, Path upload)
+      throws IOException {
+    byte[] config = service.config().toBuffer().getBytes();
+    Path file = upload.resolveSibling("conf-" + UUID.nameUUIDFromBytes(config) + ".json");
+    if (!Files.exists(file)) {
+      AtomicFiles.write(file, config);
+    }
+    return file;
+  }
+}

@@ -1,0 +1,289 @@
+package dev.vertxmesh.host;
+
+import dev.vertxmesh.agent.Deadlines;
+import dev.vertxmesh.agent.HeldLeases.Lease;
+import dev.vertxmesh.agent.LeaseMonitor;
+import dev.vertxmesh.agent.PeriodicTask.Ticker;
+import dev.vertxmesh.agent.RegistrationKeeper;
+import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.host.LaunchPlanner.ProcPlan;
+import dev.vertxmesh.metrics.ReplicaMetrics;
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.LogText;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Kind;
+import dev.vertxmesh.model.MeshEvent.Subject;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.process.LaunchedProcess;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ActionConsumer;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.AgentMessages.DumpThreads;
+import dev.vertxmesh.protocol.AgentMessages.GetStates;
+import dev.vertxmesh.protocol.AgentMessages.StateReport;
+import dev.vertxmesh.protocol.AgentMessages.StreamStates;
+import dev.vertxmesh.protocol.ControlMessage;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
+import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
+import dev.vertxmesh.protocol.ProcMessages.ProcState;
+import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
+import dev.vertxmesh.protocol.ReplicaMessages;
+import dev.vertxmesh.protocol.ReplicaMessages.Blocked;
+import dev.vertxmesh.protocol.ReplicaMessages.Interrupted;
+import dev.vertxmesh.protocol.ReplicaMessages.Note;
+import dev.vertxmesh.protocol.ReplicaMessages.StartFailed;
+import dev.vertxmesh.protocol.ReplicaMessages.State;
+import dev.vertxmesh.protocol.ReplicaMessages.Thrown;
+import dev.vertxmesh.protocol.ServiceMessages;
+import dev.vertxmesh.settings.DurationText;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.MeshSettings.HangAction;
+import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.settings.SettingsLayer;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stands in for the proc agent of a standalone replica, whose JVM is no node of the cluster. It
+ * answers at the proc's address, holds its lease, and translates what its Java agent says. Belongs
+ * to the host agent's context.
+ */
+final class StandaloneReplica {
+
+  private static final Logger LOG = LoggerFactory.getLogger(StandaloneReplica.class);
+
+  /** Longer than callers wait: they take a refusal for a proc that counts nothing. */
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
+
+  /** How long a JVM whose start has failed may take to print why, and to exit. */
+  private static final Duration EXIT_LIMIT = Duration.ofSeconds(2);
+
+  private final Vertx vertx;
+  private final LaunchedProc proc;
+  private final ProcPlan plan;
+  private final LaunchedProcess process;
+  private final HeartbeatMonitor monitor;
+  private final Settings settings;
+  private final LeaseMonitor leases;
+  private final ActionConsumer consumer;
+  private final String cluster;
+  private final RegistrationKeeper registration;
+  private final Promise<String> ready = Promise.promise();
+  private final Map<Long, Promise<State>> questions = new HashMap<>();
+  private long asked;
+
+  StandaloneReplica(
+      Vertx vertx,
+      LaunchedProc proc,
+      HeartbeatMonitor monitor,
+      Function<DumpThreads, Future<?>> threads,
+      HostRegistration.Directory directory,
+      Settings host) {
+    this.vertx = vertx;
+    this.proc = proc;
+    this.plan = proc.plan();
+    this.process = proc.process().orElseThrow();
+    this.monitor = monitor;
+    this.settings = host.with(SettingsLayer.commandLine(plan.request().settings()));
+    this.leases =
+        new LeaseMonitor(
+            Scheduler.of(vertx, Ticker.sinceBoot()), settings, proc.id(), this::onExpired);
+    this.consumer =
+        ActionConsumer.at(vertx, Addresses.proc(proc.id()))
+            .on(Action.GET_STATES, GetStates.class, this::onGetStates)
+            .on(Action.STREAM_STATES, StreamStates.class, request -> states(request.mesh()))
+            .on(Action.DESCRIBE_PROC, DescribeProc.class, this::describe)
+            .on(Action.DUMP_THREADS, DumpThreads.class, threads)
+            .onMessage(Action.SPAWN_ACTORS, request -> refuseActors())
+            .onMessage(Action.REPLACE_ACTORS, request -> refuseActors());
+    this.cluster = directory.joinInfo().clusterName();
+    this.registration =
+        new RegistrationKeeper(
+            vertx,
+            settings,
+            "proc " + proc.id(),
+            consumer,
+            () -> Future.succeededFuture(0),
+            directory::watch);
+  }
+
+  /** Completes with the proc's address once the application serves; fails if it will not. */
+  Future<String> start() {
+    SpawnProcs request = plan.request();
+    leases.grant(plan.mesh(), request.controller(), plan.epoch(), request.lease());
+    Future<Void> opened = consumer.open();
+    registration.begin();
+    process
+        .ended()
+        .onComplete(
+            exit -> {
+              leases.stop();
+              registration.end();
+              consumer.close().onFailure(why -> LOG.debug("{} stays registered", proc.id(), why));
+            });
+    Optional<Duration> limit = plan.startTimeout();
+    limit
+        .map(time -> Deadlines.within(vertx, time, "the start", process.ready()))
+        .orElseGet(process::ready)
+        .recover(
+            failure -> process.ended().isComplete() ? Future.failedFuture(failure) : late(limit))
+        .compose(text -> opened)
+        .compose(open -> ask().otherwiseEmpty())
+        .onComplete(state -> ready.tryComplete(consumer.address()), ready::tryFail);
+    return ready.future();
+  }
+
+  private Future<String> late(Optional<Duration> limit) {
+    return ask()
+        .map(state -> state.unhealthy().map(why -> ": " + why).orElse(""))
+        .otherwise("")
+        .compose(
+            why ->
+                Future.failedFuture(
+                    "it was not ready %s%s. Raise --start-timeout if it needs longer"
+                        .formatted(
+                            limit
+                                .map(time -> "within " + DurationText.spoken(time))
+                                .orElse("in time"),
+                            why)));
+  }
+
+  /** Asks the application to finish its requests within {@code drain}, and then to exit. */
+  Future<Void> stop(String reason, Duration drain) {
+    return process.send(ReplicaMessages.stop(drain, reason));
+  }
+
+  // The lease
+
+  private Future<StateReport> onGetStates(GetStates request) {
+    if (request.mesh().equals(plan.mesh()) && request.renewal().isPresent()) {
+      GetStates.Renewal renewal = request.renewal().get();
+      leases.grant(plan.mesh(), renewal.holder(plan.mesh()), renewal.epoch(), renewal.lease());
+      sendDeadline();
+    }
+    return states(request.mesh());
+  }
+
+  private Future<StateReport> states(String mesh) {
+    return Future.succeededFuture(
+        mesh.equals(plan.mesh())
+            ? new StateReport(mesh, proc.id(), true, List.of(proc.state().report()))
+            : StateReport.unknown(mesh, proc.id()));
+  }
+
+  /** Renews the lease on behalf of a controller that is failing over. */
+  void renewLease() {
+    leases.renew(plan.mesh());
+    sendDeadline();
+  }
+
+  /** The agent enforces the deadline too, because this host may be frozen when it passes. */
+  private void sendDeadline() {
+    leases
+        .deadline(plan.mesh())
+        .ifPresent(deadline -> process.send(ReplicaMessages.lease(deadline)));
+  }
+
+  private void onExpired(Lease lease) {
+    monitor.terminate(proc, LeaseMonitor.lapsed(lease));
+  }
+
+  // Questions
+
+  private Future<Void> refuseActors() {
+    throw ErrorCode.CONFLICT.because(
+        "proc %s runs a standalone application, and takes no actors".formatted(proc.id()));
+  }
+
+  private Future<ProcState> describe(DescribeProc request) {
+    return ask()
+        .map(
+            state ->
+                new ProcState(
+                    proc.id(),
+                    List.of(),
+                    request.metrics()
+                        ? Optional.of(
+                            ReplicaMetrics.scrape(cluster, plan.mesh(), plan.rank(), state))
+                        : Optional.empty(),
+                    List.of(traffic(state))));
+  }
+
+  private Traffic traffic(State state) {
+    return new Traffic(
+        ServiceMessages.serviceOf(plan.mesh()),
+        state.ports(),
+        state.addresses(),
+        state.requests() + state.messages(),
+        state.failures() + state.failedMessages(),
+        state.unhealthy(),
+        Optional.of(state.warnings()).filter(all -> !all.isEmpty()));
+  }
+
+  private Future<State> ask() {
+    long number = ++asked;
+    Promise<State> answer = Promise.promise();
+    questions.put(number, answer);
+    process.send(ReplicaMessages.describe(number)).onFailure(answer::tryFail);
+    return Deadlines.within(vertx, ANSWER_LIMIT, "the answer of " + proc.id(), answer.future())
+        .onComplete(done -> questions.remove(number));
+  }
+
+  // What the agent says
+
+  /** Takes a message of the Java agent, if it is one of its notes. */
+  boolean hear(ControlMessage message) {
+    Optional<Note> read = ReplicaMessages.read(message);
+    Note note = read.orElse(null);
+    if (note instanceof State state) {
+      proc.listens(!state.ports().isEmpty());
+      Optional.ofNullable(questions.get(state.question())).ifPresent(one -> one.tryComplete(state));
+    } else if (note instanceof Thrown thrown) {
+      warn(Kind.THREW, thrown.cause());
+    } else if (note instanceof Blocked blocked) {
+      onBlocked(blocked.cause());
+    } else if (note instanceof StartFailed failed) {
+      onStartFailed(failed);
+    } else if (note instanceof Interrupted interrupted) {
+      proc.interrupted(interrupted.requests());
+    }
+    return read.isPresent();
+  }
+
+  private void onBlocked(Cause cause) {
+    warn(Kind.STALLED, cause);
+    if (settings.get(MeshSettings.HANG_ACTION) == HangAction.END_PROC && proc.isWanted()) {
+      monitor.terminate(proc, cause.says(cause.message() + "; the process is terminated"));
+    }
+  }
+
+  private void onStartFailed(StartFailed failed) {
+    Cause cause = failed.cause();
+    String advice =
+        failed.conflict() && plan.incarnation() > 1
+            ? ". If two replicas cannot run at once, deploy with --update-order stop-first"
+            : "";
+    proc.startFailed(cause.says(cause.message() + advice));
+    Deadlines.within(vertx, EXIT_LIMIT, "the exit", process.ended())
+        .onComplete(over -> ready.tryFail(cause.message()));
+  }
+
+  private void warn(Kind kind, Cause cause) {
+    LOG.warn("{}: {}", proc.id(), LogText.escape(cause.message()));
+    Subject subject = new Subject(Subject.Kind.PROC, "proc " + proc.id());
+    MeshEvent event = new MeshEvent(kind, subject, Status.RUNNING, cause, Instant.now());
+    monitor.warn(plan.mesh(), Ranks.of(plan.rank()), plan.incarnation(), event);
+  }
+}
