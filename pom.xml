@@ -414,11 +414,12 @@
           <trimStackTrace>false</trimStackTrace>
           <testFailureIgnore>${unit.failures.wait}</testFailureIgnore>
           <groups>${test.groups}</groups>
-          <excludedGroups>${test.excluded.groups}</excludedGroups>
+          <excludedGroups>${unit.excluded.groups}</excludedGroups>
           <!-- Half of their time they wait. -->
           <forkCount>4</forkCount>
           <systemPropertyVariables>
             <logback.configurationFile>${project.basedir}/src/test/resources/logback-test.xml</logback.configurationFile>
+            <test.fast>${test.fast}</test.fast>
           </systemPropertyVariables>
         </configuration>
         <executions>
@@ -451,6 +452,19 @@
               <target>
                 <condition property="unit.failures.wait" value="true" else="false">
                   <matches string="${env.MAVEN_CMD_LINE_ARGS}" pattern="(^|\s)(verify|install|deploy)(\s|$)"/>
+                </condition>
+                <!-- "mvn test" and "mvn package" leave out the slow tests, unless -Dtest selects the tests. -->
+                <condition property="test.fast" value="true" else="false">
+                  <and>
+                    <matches string="${env.MAVEN_CMD_LINE_ARGS}" pattern="(^|\s)(test|package)(\s|$)"/>
+                    <isfalse value="${unit.failures.wait}"/>
+                    <not>
+                      <isset property="test"/>
+                    </not>
+                  </and>
+                </condition>
+                <condition property="unit.excluded.groups" value="slow,${test.excluded.groups}" else="${test.excluded.groups}">
+                  <istrue value="${test.fast}"/>
                 </condition>
               </target>
             </configuration>
@@ -506,29 +520,34 @@
           </execution>
         </executions>
       </plugin>
-      <!-- An application on plain Vert.x, as users have them, with this jar as its dependency. -->
       <plugin>
         <artifactId>maven-invoker-plugin</artifactId>
         <version>3.9.1</version>
         <configuration>
           <cloneProjectsTo>${project.build.directory}/it</cloneProjectsTo>
-          <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
-          <settingsFile>src/it/settings.xml</settingsFile>
-          <mergeUserSettings>true</mergeUserSettings>
           <streamLogsOnFailures>true</streamLogsOnFailures>
-          <mavenOpts>-XX:TieredStopAtLevel=1</mavenOpts>
-          <timeoutInSeconds>300</timeoutInSeconds>
-          <extraArtifacts>
-            <!-- What only the applications need: taken from the user's repository, and kept there. -->
-            <extraArtifact>io.vertx:vertx-core:${vertx.version}</extraArtifact>
-            <extraArtifact>org.codehaus.mojo:exec-maven-plugin:3.5.0:maven-plugin</extraArtifact>
-          </extraArtifacts>
-          <goals>
-            <goal>compiler:compile</goal>
-            <goal>exec:exec</goal>
-          </goals>
+          <mavenOpts>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</mavenOpts>
+          <timeoutInSeconds>900</timeoutInSeconds>
         </configuration>
         <executions>
+          <!-- Builds what ApplicationsIT deploys. -->
+          <execution>
+            <id>standalone-applications</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <pomIncludes>
+                <pomInclude>applications/pom.xml</pomInclude>
+              </pomIncludes>
+              <cloneProjectsTo>${project.build.directory}/it-standalone</cloneProjectsTo>
+              <goals>
+                <goal>package</goal>
+              </goals>
+            </configuration>
+          </execution>
+          <!-- An application on plain Vert.x, as users have them, with this jar as its dependency. -->
           <execution>
             <id>applications</id>
             <phase>integration-test</phase>
@@ -537,6 +556,23 @@
               <goal>integration-test</goal>
               <goal>verify</goal>
             </goals>
+            <configuration>
+              <pomIncludes>
+                <pomInclude>plain-application/pom.xml</pomInclude>
+              </pomIncludes>
+              <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
+              <settingsFile>src/it/settings.xml</settingsFile>
+              <mergeUserSettings>true</mergeUserSettings>
+              <extraArtifacts>
+                <!-- What only the applications need: taken from the user's repository, and kept there. -->
+                <extraArtifact>io.vertx:vertx-core:${vertx.version}</extraArtifact>
+                <extraArtifact>org.codehaus.mojo:exec-maven-plugin:3.5.0:maven-plugin</extraArtifact>
+              </extraArtifacts>
+              <goals>
+                <goal>compiler:compile</goal>
+                <goal>exec:exec</goal>
+              </goals>
+            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -17,8 +17,10 @@ import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ActorMeshTest extends MeshFixture {
 
   private static final Duration LONG = Duration.ofMinutes(2);

@@ -24,9 +24,11 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Calls from a node without data, while everybody who was to answer is silent and then goes. */
+@Tag("slow")
 class MeshClientTest {
 
   private static final Duration LONG = Duration.ofMinutes(10);

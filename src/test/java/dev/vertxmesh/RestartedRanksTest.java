@@ -14,9 +14,11 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What casts and asks do while ranks are restarted, as a controller tells where they are. */
+@Tag("slow")
 class RestartedRanksTest extends MeshFixture {
 
   private static final Duration LONG = Duration.ofMinutes(2);

@@ -22,11 +22,13 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 @DisplayName("stations live on the loop on which messages from other nodes arrive")
 @ExtendWith(VertxExtension.class)
+@Tag("slow")
 class EventBusLoopTest {
 
   private static final String ADDRESS = "here";

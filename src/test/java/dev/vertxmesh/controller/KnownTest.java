@@ -9,12 +9,14 @@ import dev.vertxmesh.registry.MeshRecord;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(180)
 @DisplayName("a controller and its entry in the registry")
+@Tag("slow")
 class KnownTest {
 
   @RegisterExtension final ControllerTestSupport mesh = new ControllerTestSupport();

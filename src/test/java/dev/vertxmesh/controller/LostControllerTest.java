@@ -22,12 +22,14 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(180)
 @DisplayName("the node of a controller crashes at a bad moment")
+@Tag("slow")
 class LostControllerTest {
 
   private static final String TYPE = "com.acme.Next";

@@ -10,6 +10,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** What alerts tell a stop by: it is read once a quarter of a minute, so the last value counts. */
 @Timeout(180)
 @DisplayName("how many ranks are to run, as a controller measures it")
+@Tag("slow")
 class MeasuredMeshTest {
 
   private static final String CLOSED = "closed";

@@ -20,12 +20,14 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A client on another node that knows nothing but the event bus and JSON. */
 @Timeout(180)
+@Tag("slow")
 class MeshSpawnServiceTest {
 
   @RegisterExtension final ControllerTestSupport mesh = new ControllerTestSupport();

@@ -9,12 +9,14 @@ import dev.vertxmesh.model.Status;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What the end of a process means for the actors in it. No round comes within these tests. */
 @Timeout(180)
+@Tag("slow")
 class ProcEndTest {
 
   @RegisterExtension final ControllerTestSupport mesh = new ControllerTestSupport();

@@ -17,12 +17,14 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** How controllers give a mesh more or fewer ranks, among agents that do as the test says. */
 @Timeout(180)
+@Tag("slow")
 class ResizerTest {
 
   @RegisterExtension final ControllerTestSupport mesh = new ControllerTestSupport();

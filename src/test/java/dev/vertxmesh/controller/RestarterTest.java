@@ -23,12 +23,14 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What controllers do to restart ranks, among agents that do as the test says. */
 @Timeout(180)
+@Tag("slow")
 class RestarterTest {
 
   @RegisterExtension final ControllerTestSupport mesh = new ControllerTestSupport();

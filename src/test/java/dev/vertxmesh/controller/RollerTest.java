@@ -19,12 +19,14 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** How controllers give actors another version, among agents that do as the test says. */
 @Timeout(180)
+@Tag("slow")
 class RollerTest {
 
   private static final String TYPE = "com.acme.Next";

@@ -9,11 +9,13 @@ import dev.vertxmesh.protocol.ControllerMessages.SubscriberCount;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(180)
+@Tag("slow")
 class SlowSubscribersTest {
 
   private static final int RANKS = 40;

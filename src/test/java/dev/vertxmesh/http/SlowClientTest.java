@@ -19,9 +19,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients of event streams that take less than they are given, or come in numbers. */
+@Tag("slow")
 final class SlowClientTest {
   private static final String EVENTS = "/api/v1/events";
   private static final int EVENTS_AT_A_TIME = 1000;

@@ -32,9 +32,11 @@ import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Moves between real procs, with a controller that the test plays. */
+@Tag("slow")
 class ActorMessengerTest extends MessagingFixture {
 
   private static final Ranks RANK = Ranks.of(0);

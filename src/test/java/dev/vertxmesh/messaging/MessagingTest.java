@@ -38,9 +38,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Casts and asks through the public API. */
+@Tag("slow")
 class MessagingTest extends MessagingFixture {
 
   /** Sends a text, and delivers its length. */

@@ -66,9 +66,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("a node that is attached to a member of the cluster")
+@Tag("slow")
 class AttachedClusterManagerTest {
 
   private static TestCluster cluster;

@@ -9,8 +9,10 @@ import com.hazelcast.instance.impl.HazelcastInstanceProxy;
 import dev.vertxmesh.registry.Registry;
 import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class MemberSearchTest {
 
   private static MemberSearch of(HazelcastInstance member) {

@@ -50,9 +50,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("clustered maps, counters and locks of a proc, served by its host")
+@Tag("slow")
 class SharedDataTest {
 
   private static TestCluster cluster;

@@ -45,10 +45,12 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What one more rank, subscriber or mesh costs: counted, not timed. */
+@Tag("slow")
 class CostsTest {
 
   private static final int FEW = 5;

@@ -17,7 +17,8 @@ class RandomRunsTest {
   @Test
   void invariantsHold() {
     Long replayed = Long.getLong("simulation.seed");
-    Batch batch = replayed == null ? Batch.of(seeds(1_000)) : Batch.replay(replayed);
+    long seeds = seeds(Boolean.getBoolean("test.fast") ? 100 : 1_000);
+    Batch batch = replayed == null ? Batch.of(seeds) : Batch.replay(replayed);
 
     assertThat(batch.hasFailures()).withFailMessage(batch::report).isFalse();
   }

@@ -20,9 +20,11 @@ import io.vertx.core.shareddata.AsyncMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("the tests of an application have a mesh in their JVM")
+@Tag("slow")
 class TestMeshTest {
 
   private final TestMesh mesh = new TestMesh();
