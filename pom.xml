@@ -466,6 +466,8 @@
                 <condition property="unit.excluded.groups" value="slow,${test.excluded.groups}" else="${test.excluded.groups}">
                   <istrue value="${test.fast}"/>
                 </condition>
+                <!-- The tests of the benchmarks run in the second execution of Surefire. -->
+                <available property="surefire.failIfNoSpecifiedTests" value="false" file="${project.basedir}/src/bench/java/dev/vertxmesh/bench/${test}.java"/>
               </target>
             </configuration>
           </execution>
