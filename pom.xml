@@ -41,6 +41,7 @@
     <vertx-launcher-legacy.version>5.0.10</vertx-launcher-legacy.version>
     <errorprone.version>2.42.0</errorprone.version>
     <archunit.version>1.4.1</archunit.version>
+    <asm.version>9.10.1</asm.version>
     <assertj.version>3.27.6</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <jqwik.version>1.9.3</jqwik.version>
@@ -170,6 +171,11 @@
       <artifactId>picocli</artifactId>
       <version>${picocli.version}</version>
       <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm</artifactId>
+      <version>${asm.version}</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -46,6 +46,10 @@ class HouseTest {
   private static final String RECONCILER = ROOT + ".reconciler..";
   private static final String DECISIONS =
       "dev\\.vertxmesh\\.(proc|host|controller|subscription|agent)\\.[^$]*(States|Policy|Leases|Log)(\\$.*)?";
+  private static final String JAVA_AGENT = ROOT + ".javaagent";
+  private static final String[] LINKED = {
+    JAVA_AGENT + ".netty", JAVA_AGENT + ".vertx", ROOT + ".serving.netty"
+  };
   private static final Path SOURCES = Path.of("src/main/java");
 
   private static final DescribedPredicate<JavaClass> INTERNALS =
@@ -196,6 +200,51 @@ class HouseTest {
           .should()
           .callMethod(Duration.class, "between", Temporal.class, Temporal.class)
           .as("people and NTP set the time of day: a duration comes from a clock that goes on");
+
+  @ArchTest
+  static final ArchRule THE_JAVA_AGENT_BRINGS_NO_LIBRARY =
+      classes()
+          .that()
+          .resideInAnyPackage(JAVA_AGENT, JAVA_AGENT + ".port", ROOT + ".serving")
+          .should()
+          .onlyDependOnClassesThat(
+              resideInAnyPackage("java..", "javax.net..", "org.objectweb.asm", ROOT + "..")
+                  .and(not(resideInAnyPackage("java.util.logging", ROOT + ".logging")))
+                  .and(not(belongToAnyOf(System.Logger.class)))
+                  .and(not(resideInAnyPackage(LINKED))))
+          .as("the Java agent uses the JDK and ASM, and no logger: the application owns logging");
+
+  @ArchTest
+  static final ArchRule LINKED_CLASSES_KNOW_NETTY_AND_VERTX_ONLY =
+      classes()
+          .that()
+          .resideInAnyPackage(LINKED)
+          .should()
+          .onlyDependOnClassesThat()
+          .resideInAnyPackage(
+              "java..", "io.netty..", "io.vertx..", JAVA_AGENT + "..", ROOT + ".serving..")
+          .as("what is linked to an application's libraries needs only its Netty and Vert.x");
+
+  @ArchTest
+  static final ArchRule BOOT_CLASSES_STAND_ALONE =
+      classes()
+          .that()
+          .resideInAPackage(JAVA_AGENT + ".boot")
+          .should()
+          .onlyDependOnClassesThat()
+          .resideInAnyPackage("java..", JAVA_AGENT + ".boot")
+          .as("what an application can see of the Java agent uses only the JDK");
+
+  @ArchTest
+  static final ArchRule THE_JAVA_AGENT_IS_ONLY_INSTALLED =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage(JAVA_AGENT + "..")
+          .should()
+          .dependOnClassesThat(
+              resideInAnyPackage(JAVA_AGENT + "..", "org.objectweb.asm..")
+                  .and(not(nameMatching(".*\\.JavaAgent"))))
+          .as("others know of the Java agent only how to install it");
 
   @ArchTest
   static final ArchRule NO_PACKAGE_CYCLES =

@@ -2,7 +2,7 @@ package dev.vertxmesh.proc;
 
 import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.agent.Deadlines;
-import io.netty.handler.codec.http.HttpStatusClass;
+import dev.vertxmesh.serving.HealthVerdict;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
@@ -18,7 +18,6 @@ import io.vertx.core.http.RequestOptions;
 import io.vertx.core.internal.http.HttpServerRequestInternal;
 import io.vertx.core.internal.http.HttpServerRequestWrapper;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -103,7 +102,6 @@ final class HealthProbe {
             });
   }
 
-  /** One server must answer 2xx and none 5xx; the others need not know the path. */
   private Optional<String> judge(List<Future<Integer>> responses) {
     if (responses.isEmpty()) {
       return failed("the verticle has no HTTP server");
@@ -113,11 +111,7 @@ final class HealthProbe {
     if (statuses.isEmpty()) {
       return failed(responses.get(0).cause().getMessage());
     }
-    int worst = Collections.max(statuses);
-    boolean healthy =
-        statuses.stream().anyMatch(HttpStatusClass.SUCCESS::contains)
-            && !HttpStatusClass.SERVER_ERROR.contains(worst);
-    return healthy ? Optional.empty() : failed("status " + worst);
+    return HealthVerdict.failure(statuses).flatMap(this::failed);
   }
 
   private Optional<String> failed(String reason) {

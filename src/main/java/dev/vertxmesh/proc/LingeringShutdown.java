@@ -1,7 +1,6 @@
 package dev.vertxmesh.proc;
 
-import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelFutureListener;
+import dev.vertxmesh.serving.netty.GoAway;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -9,8 +8,6 @@ import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.netty.handler.codec.http.websocketx.WebSocketFrameEncoder;
-import io.netty.handler.codec.http2.Http2ConnectionHandler;
-import io.netty.handler.codec.http2.Http2Error;
 import io.vertx.core.net.impl.ShutdownEvent;
 import java.time.Duration;
 import java.util.concurrent.ScheduledFuture;
@@ -36,7 +33,7 @@ final class LingeringShutdown extends ChannelInboundHandlerAdapter {
     if (event instanceof ShutdownEvent shutdown
         && !shutdown.timeout().isZero()
         && !linger.get().isZero()) {
-      announceGoAway(connection);
+      GoAway.announce(connection.pipeline());
       ScheduledFuture<?> later =
           connection
               .executor()
@@ -47,26 +44,6 @@ final class LingeringShutdown extends ChannelInboundHandlerAdapter {
       connection.channel().closeFuture().addListener(closed -> later.cancel(false));
     } else {
       connection.fireUserEventTriggered(event);
-    }
-  }
-
-  /** Sends the first GOAWAY of an HTTP/2 shutdown, which refuses no stream (RFC 9113, 6.8). */
-  private static void announceGoAway(ChannelHandlerContext connection) {
-    ChannelHandlerContext http2 = connection.pipeline().context(Http2ConnectionHandler.class);
-    if (http2 != null
-        && http2.handler() instanceof Http2ConnectionHandler codec
-        && !codec.connection().goAwaySent()) {
-      codec
-          .encoder()
-          .frameWriter()
-          .writeGoAway(
-              http2,
-              Integer.MAX_VALUE,
-              Http2Error.NO_ERROR.code(),
-              Unpooled.EMPTY_BUFFER,
-              http2.newPromise())
-          .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
-      http2.flush();
     }
   }
 

@@ -1,0 +1,54 @@
+package dev.vertxmesh.javaagent;
+
+import dev.vertxmesh.javaagent.boot.Hooks;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+
+/** Takes a replica out of service: closes its ports, and waits for its connections. */
+public final class Drain {
+
+  private static final Duration POLL = Duration.ofMillis(50);
+
+  /** How long an idle connection may still send a request. */
+  private static final Duration LINGER = Duration.ofSeconds(1);
+
+  /** The connections of one kind of server. */
+  public interface Participant {
+
+    /**
+     * Moves the connections towards their end, and returns whether none is left.
+     *
+     * @param lingerPolls after so many calls without traffic a connection is idle
+     * @param left the time until the drain is given up
+     */
+    boolean poll(int lingerPolls, Duration left);
+
+    int openRequests();
+  }
+
+  private Drain() {}
+
+  /** Blocks for at most {@code timeout}, and returns how many requests are still open then. */
+  static int run(Replica replica, Duration timeout) {
+    long start = System.nanoTime();
+    Duration linger = LINGER.compareTo(timeout.dividedBy(2)) < 0 ? LINGER : timeout.dividedBy(2);
+    int lingerPolls = (int) linger.dividedBy(POLL);
+    replica.ports().withdraw();
+    Hooks.beginDrain();
+    while (true) {
+      Duration left = timeout.minusNanos(System.nanoTime() - start);
+      if (left.isNegative()) {
+        return replica.participants().stream().mapToInt(Participant::openRequests).sum();
+      }
+      // The first pause lets connections that were just accepted become known.
+      LockSupport.parkNanos(POLL.toNanos());
+      boolean done = replica.ports().conversations().poll(lingerPolls);
+      for (Participant participant : replica.participants()) {
+        done &= participant.poll(lingerPolls, left);
+      }
+      if (done) {
+        return 0;
+      }
+    }
+  }
+}

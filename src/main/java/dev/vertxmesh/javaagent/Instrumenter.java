@@ -1,0 +1,264 @@
+package dev.vertxmesh.javaagent;
+
+import dev.vertxmesh.javaagent.boot.Hooks;
+import java.lang.instrument.ClassFileTransformer;
+import java.lang.instrument.Instrumentation;
+import java.lang.instrument.UnmodifiableClassException;
+import java.security.ProtectionDomain;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.ClassVisitor;
+import org.objectweb.asm.ClassWriter;
+import org.objectweb.asm.MethodVisitor;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
+
+/**
+ * Inserts the calls of {@link Hooks}. It adds no field, method or branch to any class.
+ *
+ * <p>This runs while classes are being loaded, so it uses no lambda and loads as little as it can.
+ */
+final class Instrumenter implements ClassFileTransformer {
+
+  private static final String HOOKS = Type.getInternalName(Hooks.class);
+  private static final String NET = "sun/nio/ch/Net";
+  private static final String DATAGRAMS = "sun/nio/ch/DatagramChannelImpl";
+  private static final String DISPATCHER = "sun/nio/ch/SocketDispatcher";
+  private static final String TOMCAT = "org/apache/tomcat/util/net/AbstractEndpoint";
+  private static final Set<String> SERVER_SOCKETS =
+      Set.of(
+          "sun/nio/ch/ServerSocketChannelImpl",
+          "sun/nio/ch/NioSocketImpl",
+          "sun/nio/ch/AsynchronousServerSocketChannelImpl",
+          "sun/nio/ch/UnixAsynchronousServerSocketChannelImpl");
+  private static final Set<String> SERVER_CALLS =
+      Set.of("bind", "listen", "localAddress", "accept");
+
+  /** The position of the low byte of the major version in a class file. */
+  private static final int VERSION = 7;
+
+  private final Replica replica;
+  private final Set<String> targets = new HashSet<>(SERVER_SOCKETS);
+
+  private Instrumenter(Replica replica) {
+    this.replica = replica;
+    targets.addAll(List.of(DATAGRAMS, DISPATCHER, TOMCAT));
+    for (Hook hook : Hook.values()) {
+      targets.add(hook.owner);
+    }
+  }
+
+  static void install(Instrumentation instrumentation, Replica replica)
+      throws UnmodifiableClassException {
+    Instrumenter instrumenter = new Instrumenter(replica);
+    instrumentation.addTransformer(instrumenter, true);
+    List<Class<?>> loaded = new ArrayList<>();
+    for (Class<?> type : instrumentation.getAllLoadedClasses()) {
+      if (instrumenter.targets.contains(type.getName().replace('.', '/'))) {
+        loaded.add(type);
+      }
+    }
+    instrumentation.retransformClasses(loaded.toArray(new Class<?>[0]));
+  }
+
+  @Override
+  public byte[] transform(
+      ClassLoader loader, String name, Class<?> redefined, ProtectionDomain domain, byte[] bytes) {
+    if (isApplicationCode(loader, domain)) {
+      replica.onStartActivity();
+    }
+    if (!targets.contains(name)) {
+      return null;
+    }
+    try {
+      // A class whose loader cannot see the hooks would fail at the first call.
+      Class<?> visible = Class.forName(Hooks.class.getName(), false, loader);
+      return visible == Hooks.class ? instrument(name, bytes) : null;
+    } catch (ClassNotFoundException | RuntimeException | LinkageError failure) {
+      replica.warn("The agent cannot observe " + name.replace('/', '.') + ": " + failure);
+      return null;
+    }
+  }
+
+  /** Generated classes have no location; a program may go on making them for ever. */
+  private static boolean isApplicationCode(ClassLoader loader, ProtectionDomain domain) {
+    return loader != null
+        && loader != Instrumenter.class.getClassLoader()
+        && domain != null
+        && domain.getCodeSource() != null
+        && domain.getCodeSource().getLocation() != null;
+  }
+
+  private static byte[] instrument(String type, byte[] original) {
+    // ASM refuses the classes of a JDK that is newer than itself, although it could copy them.
+    byte[] readable = original.clone();
+    readable[VERSION] = (byte) Math.min(original[VERSION], Opcodes.V17);
+    ClassReader reader = new ClassReader(readable);
+    ClassWriter writer = new ClassWriter(reader, ClassWriter.COMPUTE_MAXS);
+    reader.accept(
+        new ClassVisitor(Opcodes.ASM9, writer) {
+          @Override
+          public MethodVisitor visitMethod(
+              int access, String name, String descriptor, String signature, String[] exceptions) {
+            MethodVisitor next = super.visitMethod(access, name, descriptor, signature, exceptions);
+            boolean plain = (access & (Opcodes.ACC_STATIC | Opcodes.ACC_BRIDGE)) == 0;
+            if (SERVER_SOCKETS.contains(type) || type.equals(DATAGRAMS)) {
+              return new NativeCalls(next, type.equals(DATAGRAMS));
+            }
+            return plain ? observing(next, type, name, descriptor) : next;
+          }
+        },
+        0);
+    byte[] changed = writer.toByteArray();
+    changed[VERSION] = original[VERSION];
+    return changed;
+  }
+
+  private static MethodVisitor observing(
+      MethodVisitor next, String type, String name, String descriptor) {
+    if (type.equals(DISPATCHER) && descriptor.startsWith("(Ljava/io/FileDescriptor;")) {
+      return new SocketTraffic(next, name);
+    }
+    if (type.equals(TOMCAT) && name.equals("getMaxKeepAliveRequests")) {
+      return new KeepAliveLimit(next);
+    }
+    for (Hook hook : Hook.values()) {
+      if (hook.matches(type, name, descriptor)) {
+        return new Observed(next, hook, descriptor);
+      }
+    }
+    return next;
+  }
+
+  private static class Caller extends MethodVisitor {
+
+    Caller(MethodVisitor next) {
+      super(Opcodes.ASM9, next);
+    }
+
+    void call(String hook, String descriptor) {
+      mv.visitMethodInsn(Opcodes.INVOKESTATIC, HOOKS, hook, descriptor, false);
+    }
+  }
+
+  /** Redirects the native calls of a server socket to the hooks of the same name. */
+  private static final class NativeCalls extends Caller {
+    private final boolean datagrams;
+
+    NativeCalls(MethodVisitor next, boolean datagrams) {
+      super(next);
+      this.datagrams = datagrams;
+    }
+
+    @Override
+    public void visitMethodInsn(
+        int opcode, String owner, String name, String descriptor, boolean isInterface) {
+      if (owner.equals(NET) && (datagrams ? name.equals("bind") : SERVER_CALLS.contains(name))) {
+        call(datagrams ? "bindDatagram" : name, descriptor);
+      } else {
+        super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
+      }
+    }
+  }
+
+  private static final class SocketTraffic extends Caller {
+    private final String method;
+
+    SocketTraffic(MethodVisitor next, String method) {
+      super(next);
+      this.method = method;
+    }
+
+    @Override
+    public void visitCode() {
+      super.visitCode();
+      if (method.startsWith("write") || method.equals("close")) {
+        mv.visitVarInsn(Opcodes.ALOAD, 1);
+        call(method.equals("close") ? "onClose" : "onWrite", "(Ljava/io/FileDescriptor;)V");
+      }
+    }
+
+    @Override
+    public void visitInsn(int opcode) {
+      if (method.startsWith("read") && (opcode == Opcodes.IRETURN || opcode == Opcodes.LRETURN)) {
+        mv.visitInsn(opcode == Opcodes.IRETURN ? Opcodes.DUP : Opcodes.DUP2);
+        mv.visitInsn(opcode == Opcodes.IRETURN ? Opcodes.I2L : Opcodes.NOP);
+        mv.visitVarInsn(Opcodes.ALOAD, 1);
+        call("onRead", "(JLjava/io/FileDescriptor;)V");
+      }
+      super.visitInsn(opcode);
+    }
+  }
+
+  private static final class KeepAliveLimit extends Caller {
+
+    KeepAliveLimit(MethodVisitor next) {
+      super(next);
+    }
+
+    @Override
+    public void visitInsn(int opcode) {
+      if (opcode == Opcodes.IRETURN) {
+        call("keepAliveLimit", "(I)I");
+      }
+      super.visitInsn(opcode);
+    }
+  }
+
+  private static final class Observed extends Caller {
+    private final Hook hook;
+    private final Type[] arguments;
+
+    Observed(MethodVisitor next, Hook hook, String descriptor) {
+      super(next);
+      this.hook = hook;
+      this.arguments = Type.getArgumentTypes(descriptor);
+    }
+
+    @Override
+    public void visitCode() {
+      super.visitCode();
+      if (!hook.observesResult()) {
+        mv.visitVarInsn(Opcodes.ALOAD, 0);
+        load(Type.OBJECT, 0, Opcodes.ACONST_NULL);
+        load(Type.OBJECT, 1, Opcodes.ACONST_NULL);
+        load(Type.INT, 0, Opcodes.ICONST_0);
+        report(
+            "onEntry",
+            "(Ljava/lang/Object;Ljava/lang/Object;Ljava/lang/Object;ILjava/lang/Class;I)V");
+      }
+    }
+
+    @Override
+    public void visitInsn(int opcode) {
+      if (hook.observesResult() && opcode == Opcodes.ARETURN) {
+        mv.visitInsn(Opcodes.DUP);
+        report("onReturn", "(Ljava/lang/Object;Ljava/lang/Class;I)V");
+      }
+      super.visitInsn(opcode);
+    }
+
+    /** Loads the argument of a sort that follows {@code skip} others of it, or else a constant. */
+    private void load(int sort, int skip, int otherwise) {
+      int slot = 1;
+      int seen = 0;
+      for (Type argument : arguments) {
+        if (argument.getSort() == sort && seen++ == skip) {
+          mv.visitVarInsn(argument.getOpcode(Opcodes.ILOAD), slot);
+          return;
+        }
+        slot += argument.getSize();
+      }
+      mv.visitInsn(otherwise);
+    }
+
+    private void report(String method, String descriptor) {
+      mv.visitLdcInsn(Type.getObjectType(hook.owner));
+      mv.visitIntInsn(Opcodes.BIPUSH, List.of(Hook.values()).indexOf(hook));
+      call(method, descriptor);
+    }
+  }
+}

@@ -1,0 +1,116 @@
+package dev.vertxmesh.javaagent;
+
+import dev.vertxmesh.javaagent.Hook.Receiver;
+import dev.vertxmesh.javaagent.boot.Hooks;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Passes each hook to the agent's code for its library, which is linked to the application's own
+ * copy of that library. A failure there becomes a warning, and never reaches the application.
+ */
+final class Libraries extends ClassValue<Receiver> implements Hooks.Observer {
+
+  private static final Hook[] HOOKS = Hook.values();
+  private static final String NETTY = "dev.vertxmesh.javaagent.netty.";
+  private static final String VERTX = "dev.vertxmesh.javaagent.vertx.";
+  private static final List<String> LINKED = List.of(NETTY, VERTX, "dev.vertxmesh.serving.netty.");
+
+  private final Replica replica;
+  private final Map<ClassLoader, Linker> linkers = new ConcurrentHashMap<>();
+
+  Libraries(Replica replica) {
+    this.replica = replica;
+  }
+
+  @Override
+  public void observe(
+      Class<?> owner, int hook, Object self, Object first, Object second, int number) {
+    try {
+      get(owner).on(HOOKS[hook], self, first, second, number);
+    } catch (RuntimeException | LinkageError failure) {
+      warn(owner, failure);
+    }
+  }
+
+  @Override
+  protected Receiver computeValue(Class<?> owner) {
+    if (owner == Thread.class) {
+      return (hook, thread, failure, none, zero) ->
+          replica.onThreadException((Thread) thread, (Throwable) failure);
+    }
+    boolean netty = owner.getName().startsWith("io.netty.");
+    try {
+      Linker linker = linkers.computeIfAbsent(owner.getClassLoader(), Linker::new);
+      // Netty 4.0 and Vert.x 3 lack these classes, and get only what every JVM gets.
+      linker.loadClass(
+          netty ? "io.netty.util.AsciiString" : "io.vertx.core.spi.VertxServiceProvider");
+      return linker.receiver(netty ? NETTY + "NettyHooks" : VERTX + "VertxHooks", replica);
+    } catch (ClassNotFoundException tooOld) {
+      replica.warn(
+          netty
+              ? "The connections of Netty 4.0 are neither counted nor drained"
+              : "Vert.x 3 reports no deployments, event-bus traffic or exceptions to the agent");
+    } catch (ReflectiveOperationException | RuntimeException | LinkageError failure) {
+      warn(owner, failure);
+    }
+    return (hook, self, first, second, number) -> {};
+  }
+
+  private void warn(Class<?> owner, Throwable failure) {
+    replica.warn("The agent cannot observe " + owner.getName() + ": " + failure);
+  }
+
+  /** Loads the agent's classes for libraries so that they see those of one application loader. */
+  private static final class Linker extends ClassLoader {
+    private static final ClassLoader AGENT = Linker.class.getClassLoader();
+
+    static {
+      registerAsParallelCapable();
+    }
+
+    private final Map<String, Receiver> receivers = new ConcurrentHashMap<>();
+
+    Linker(ClassLoader application) {
+      super("mesh-agent-linked", application);
+    }
+
+    synchronized Receiver receiver(String name, Replica replica)
+        throws ReflectiveOperationException {
+      if (!receivers.containsKey(name)) {
+        receivers.put(
+            name, (Receiver) loadClass(name).getConstructor(Replica.class).newInstance(replica));
+      }
+      return receivers.get(name);
+    }
+
+    @Override
+    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+      if (!name.startsWith("dev.vertxmesh.")) {
+        return super.loadClass(name, resolve);
+      }
+      if (!LINKED.contains(name.substring(0, name.lastIndexOf('.') + 1))) {
+        return AGENT.loadClass(name);
+      }
+      synchronized (getClassLoadingLock(name)) {
+        Class<?> known = findLoadedClass(name);
+        return known == null ? define(name) : known;
+      }
+    }
+
+    private Class<?> define(String name) throws ClassNotFoundException {
+      try (InputStream file = AGENT.getResourceAsStream(name.replace('.', '/') + ".class")) {
+        if (file == null) {
+          throw new ClassNotFoundException(name);
+        }
+        byte[] bytes = file.readAllBytes();
+        return defineClass(name, bytes, 0, bytes.length);
+      } catch (IOException unreadable) {
+        throw new ClassNotFoundException(name, unreadable);
+      }
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package dev.vertxmesh.javaagent;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides when an application that says nothing about it has started. Time is what the caller says
+ * has passed in each round, so a stall of the whole JVM counts for nothing.
+ */
+final class Readiness {
+
+  /** A port that is open for less may only have been tried out. */
+  private static final Duration LISTENING = Duration.ofMillis(50);
+
+  /** A server whose verticle never completes its start works all the same. */
+  private static final Duration DEPLOYMENT_PATIENCE = Duration.ofSeconds(10);
+
+  private static final Duration STAYED_UP = Duration.ofSeconds(3);
+  private static final Duration QUIET = Duration.ofSeconds(2);
+
+  /** A main thread in one of these methods is starting the application, however long it waits. */
+  private static final Set<String> STARTING_FRAMES =
+      Set.of(
+          "org.springframework.context.support.AbstractApplicationContext.refresh",
+          "io.quarkus.runner.ApplicationImpl.doStart",
+          "io.micronaut.context.DefaultBeanContext.start");
+
+  enum Verdict {
+    WAITING,
+    READY,
+    FAILED
+  }
+
+  /**
+   * What one round has seen.
+   *
+   * @param listens whether a port is open that the application chose by its number
+   * @param listensAnywhere whether any port is open
+   * @param active whether it loaded a class, or a step of its start ended
+   * @param deploying whether a verticle is starting
+   * @param initializing whether a framework is starting it
+   * @param failed whether a bind, a deployment or the main thread has failed
+   * @param unhealthy why the health path, if there is one, does not pass
+   */
+  record Observation(
+      boolean listens,
+      boolean listensAnywhere,
+      boolean active,
+      boolean deploying,
+      boolean initializing,
+      boolean failed,
+      Optional<String> unhealthy) {}
+
+  private final boolean expectsPort;
+  private final boolean hasHealthPath;
+  private Duration up = Duration.ZERO;
+  private Duration quiet = Duration.ZERO;
+  private Duration listening = Duration.ZERO;
+  private volatile String waitingFor = "the application is starting";
+
+  Readiness(boolean expectsPort, boolean hasHealthPath) {
+    this.expectsPort = expectsPort;
+    this.hasHealthPath = hasHealthPath;
+  }
+
+  static boolean isInitializing(StackTraceElement[] mainStack) {
+    return Arrays.stream(mainStack)
+        .anyMatch(
+            frame -> STARTING_FRAMES.contains(frame.getClassName() + '.' + frame.getMethodName()));
+  }
+
+  /** Why the latest verdict was to wait; from any thread. */
+  String waitingFor() {
+    return waitingFor;
+  }
+
+  Verdict judge(Duration passed, Observation seen) {
+    boolean serves = seen.listens() || (hasHealthPath && seen.listensAnywhere());
+    up = up.plus(passed);
+    quiet = seen.active() || seen.initializing() ? Duration.ZERO : quiet.plus(passed);
+    listening = serves ? listening.plus(passed) : Duration.ZERO;
+    boolean settled = quiet.compareTo(QUIET) >= 0;
+    if (seen.deploying() && listening.compareTo(DEPLOYMENT_PATIENCE) < 0) {
+      return waiting(
+          seen.unhealthy().filter(any -> serves).orElse("a verticle has not completed its start"));
+    }
+    if (serves) {
+      if (seen.unhealthy().isPresent()) {
+        return waiting(seen.unhealthy().get());
+      }
+      return listening.compareTo(LISTENING) > 0 ? Verdict.READY : Verdict.WAITING;
+    }
+    if (seen.failed()) {
+      return settled ? Verdict.FAILED : Verdict.WAITING;
+    }
+    if (hasHealthPath || (expectsPort && !seen.listensAnywhere())) {
+      return waiting("the application listens on no port yet");
+    }
+    return settled && up.compareTo(STAYED_UP) >= 0
+        ? Verdict.READY
+        : waiting("the application is starting");
+  }
+
+  private Verdict waiting(String reason) {
+    waitingFor = reason;
+    return Verdict.WAITING;
+  }
+}

@@ -1,0 +1,220 @@
+package dev.vertxmesh.javaagent;
+
+import dev.vertxmesh.javaagent.port.Ports;
+import dev.vertxmesh.protocol.ReplicaMessages.AgentOptions;
+import dev.vertxmesh.protocol.ReplicaMessages.Count;
+import dev.vertxmesh.protocol.ReplicaMessages.State;
+import dev.vertxmesh.serving.TrafficCounters;
+import java.net.BindException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
+
+/** What the hooks have observed of the application. Safe from any thread, and never blocks. */
+public final class Replica {
+
+  private static final int MAX_WARNINGS = 10;
+  private static final int MAX_WARNING_LENGTH = 300;
+  private static final int MAX_CONSUMERS = 1000;
+  private static final int MAX_TCP_SERVERS = 1000;
+
+  private final Ports ports;
+  private final ExceptionReporter exceptions;
+  private final Thread main = Thread.currentThread();
+  private final TrafficCounters routes = new TrafficCounters();
+  private final TrafficCounters messages = new TrafficCounters();
+  private final Map<Object, String> consumers = new ConcurrentHashMap<>();
+  private final Set<String> warnings = ConcurrentHashMap.newKeySet();
+  private final List<Drain.Participant> participants = new CopyOnWriteArrayList<>();
+  private final Set<IntSupplier> tcpServers = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger deployments = new AtomicInteger();
+  private volatile Optional<Throwable> startFailure = Optional.empty();
+  private volatile boolean startActivity;
+  private volatile boolean starting = true;
+
+  /** Must be called on the main thread. */
+  Replica(AgentOptions options, Path temporary, ExceptionReporter exceptions) {
+    this.exceptions = exceptions;
+    this.ports =
+        new Ports(
+            options.mesh(), temporary, options.health().isPresent(), this::onFailure, this::warn);
+  }
+
+  public Ports ports() {
+    return ports;
+  }
+
+  public TrafficCounters routes() {
+    return routes;
+  }
+
+  public TrafficCounters messages() {
+    return messages;
+  }
+
+  public void onConsumer(Object consumer, String address) {
+    if (consumers.size() < MAX_CONSUMERS) {
+      consumers.put(consumer, address);
+    }
+  }
+
+  public void onConsumerGone(Object consumer) {
+    consumers.remove(consumer);
+  }
+
+  /**
+   * Notes a server that does not speak HTTP; its port is 0 until it listens, -1 once it is gone.
+   */
+  public void onTcpServer(IntSupplier port) {
+    if (tcpServers.size() < MAX_TCP_SERVERS) {
+      tcpServers.add(port);
+    }
+  }
+
+  /** The ports of those servers, with 0 for any that does not listen. */
+  List<Integer> tcpPorts() {
+    tcpServers.removeIf(port -> port.getAsInt() < 0);
+    return tcpServers.stream().map(IntSupplier::getAsInt).toList();
+  }
+
+  public void addToDrain(Drain.Participant participant) {
+    participants.add(participant);
+  }
+
+  List<Drain.Participant> participants() {
+    return participants;
+  }
+
+  /** Notes for the operator what the agent cannot do. */
+  public void warn(String warning) {
+    if (warnings.size() < MAX_WARNINGS) {
+      warnings.add(warning.substring(0, Math.min(warning.length(), MAX_WARNING_LENGTH)));
+    }
+  }
+
+  public void onException(Throwable exception) {
+    exceptions.add(exception);
+  }
+
+  void onThreadException(Thread thread, Throwable exception) {
+    if (thread.equals(main)) {
+      onFailure(exception);
+    } else {
+      onException(exception);
+    }
+  }
+
+  // Starting
+
+  public boolean isStarting() {
+    return starting;
+  }
+
+  /** A deployment that follows a failed one is another attempt, or shows that it was optional. */
+  public void onDeployment() {
+    if (startFailure.isPresent() && !hasBindFailure()) {
+      startFailure.ifPresent(this::onException);
+      startFailure = Optional.empty();
+    }
+    deployments.incrementAndGet();
+  }
+
+  /** A deployment has ended; {@code failure} is null if it succeeded. */
+  public void onDeployed(Throwable failure) {
+    if (failure != null) {
+      onFailure(failure);
+    }
+    onStartActivity();
+    deployments.decrementAndGet();
+  }
+
+  /** A failed bind explains more than the failures that follow from it. */
+  private void onFailure(Throwable failure) {
+    if (!starting) {
+      onException(failure);
+    } else if (!hasBindFailure()) {
+      startFailure = Optional.of(failure);
+      onStartActivity();
+    }
+  }
+
+  private boolean hasBindFailure() {
+    return startFailure.filter(BindException.class::isInstance).isPresent();
+  }
+
+  void onStartActivity() {
+    startActivity = true;
+  }
+
+  /**
+   * Whether the application has loaded a class, or a step of its start ended, since the last call.
+   */
+  boolean pollStartActivity() {
+    boolean active = startActivity;
+    if (active) {
+      startActivity = false;
+    }
+    return active;
+  }
+
+  boolean isDeploying() {
+    return deployments.get() > 0;
+  }
+
+  Thread main() {
+    return main;
+  }
+
+  Optional<Throwable> startFailure() {
+    return startFailure;
+  }
+
+  /** From now on a failure is only reported, as is one that the start has survived. */
+  void onReady() {
+    starting = false;
+    startFailure.ifPresent(this::onException);
+    if (hasBindFailure()) {
+      warn(
+          "The replica runs, but %s. If another replica has that port, use one replica and --update-order stop-first"
+              .formatted(startFailure.orElseThrow().getMessage()));
+    }
+  }
+
+  State state(long question, Optional<String> unhealthy) {
+    List<Count> byRoute = counts(routes);
+    List<Count> byAddress = counts(messages);
+    Runtime jvm = Runtime.getRuntime();
+    return new State(
+        question,
+        ports.numbers(),
+        consumers.values().stream()
+            .map(TrafficCounters::shortened)
+            .distinct()
+            .sorted()
+            .limit(TrafficCounters.MAX_NAMES)
+            .toList(),
+        byRoute.stream().mapToLong(Count::requests).sum(),
+        byRoute.stream().mapToLong(Count::failures).sum(),
+        byAddress.stream().mapToLong(Count::requests).sum(),
+        byAddress.stream().mapToLong(Count::failures).sum(),
+        unhealthy,
+        jvm.totalMemory() - jvm.freeMemory(),
+        jvm.maxMemory(),
+        LoopWatch.threads().size(),
+        byRoute,
+        byAddress,
+        warnings.stream().sorted().toList());
+  }
+
+  private static List<Count> counts(TrafficCounters counters) {
+    return counters.snapshot().stream()
+        .map(total -> new Count(total.name(), total.requests(), total.failures()))
+        .toList();
+  }
+}

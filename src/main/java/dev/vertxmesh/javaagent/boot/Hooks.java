@@ -1,0 +1,117 @@
+package dev.vertxmesh.javaagent.boot;
+
+import java.io.FileDescriptor;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ProtocolFamily;
+
+/** What instrumented classes call. The agent connects to it before it instruments any. */
+public final class Hooks {
+
+  /** Stands in for the JDK's native calls on sockets, and observes their traffic. */
+  public interface Sockets {
+
+    /** {@code family} is null for the JDK's preferred one. */
+    void bind(ProtocolFamily family, FileDescriptor socket, InetSocketAddress address)
+        throws IOException;
+
+    void bindDatagram(ProtocolFamily family, FileDescriptor socket, InetSocketAddress address)
+        throws IOException;
+
+    void listen(FileDescriptor socket, int backlog) throws IOException;
+
+    InetSocketAddress localAddress(FileDescriptor socket) throws IOException;
+
+    int accept(FileDescriptor socket, FileDescriptor accepted, InetSocketAddress[] peer)
+        throws IOException;
+
+    void onRead(FileDescriptor socket);
+
+    void onWrite(FileDescriptor socket);
+
+    void onClose(FileDescriptor socket);
+  }
+
+  /** Observes the methods of libraries; never throws. */
+  public interface Observer {
+    void observe(Class<?> owner, int hook, Object self, Object first, Object second, int number);
+  }
+
+  private static volatile Sockets sockets;
+  private static volatile Observer observer;
+  private static volatile boolean draining;
+
+  private Hooks() {}
+
+  public static void connect(Sockets newSockets, Observer newObserver) {
+    sockets = newSockets;
+    observer = newObserver;
+  }
+
+  public static void beginDrain() {
+    draining = true;
+  }
+
+  public static boolean isDraining() {
+    return draining;
+  }
+
+  public static void bind(FileDescriptor socket, InetAddress address, int port) throws IOException {
+    bind(null, socket, address, port);
+  }
+
+  public static void bind(
+      ProtocolFamily family, FileDescriptor socket, InetAddress address, int port)
+      throws IOException {
+    sockets.bind(family, socket, new InetSocketAddress(address, port));
+  }
+
+  public static void bindDatagram(
+      ProtocolFamily family, FileDescriptor socket, InetAddress address, int port)
+      throws IOException {
+    sockets.bindDatagram(family, socket, new InetSocketAddress(address, port));
+  }
+
+  public static void listen(FileDescriptor socket, int backlog) throws IOException {
+    sockets.listen(socket, backlog);
+  }
+
+  public static InetSocketAddress localAddress(FileDescriptor socket) throws IOException {
+    return sockets.localAddress(socket);
+  }
+
+  public static int accept(FileDescriptor socket, FileDescriptor accepted, InetSocketAddress[] peer)
+      throws IOException {
+    return sockets.accept(socket, accepted, peer);
+  }
+
+  public static void onRead(long bytes, FileDescriptor socket) {
+    if (bytes > 0) {
+      sockets.onRead(socket);
+    }
+  }
+
+  public static void onWrite(FileDescriptor socket) {
+    sockets.onWrite(socket);
+  }
+
+  public static void onClose(FileDescriptor socket) {
+    sockets.onClose(socket);
+  }
+
+  /** Replaces a server's limit of requests per connection, so that a drain ends keep-alive. */
+  public static int keepAliveLimit(int configured) {
+    return draining ? 1 : configured;
+  }
+
+  /** A method begins: with its first two object arguments and its first {@code int}, if any. */
+  public static void onEntry(
+      Object self, Object first, Object second, int number, Class<?> owner, int hook) {
+    observer.observe(owner, hook, self, first, second, number);
+  }
+
+  public static void onReturn(Object result, Class<?> owner, int hook) {
+    observer.observe(owner, hook, null, result, null, 0);
+  }
+}

@@ -1,0 +1,182 @@
+package dev.vertxmesh.javaagent.netty;
+
+import dev.vertxmesh.javaagent.Replica;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.ChannelPromise;
+import io.netty.util.AttributeKey;
+import java.time.Duration;
+import java.util.concurrent.RejectedExecutionException;
+
+/**
+ * An accepted connection. It learns its protocol from the codecs that the server adds to the
+ * pipeline, and sits behind those of HTTP/1 as a handler that passes everything on.
+ */
+final class Connection extends ChannelDuplexHandler {
+
+  static final String HANDLER_NAME = "mesh-agent";
+
+  private static final AttributeKey<Object> KEY = AttributeKey.valueOf("mesh-agent-connection");
+
+  private enum Codec {
+    NONE,
+    HTTP1,
+    HTTP2,
+    WEB_SOCKET
+  }
+
+  /** Goes by names, because an application need not have the codecs that it does not use. */
+  private static final ClassValue<Codec> CODECS =
+      new ClassValue<>() {
+        @Override
+        protected Codec computeValue(Class<?> type) {
+          return switch (type.getName()) {
+            case "io.netty.handler.codec.http.HttpRequestDecoder",
+                "io.netty.handler.codec.http.HttpResponseEncoder",
+                "io.netty.handler.codec.http.HttpServerCodec" ->
+                Codec.HTTP1;
+            case "io.netty.handler.codec.http2.Http2ConnectionHandler" -> Codec.HTTP2;
+            case "io.netty.handler.codec.http.websocketx.WebSocket08FrameEncoder" ->
+                Codec.WEB_SOCKET;
+            default -> type.getSuperclass() == null ? Codec.NONE : get(type.getSuperclass());
+          };
+        }
+      };
+
+  private final Channel channel;
+  private final Replica replica;
+  private final boolean fixedPort;
+  private volatile Protocol protocol;
+  private volatile boolean sweepQueued;
+  private boolean active;
+  private int sweeps;
+  private int quietSweeps;
+
+  Connection(Channel channel, Replica replica, boolean fixedPort) {
+    this.channel = channel;
+    this.replica = replica;
+    this.fixedPort = fixedPort;
+    this.protocol = new Tcp(channel);
+    channel.attr(KEY).set(this);
+    channel.pipeline().addFirst(HANDLER_NAME, this);
+  }
+
+  /** Null for a channel that no server has accepted. */
+  static Connection of(Channel channel) {
+    return channel.hasAttr(KEY) && channel.attr(KEY).get() instanceof Connection known
+        ? known
+        : null;
+  }
+
+  Protocol protocol() {
+    return protocol;
+  }
+
+  @Override
+  public boolean isSharable() {
+    return true;
+  }
+
+  void onHandlerAdded(ChannelHandlerContext added) {
+    switch (CODECS.get(added.handler().getClass())) {
+      case HTTP1 -> {
+        if (!(protocol instanceof Http1)) {
+          protocol = new Http1(replica.routes());
+        }
+        ChannelPipeline pipeline = channel.pipeline();
+        if (pipeline.context(this) != null) {
+          pipeline.remove(this);
+        }
+        pipeline.addAfter(added.name(), HANDLER_NAME, this);
+      }
+      case HTTP2 -> switchTo(new Http2(added, replica.routes()));
+      case WEB_SOCKET -> switchTo(new WebSocket(channel));
+      case NONE -> {}
+    }
+  }
+
+  private void switchTo(Protocol next) {
+    protocol.onClose();
+    protocol = next;
+    sweeps = 0;
+    active = true;
+  }
+
+  void onRoute(int stream, String template) {
+    if (channel.eventLoop().inEventLoop()) {
+      protocol.onRoute(stream, template);
+    } else {
+      channel.eventLoop().execute(() -> protocol.onRoute(stream, template));
+    }
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) {
+    active = true;
+    try {
+      protocol.onRead(message);
+    } catch (RuntimeException | LinkageError failure) {
+      warn(failure);
+    }
+    context.fireChannelRead(message);
+  }
+
+  @Override
+  public void write(ChannelHandlerContext context, Object message, ChannelPromise promise)
+      throws Exception {
+    active = true;
+    try {
+      protocol.onWrite(message);
+    } catch (RuntimeException | LinkageError failure) {
+      warn(failure);
+    }
+    super.write(context, message, promise);
+  }
+
+  private void warn(Throwable failure) {
+    replica.warn("The agent cannot observe the requests of this Netty: " + failure);
+  }
+
+  /** A port that the kernel chose may carry a cluster's own traffic, which a drain leaves alone. */
+  private boolean isDrained() {
+    return fixedPort || !(protocol instanceof Tcp);
+  }
+
+  /** Lets the event loop take the next step of the drain; returns whether none is needed. */
+  boolean poll(int lingerPolls, Duration left) {
+    if (isDrained() && channel.isRegistered() && !sweepQueued) {
+      sweepQueued = true;
+      try {
+        channel.eventLoop().execute(() -> sweep(lingerPolls, left));
+      } catch (RejectedExecutionException shutDown) {
+        return true;
+      }
+    }
+    return !isDrained() || !channel.isOpen();
+  }
+
+  private void sweep(int lingerPolls, Duration left) {
+    sweepQueued = false;
+    quietSweeps = protocol.pollUse(active) || openRequests() > 0 ? 0 : quietSweeps + 1;
+    active = false;
+    try {
+      if (protocol.drain(quietSweeps > lingerPolls, ++sweeps > lingerPolls, left)) {
+        channel.close().addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+      }
+    } catch (RuntimeException | LinkageError failure) {
+      warn(failure);
+    }
+  }
+
+  /** A response counts as open until the kernel has all of it. */
+  int openRequests() {
+    ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
+    return unsent == null || !isDrained()
+        ? 0
+        : Math.max(protocol.openRequests(), unsent.totalPendingWriteBytes() > 0 ? 1 : 0);
+  }
+}

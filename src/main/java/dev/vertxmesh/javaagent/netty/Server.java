@@ -1,0 +1,75 @@
+package dev.vertxmesh.javaagent.netty;
+
+import dev.vertxmesh.javaagent.Replica;
+import dev.vertxmesh.javaagent.port.Listener;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.util.AttributeKey;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.function.BiConsumer;
+
+/** The first handler of a listening channel: it sees the bind and each accepted connection. */
+final class Server extends ChannelDuplexHandler {
+
+  private static final AttributeKey<Boolean> ATTACHED = AttributeKey.valueOf("mesh-agent-server");
+
+  private final Replica replica;
+  private final BiConsumer<Channel, Boolean> onAccepted;
+  private boolean fixedPort;
+
+  /** Null where the socket is the JDK's, which is managed there. */
+  private Listener nativeSocket;
+
+  private Server(Replica replica, BiConsumer<Channel, Boolean> onAccepted) {
+    this.replica = replica;
+    this.onAccepted = onAccepted;
+  }
+
+  /** {@code onAccepted} also learns whether the application chose the port. */
+  static void attach(Channel channel, Replica replica, BiConsumer<Channel, Boolean> onAccepted) {
+    if (channel.attr(ATTACHED).getAndSet(true) == null) {
+      channel.pipeline().addFirst(Connection.HANDLER_NAME, new Server(replica, onAccepted));
+    }
+  }
+
+  @Override
+  public void bind(ChannelHandlerContext context, SocketAddress address, ChannelPromise promise)
+      throws Exception {
+    Channel channel = context.channel();
+    if (address instanceof InetSocketAddress wanted && !wanted.isUnresolved()) {
+      fixedPort = wanted.getPort() != 0;
+      promise.addListener(bound -> replica.ports().markObserved(wanted.getPort()));
+      if (isNative(channel)) {
+        nativeSocket = NativeListener.bind(context, wanted, promise, replica.ports());
+        return;
+      }
+    }
+    super.bind(context, address, promise);
+  }
+
+  private boolean isNative(Channel channel) {
+    try {
+      return NativeListener.manages(channel);
+    } catch (LinkageError noNativeTransport) {
+      return false;
+    }
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object accepted) {
+    try {
+      if (accepted instanceof Channel channel) {
+        if (nativeSocket != null && channel.remoteAddress() instanceof InetSocketAddress peer) {
+          nativeSocket.onAccept(peer);
+        }
+        onAccepted.accept(channel, fixedPort);
+      }
+    } catch (RuntimeException | LinkageError failure) {
+      replica.warn("The agent cannot observe the connections of this Netty: " + failure);
+    }
+    context.fireChannelRead(accepted);
+  }
+}

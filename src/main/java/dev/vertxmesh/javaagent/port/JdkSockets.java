@@ -1,0 +1,171 @@
+package dev.vertxmesh.javaagent.port;
+
+import dev.vertxmesh.javaagent.boot.Hooks;
+import java.io.FileDescriptor;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ProtocolFamily;
+import java.net.Socket;
+import java.nio.channels.SocketChannel;
+import java.util.List;
+
+/** Manages the server sockets of the JDK: channels, asynchronous channels and plain ones. */
+public final class JdkSockets implements Hooks.Sockets {
+
+  /**
+   * Code whose ports name one JVM, and which finds a free one by trying: management, and cluster
+   * members. Its sockets are left alone.
+   */
+  private static final List<String> PEERS =
+      List.of("sun.rmi.", "com.hazelcast.", "org.jgroups.", "org.apache.ignite.");
+
+  private final Ports ports;
+
+  /** Throws a {@link LinkageError} on a JDK whose sockets the agent does not know. */
+  public JdkSockets(Ports ports) {
+    Natives.require();
+    this.ports = ports;
+  }
+
+  @Override
+  public void bind(ProtocolFamily family, FileDescriptor socket, InetSocketAddress address)
+      throws IOException {
+    if (!isApplicationServer()) {
+      Natives.bind(family, socket, address);
+      return;
+    }
+    Listener listener = new JdkListener(family, socket, address);
+    try {
+      listener.bind(ports.prepare(listener));
+    } catch (IOException failure) {
+      ports.onBindFailure(listener, failure);
+      throw failure;
+    }
+  }
+
+  private static boolean isApplicationServer() {
+    return StackWalker.getInstance()
+        .walk(
+            frames ->
+                frames
+                    .map(StackWalker.StackFrame::getClassName)
+                    .noneMatch(
+                        type ->
+                            type.equals(Socket.class.getName())
+                                || PEERS.stream().anyMatch(type::startsWith)));
+  }
+
+  @Override
+  public void bindDatagram(ProtocolFamily family, FileDescriptor socket, InetSocketAddress address)
+      throws IOException {
+    try {
+      Natives.bind(family, socket, address);
+    } catch (IOException failure) {
+      if (isApplicationServer()) {
+        ports.reportBindFailure("UDP", address, failure);
+      }
+      throw failure;
+    }
+  }
+
+  @Override
+  public void listen(FileDescriptor socket, int backlog) throws IOException {
+    Listener listener = ports.listener(socket);
+    try {
+      Natives.listen(socket, backlog);
+      if (listener != null) {
+        listener.onListening(backlog);
+        ports.openIfDue(listener);
+      }
+    } catch (IOException failure) {
+      if (listener != null) {
+        ports.onBindFailure(listener, failure);
+      }
+      throw failure;
+    }
+  }
+
+  @Override
+  public InetSocketAddress localAddress(FileDescriptor socket) throws IOException {
+    Listener listener = ports.listener(socket);
+    return listener != null && listener.wasHeld ? listener.wanted : Natives.localAddress(socket);
+  }
+
+  @Override
+  public int accept(FileDescriptor socket, FileDescriptor accepted, InetSocketAddress[] peer)
+      throws IOException {
+    Listener listener = ports.listener(socket);
+    if (listener == null) {
+      return Natives.accept(socket, accepted, peer);
+    }
+    while (true) {
+      int moves;
+      synchronized (listener) {
+        moves = listener.moves;
+      }
+      try {
+        int result = Natives.accept(socket, accepted, peer);
+        if (result > 0) {
+          listener.onAccept(peer[0]);
+          if (!listener.observed && listener.hasFixedPort()) {
+            ports.conversations().add(accepted);
+          }
+        }
+        return result;
+      } catch (IOException failure) {
+        if (listener.moves == moves) {
+          throw failure;
+        }
+      }
+    }
+  }
+
+  @Override
+  public void onRead(FileDescriptor socket) {
+    ports.conversations().onTraffic(socket, true);
+  }
+
+  @Override
+  public void onWrite(FileDescriptor socket) {
+    ports.conversations().onTraffic(socket, false);
+  }
+
+  @Override
+  public void onClose(FileDescriptor socket) {
+    ports.conversations().remove(socket);
+    Listener listener = ports.listener(socket);
+    if (listener != null) {
+      ports.onClose(listener);
+    }
+  }
+
+  private static final class JdkListener extends Listener {
+    private final ProtocolFamily family;
+
+    JdkListener(ProtocolFamily family, FileDescriptor socket, InetSocketAddress wanted) {
+      super(socket, wanted);
+      this.family = family;
+    }
+
+    @Override
+    protected void bind(InetSocketAddress address) throws IOException {
+      Natives.bind(family, socket, address);
+    }
+
+    /** Leaves the application a socket that nobody connects to, since accept fails on its own. */
+    @Override
+    protected synchronized boolean withdraw() throws IOException {
+      try (SocketChannel spare = SocketChannel.open()) {
+        spare.configureBlocking(false);
+        FileDescriptor idle = Natives.descriptor(spare);
+        Natives.bind(null, idle, PRIVATE);
+        Natives.listen(idle, 1);
+        boolean wasListening = super.withdraw();
+        if (wasListening) {
+          Natives.replace(socket, idle);
+        }
+        return wasListening;
+      }
+    }
+  }
+}

@@ -1,0 +1,185 @@
+package dev.vertxmesh.javaagent.port;
+
+import java.io.FileDescriptor;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.net.UnknownHostException;
+import java.nio.channels.SocketChannel;
+
+/**
+ * One listening socket of the application, which notices nothing of what happens here.
+ *
+ * <p>A socket that is <i>held</i> listens on a private loopback port, where only the health check
+ * finds it. To <i>open</i> it, the same socket is bound again, to the port that the application
+ * asked for, so every selector that waits for it goes on doing so. When it is <i>withdrawn</i>, it
+ * leaves that port but stays open for the application, which would take a close for a failure.
+ */
+public abstract class Listener {
+
+  /** Not the JVM's preferred loopback address: a socket that was bound to ::1 loses IPv4. */
+  static final InetSocketAddress PRIVATE = new InetSocketAddress(loopback(), 0);
+
+  final FileDescriptor socket;
+  final InetSocketAddress wanted;
+  volatile boolean shared;
+  volatile boolean observed;
+  volatile boolean wasHeld;
+
+  /** Counts the changes during which a call of accept can fail. */
+  volatile int moves;
+
+  /** Where the socket really listens; null until it does, and once it is withdrawn or closed. */
+  private volatile InetSocketAddress actual;
+
+  /** Bound to the wanted port without listening, while the socket is held. */
+  private volatile SocketChannel placeholder;
+
+  private volatile int probePort;
+  private volatile boolean probed;
+  private int backlog;
+
+  Listener(FileDescriptor socket, InetSocketAddress wanted) {
+    this.socket = socket;
+    this.wanted = wanted;
+  }
+
+  /** Creates a listener for a socket that the JDK did not open. */
+  protected Listener(int descriptor, InetSocketAddress wanted) throws IOException {
+    this(Natives.descriptor(descriptor), wanted);
+  }
+
+  private static InetAddress loopback() {
+    try {
+      return InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
+    } catch (UnknownHostException wrongLength) {
+      throw new AssertionError(wrongLength);
+    }
+  }
+
+  /** Binds the socket in its own address family. */
+  protected abstract void bind(InetSocketAddress address) throws IOException;
+
+  /** Whether the application chose the port, and did not leave that to the kernel. */
+  public final boolean hasFixedPort() {
+    return wanted.getPort() != 0;
+  }
+
+  public final int port() {
+    InetSocketAddress bound = actual;
+    return hasFixedPort() || bound == null ? wanted.getPort() : bound.getPort();
+  }
+
+  /** Whether a connection to {@link #probeAddress} may reach another replica. */
+  public final boolean isShared() {
+    return shared && !isHeld();
+  }
+
+  public final boolean isHeld() {
+    return placeholder != null;
+  }
+
+  final boolean isListening() {
+    return actual != null;
+  }
+
+  /** Where this machine reaches the socket now. */
+  public final synchronized InetSocketAddress probeAddress() throws IOException {
+    if (actual == null) {
+      throw new IOException("it is closed");
+    }
+    return actual.getAddress().isAnyLocalAddress()
+        ? new InetSocketAddress(PRIVATE.getAddress(), actual.getPort())
+        : actual;
+  }
+
+  public final void expectProbe(int sourcePort) {
+    probed = !isShared();
+    probePort = sourcePort;
+  }
+
+  /** Whether the expected probe went to this socket, and to no other replica. */
+  public final boolean wasProbed() {
+    return probed;
+  }
+
+  public final void onAccept(InetSocketAddress peer) {
+    if (peer != null && peer.getPort() == probePort) {
+      probed = true;
+    }
+  }
+
+  /** Claims the wanted port, and fails as a bind would if it is taken. */
+  final void hold() throws IOException {
+    SocketChannel claim = SocketChannel.open();
+    try {
+      claim.setOption(StandardSocketOptions.SO_REUSEADDR, true);
+      claim.setOption(StandardSocketOptions.SO_REUSEPORT, shared);
+      placeholder = claim.bind(wanted);
+      wasHeld = true;
+    } finally {
+      if (placeholder == null) {
+        claim.close();
+      }
+    }
+  }
+
+  public final synchronized void onListening(int queueLength) throws IOException {
+    backlog = queueLength;
+    actual = Natives.localAddress(socket);
+  }
+
+  /** Moves a held socket to the wanted port. */
+  protected void open() throws IOException {
+    synchronized (this) {
+      if (isHeld() && isListening()) {
+        moves++;
+        Natives.stopListening(socket);
+        releasePlaceholder();
+        if (shared) {
+          Natives.reusePort(socket);
+        }
+        bind(wanted);
+        Natives.listen(socket, backlog);
+        actual = Natives.localAddress(socket);
+      }
+    }
+  }
+
+  /**
+   * Stops listening. With {@code net.ipv4.tcp_migrate_req=1} the kernel hands the connections that
+   * wait in the queue to another replica; otherwise it resets them.
+   *
+   * @return whether the socket was listening
+   */
+  protected boolean withdraw() throws IOException {
+    synchronized (this) {
+      if (!isListening()) {
+        return false;
+      }
+      moves++;
+      actual = null;
+      Natives.stopListening(socket);
+      return true;
+    }
+  }
+
+  /** Must be called before the descriptor can name another socket. */
+  final synchronized void onClose() {
+    actual = null;
+    releasePlaceholder();
+  }
+
+  private synchronized void releasePlaceholder() {
+    SocketChannel claim = placeholder;
+    placeholder = null;
+    try {
+      if (claim != null) {
+        claim.close();
+      }
+    } catch (IOException failure) {
+      // It never listened, so it is in nobody's way.
+    }
+  }
+}

@@ -1,0 +1,204 @@
+package dev.vertxmesh.javaagent.port;
+
+import dev.vertxmesh.serving.PortBookings;
+import java.io.FileDescriptor;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/** The listening sockets of the application, on whichever transport. Safe from any thread. */
+public final class Ports {
+
+  private static final int MAX_LISTED = 100;
+
+  private final String mesh;
+  private final Path temporary;
+  private final Consumer<Throwable> onBindFailure;
+  private final Consumer<String> warn;
+  private final Map<FileDescriptor, Listener> sockets = new ConcurrentHashMap<>();
+  private final Conversations conversations = new Conversations();
+  private volatile boolean holding;
+
+  /**
+   * Creates the ports of one replica.
+   *
+   * @param temporary the host's directory for temporary files, which has the port bookings
+   * @param holding whether sockets get no traffic until {@link #open}
+   */
+  public Ports(
+      String mesh,
+      Path temporary,
+      boolean holding,
+      Consumer<Throwable> onBindFailure,
+      Consumer<String> warn) {
+    this.mesh = mesh;
+    this.temporary = temporary;
+    this.holding = holding;
+    this.onBindFailure = onBindFailure;
+    this.warn = warn;
+  }
+
+  /**
+   * Prepares a socket for its bind, and returns the address to bind it to. Either {@link
+   * Listener#onListening} or {@link #onBindFailure} must follow, and at last {@link #onClose}.
+   *
+   * @throws IOException if the port is taken
+   */
+  public InetSocketAddress prepare(Listener listener) throws IOException {
+    boolean duplicate =
+        listeners().stream().anyMatch(other -> other.wanted.equals(listener.wanted));
+    sockets.put(listener.socket, listener);
+    if (!listener.hasFixedPort()) {
+      return listener.wanted;
+    }
+    if (duplicate && holding) {
+      throw new BindException("Address already in use");
+    }
+    // Without a booking the socket is exclusive, so the kernel reports any conflict.
+    listener.shared = !duplicate && book(listener.port());
+    if (holding && canHold()) {
+      listener.hold();
+      return Listener.PRIVATE;
+    }
+    if (listener.shared) {
+      Natives.reusePort(listener.socket);
+    }
+    return listener.wanted;
+  }
+
+  private boolean book(int port) {
+    // An interrupt would close the file, and with it every booking of this port.
+    boolean interrupted = Thread.interrupted();
+    try {
+      return PortBookings.book(temporary, port, mesh);
+    } catch (IOException | RuntimeException failure) {
+      warn.accept("Cannot book port " + port + ", so no other replica can share it: " + failure);
+      return false;
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /** Tries on a spare socket whether this kernel lets one be bound twice, as Linux does. */
+  private boolean canHold() {
+    try (SocketChannel spare = SocketChannel.open()) {
+      FileDescriptor socket = Natives.descriptor(spare);
+      for (int round = 0; round < 2; round++) {
+        Natives.bind(null, socket, Listener.PRIVATE);
+        Natives.listen(socket, 1);
+        Natives.stopListening(socket);
+      }
+      return true;
+    } catch (IOException unsupported) {
+      warn.accept("On this system a replica gets traffic before its health path passes");
+      return false;
+    }
+  }
+
+  public void onBindFailure(Listener listener, Throwable failure) {
+    onClose(listener);
+    reportBindFailure("TCP", listener.wanted, failure);
+  }
+
+  void reportBindFailure(String protocol, InetSocketAddress address, Throwable failure) {
+    if (address.getPort() != 0) {
+      onBindFailure.accept(explained(protocol, address, failure));
+    }
+  }
+
+  private static BindException explained(
+      String protocol, InetSocketAddress address, Throwable failure) {
+    String host = address.getAddress().isAnyLocalAddress() ? "" : " of " + address.getHostString();
+    BindException explained =
+        new BindException(
+            "cannot bind %s port %s%s: %s"
+                .formatted(protocol, address.getPort(), host, failure.getMessage()));
+    explained.setStackTrace(failure.getStackTrace());
+    return explained;
+  }
+
+  public void onClose(Listener listener) {
+    if (sockets.remove(listener.socket, listener)) {
+      listener.onClose();
+      if (listener.shared) {
+        PortBookings.release(listener.wanted.getPort());
+      }
+    }
+  }
+
+  /** Says that the agent sees the requests on a port, so that nothing has to be guessed. */
+  public void markObserved(int port) {
+    listeners().stream()
+        .filter(listener -> listener.port() == port)
+        .forEach(listener -> listener.observed = true);
+  }
+
+  Listener listener(FileDescriptor socket) {
+    return sockets.get(socket);
+  }
+
+  /** The sockets that listen, held or open. */
+  public List<Listener> listeners() {
+    return sockets.values().stream().filter(Listener::isListening).toList();
+  }
+
+  public List<Integer> numbers() {
+    return listeners().stream()
+        .map(Listener::port)
+        .distinct()
+        .sorted(Comparator.naturalOrder())
+        .limit(MAX_LISTED)
+        .toList();
+  }
+
+  public Conversations conversations() {
+    return conversations;
+  }
+
+  /** Lets traffic reach the sockets that are held, and holds no more. */
+  public void open() throws IOException {
+    holding = false;
+    for (Listener listener : listeners()) {
+      open(listener);
+    }
+  }
+
+  /** Must follow {@link Listener#onListening}: the others may have been opened meanwhile. */
+  public void openIfDue(Listener listener) throws IOException {
+    if (!holding) {
+      open(listener);
+    }
+  }
+
+  private static void open(Listener listener) throws IOException {
+    try {
+      if (listener.isHeld()) {
+        listener.open();
+      }
+    } catch (IOException taken) {
+      throw explained("TCP", listener.wanted, taken);
+    }
+  }
+
+  /** Leaves the fixed ports. Others may carry what open requests need, such as an event bus. */
+  public void withdraw() {
+    for (Listener listener : listeners()) {
+      try {
+        if (listener.hasFixedPort()) {
+          listener.withdraw();
+        }
+      } catch (IOException failure) {
+        warn.accept("Cannot close port " + listener.port() + " before the stop: " + failure);
+      }
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package dev.vertxmesh.javaagent.vertx;
+
+import dev.vertxmesh.javaagent.Replica;
+import dev.vertxmesh.javaagent.netty.NettyHooks;
+import io.netty.channel.ChannelHandlerContext;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.Route;
+import io.vertx.ext.web.RoutingContext;
+import java.lang.reflect.Method;
+import java.util.Optional;
+
+/** Observes the routers of Vert.x Web, which an application need not have. */
+final class Routes {
+
+  private static final int FIRST_SERVER_ERROR = 500;
+
+  /** These two differ between the versions in their declaring class and their return type. */
+  private static final ClassValue<Optional<Method>> CHANNEL = methods("channelHandlerContext");
+
+  private static final ClassValue<Optional<Method>> STREAM = methods("streamId");
+
+  private Routes() {}
+
+  /** Only a route with parameters says more than the path of its request. */
+  static void onMatch(Object routingContext) {
+    RoutingContext context = (RoutingContext) routingContext;
+    Route route = context.currentRoute();
+    String path = route == null ? null : route.getPath();
+    if (path == null || path.indexOf(':') < 0) {
+      return;
+    }
+    HttpServerRequest request = context.request();
+    Object connection = request.connection();
+    if (call(CHANNEL, connection.getClass(), connection) instanceof ChannelHandlerContext channel
+        && call(STREAM, HttpServerRequest.class, request) instanceof Number stream) {
+      String mount = context.mountPoint() == null ? "" : context.mountPoint();
+      String prefix = mount.endsWith("/") ? mount.substring(0, mount.length() - 1) : mount;
+      NettyHooks.onRoute(
+          channel.channel(), stream.intValue(), prefix.isEmpty() ? path : prefix + path);
+    }
+  }
+
+  /** A router answers an exception with 500 itself, so no exception handler sees it. */
+  static void onFailure(int status, Throwable failure, Replica replica) {
+    if (failure != null && (status < 0 || status >= FIRST_SERVER_ERROR)) {
+      replica.onException(failure);
+    }
+  }
+
+  /** Quarkus has a failure handler of its own, which also answers those who lack a permission. */
+  static void onQuarkusFailure(Object routingContext, Replica replica) {
+    RoutingContext context = (RoutingContext) routingContext;
+    Throwable failure = context.failure();
+    if (failure != null && !failure.getClass().getName().startsWith("io.quarkus.security.")) {
+      onFailure(context.statusCode(), failure, replica);
+    }
+  }
+
+  private static Object call(ClassValue<Optional<Method>> methods, Class<?> type, Object target) {
+    try {
+      Optional<Method> method = methods.get(type);
+      return method.isPresent() ? method.get().invoke(target) : null;
+    } catch (ReflectiveOperationException otherVersion) {
+      return null;
+    }
+  }
+
+  private static ClassValue<Optional<Method>> methods(String name) {
+    return new ClassValue<>() {
+      @Override
+      protected Optional<Method> computeValue(Class<?> type) {
+        try {
+          return Optional.of(type.getMethod(name)).filter(Method::trySetAccessible);
+        } catch (NoSuchMethodException otherVersion) {
+          return Optional.empty();
+        }
+      }
+    };
+  }
+}

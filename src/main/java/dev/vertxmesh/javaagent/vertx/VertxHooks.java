@@ -1,0 +1,73 @@
+package dev.vertxmesh.javaagent.vertx;
+
+import dev.vertxmesh.javaagent.Hook;
+import dev.vertxmesh.javaagent.Replica;
+import io.vertx.core.Future;
+import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.MessageConsumer;
+import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.net.NetServer;
+import java.lang.ref.WeakReference;
+import java.util.Optional;
+
+/**
+ * Observes one copy of Vert.x. It takes none of the handlers or SPIs that the application may use.
+ */
+public final class VertxHooks implements Hook.Receiver {
+
+  private static final String REPLY_ADDRESS = "__vertx.reply.";
+
+  private static final String HTTP = "io.vertx.core.http.impl.";
+
+  private final Replica replica;
+
+  public VertxHooks(Replica replica) {
+    this.replica = replica;
+  }
+
+  @Override
+  public void on(Hook hook, Object self, Object first, Object second, int number) {
+    switch (hook) {
+      case ROUTE_MATCHED -> Routes.onMatch(first);
+      case ROUTE_FAILED -> Routes.onFailure(number, (Throwable) first, replica);
+      case QUARKUS_ROUTE_FAILED -> Routes.onQuarkusFailure(first, replica);
+      case TCP_SERVER_CREATED -> onTcpServer((NetServer) first);
+      case MESSAGE_RECEIVED -> replica.messages().countRequest(((Message<?>) first).address());
+      case MESSAGE_ANSWERED -> onReply((Message<?>) self, first);
+      case CONSUMER_REGISTERED -> {
+        if (self instanceof MessageConsumer<?> consumer) {
+          replica.onConsumer(consumer, consumer.address());
+        }
+      }
+      case CONSUMER_UNREGISTERED -> replica.onConsumerGone(self);
+      case CONTEXT_EXCEPTION -> replica.onException((Throwable) first);
+      case DEPLOYMENT -> onDeployment((Future<?>) first);
+      default -> throw new IllegalArgumentException(hook + " is no hook of Vert.x");
+    }
+  }
+
+  private void onReply(Message<?> request, Object body) {
+    if (body instanceof ReplyException && !request.address().startsWith(REPLY_ADDRESS)) {
+      replica.messages().countFailure(request.address());
+    }
+  }
+
+  /** Vert.x 5.0 builds its HTTP servers from TCP servers. */
+  private void onTcpServer(NetServer server) {
+    boolean forHttp =
+        StackWalker.getInstance()
+            .walk(frames -> frames.anyMatch(frame -> frame.getClassName().startsWith(HTTP)));
+    if (!forHttp) {
+      WeakReference<NetServer> known = new WeakReference<>(server);
+      replica.onTcpServer(
+          () -> Optional.ofNullable(known.get()).map(NetServer::actualPort).orElse(-1));
+    }
+  }
+
+  private void onDeployment(Future<?> deployment) {
+    if (replica.isStarting()) {
+      replica.onDeployment();
+      deployment.onComplete(result -> replica.onDeployed(result.cause()));
+    }
+  }
+}

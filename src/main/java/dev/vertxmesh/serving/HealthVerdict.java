@@ -1,0 +1,23 @@
+package dev.vertxmesh.serving;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/** Judges what the HTTP servers of one replica answered on its health path. */
+public final class HealthVerdict {
+
+  private HealthVerdict() {}
+
+  /**
+   * One server must answer 2xx and none 5xx; the others need not know the path.
+   *
+   * @param statuses at least one
+   * @return why the replica is unhealthy; empty if it is healthy
+   */
+  public static Optional<String> failure(List<Integer> statuses) {
+    int worst = Collections.max(statuses);
+    boolean healthy = worst / 100 != 5 && statuses.stream().anyMatch(status -> status / 100 == 2);
+    return healthy ? Optional.empty() : Optional.of("status " + worst);
+  }
+}

@@ -1,0 +1,129 @@
+package dev.vertxmesh.javaagent;
+
+import com.sun.net.httpserver.HttpServer;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
+import java.util.logging.LogManager;
+
+/**
+ * Applications on the JDK alone. Arguments: the kind, a port, and a directory of signals. Servers
+ * answer with their pid; {@code /health} fails while the file {@code sick} exists, and {@code
+ * /slow} waits for the file {@code go}.
+ */
+public final class PlainApplication {
+
+  private static final long PID = ProcessHandle.current().pid();
+  private static Path signals;
+
+  private PlainApplication() {}
+
+  /** Takes effect only if nothing has used java.util.logging before {@code main}. */
+  public static final class OwnLogManager extends LogManager {
+    public OwnLogManager() {}
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    int port = Integer.parseInt(arguments[1]);
+    signals = Path.of(arguments[2]);
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> System.out.println("hook")));
+    switch (arguments[0]) {
+      case "socket" -> serveSocket(port);
+      case "selector" -> serveSelector(port);
+      case "late" -> {
+        awaitFile(signals.resolve("go"));
+        serveSocket(port);
+      }
+      case "udp" -> {
+        try (DatagramSocket socket = new DatagramSocket(port)) {
+          System.out.println(socket.getLocalPort());
+          new CountDownLatch(1).await();
+        }
+      }
+      case "parent" -> {
+        System.out.println("child " + new ProcessBuilder("sleep", "600").start().pid());
+        serveSocket(port);
+      }
+      case "stubborn" -> {
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> awaitFile(signals.resolve("go"))));
+        serveSocket(port);
+      }
+      default -> {
+        System.setProperty("java.util.logging.manager", OwnLogManager.class.getName());
+        System.out.println(LogManager.getLogManager().getClass().getSimpleName());
+        new Thread(() -> Integer.parseInt("seven"), "worker").start();
+        new CountDownLatch(1).await();
+      }
+    }
+  }
+
+  static void awaitFile(Path file) {
+    while (!Files.exists(file)) {
+      LockSupport.parkNanos(10_000_000);
+    }
+  }
+
+  static int healthStatus(Path signals) {
+    return Files.exists(signals.resolve("sick")) ? 503 : 200;
+  }
+
+  private static int status(String path) {
+    if (path.equals("/slow")) {
+      System.out.println("slow");
+      awaitFile(signals.resolve("go"));
+    }
+    return path.equals("/health") ? healthStatus(signals) : 200;
+  }
+
+  private static void serveSocket(int port) throws IOException {
+    try (ServerSocket server = new ServerSocket(port)) {
+      System.out.println("port " + server.getLocalPort());
+      while (true) {
+        Socket client = server.accept();
+        new Thread(() -> answer(client)).start();
+      }
+    }
+  }
+
+  private static void answer(Socket client) {
+    try (client) {
+      BufferedReader request =
+          new BufferedReader(
+              new InputStreamReader(client.getInputStream(), StandardCharsets.UTF_8));
+      String first = request.readLine();
+      if (first != null) {
+        request.lines().takeWhile(line -> !line.isEmpty()).forEach(header -> {});
+        String response = "HTTP/1.1 " + status(first.split(" ", -1)[1]) + " -\r\n\r\n" + PID;
+        client.getOutputStream().write(response.getBytes(StandardCharsets.UTF_8));
+      }
+    } catch (IOException | UncheckedIOException gone) {
+      // A test that only looks whether the port is open may reset its connection.
+    }
+  }
+
+  private static void serveSelector(int port) throws IOException {
+    HttpServer server = HttpServer.create(new InetSocketAddress(port), 0);
+    server.setExecutor(Executors.newCachedThreadPool());
+    server.createContext(
+        "/",
+        exchange -> {
+          byte[] body = Long.toString(PID).getBytes(StandardCharsets.UTF_8);
+          exchange.sendResponseHeaders(status(exchange.getRequestURI().getPath()), body.length);
+          exchange.getResponseBody().write(body);
+          exchange.close();
+        });
+    server.start();
+    System.out.println("port " + server.getAddress().getPort());
+  }
+}

@@ -1,0 +1,234 @@
+package dev.vertxmesh.javaagent;
+
+import static dev.vertxmesh.javaagent.FakeHost.PATIENCE;
+import static dev.vertxmesh.javaagent.FakeHost.body;
+import static dev.vertxmesh.javaagent.FakeHost.eventually;
+import static dev.vertxmesh.javaagent.FakeHost.get;
+import static dev.vertxmesh.javaagent.FakeHost.isRefused;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.agent.PeriodicTask.Ticker;
+import dev.vertxmesh.javaagent.FakeHost.Jvm;
+import dev.vertxmesh.model.Exit;
+import dev.vertxmesh.protocol.ControlMessage.ThreadDumpPart;
+import dev.vertxmesh.protocol.ReplicaMessages;
+import dev.vertxmesh.protocol.ReplicaMessages.StartFailed;
+import dev.vertxmesh.protocol.ReplicaMessages.State;
+import dev.vertxmesh.protocol.ReplicaMessages.Thrown;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.jar.JarFile;
+import java.util.zip.ZipEntry;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the agent does for any application on the JVM. */
+class PlainApplicationTest {
+
+  @TempDir Path directory;
+  private FakeHost host;
+  private int port;
+
+  @BeforeEach
+  void open() throws IOException {
+    host = new FakeHost(directory);
+    port = FakeHost.freePort();
+  }
+
+  @AfterEach
+  void close() throws Exception {
+    host.close();
+  }
+
+  private Jvm start(String kind) throws Exception {
+    return host.start(PlainApplication.class, kind, port, directory);
+  }
+
+  private Set<String> answering(int requests) throws IOException {
+    Set<String> pids = new HashSet<>();
+    for (int request = 0; request < requests; request++) {
+      pids.add(body(port, "/"));
+    }
+    return pids;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"socket", "selector"})
+  @DisplayName("A replica shares its port once it is healthy, and is probed there on its own")
+  void sharedPort(String kind) throws Exception {
+    host.health = Optional.of("/health");
+    Jvm first = start(kind).ready();
+    Path sick = Files.createFile(Files.createDirectory(directory.resolve("2")).resolve("sick"));
+    Jvm second = host.start(PlainApplication.class, kind, port, sick.getParent());
+    Optional<String> failing = Optional.of("GET /health: status 503");
+
+    second.awaitOutput("port " + port);
+    assertThat(eventually(second::state, state -> state.unhealthy().equals(failing)).ports())
+        .containsExactly(port);
+    assertThat(answering(40)).containsExactly(first.pid());
+
+    Files.delete(sick);
+    second.ready();
+    assertThat(answering(60)).containsExactlyInAnyOrder(first.pid(), second.pid());
+
+    Files.createFile(sick);
+    eventually(second::state, state -> state.unhealthy().equals(failing));
+    assertThat(first.state().unhealthy()).isEmpty();
+
+    second.stop(PATIENCE);
+    assertThat(second.output()).containsExactly("port " + port, "hook");
+    assertThat(answering(10)).containsExactly(first.pid());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"socket", "selector"})
+  @DisplayName("A stop closes the port, waits for the open request, and then runs shutdown hooks")
+  void drain(String kind) throws Exception {
+    Jvm jvm = start(kind).ready();
+    try (Socket slow = FakeHost.connect(port)) {
+      FakeHost.write(slow, "GET /slow HTTP/1.1\r\nHost: test\r\nConnection: close\r\n\r\n");
+      jvm.awaitOutput("slow");
+
+      jvm.stop(PATIENCE);
+      eventually(() -> isRefused(port), refused -> refused);
+      long beat = jvm.process.lastBeat();
+      eventually(jvm.process::lastBeat, later -> later - beat > Duration.ofSeconds(2).toNanos());
+      Files.createFile(directory.resolve("go"));
+
+      assertThat(FakeHost.readAll(slow)).startsWith("HTTP/1.1 200").endsWith(jvm.pid());
+    }
+    assertThat(jvm.lastWords()).isEqualTo("it is replaced");
+    assertThat(jvm.output()).containsExactly("port " + port, "slow", "hook");
+    assertThat(get(jvm.process.ended())).isEqualTo(new Exit(143));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @DisplayName("The port of another mesh is not shared: the start fails, and names it")
+  void otherMesh(boolean withHealthPath) throws Exception {
+    Jvm owner = start("socket").ready();
+    host.mesh = "another-" + host.mesh;
+    host.health = Optional.of("/health").filter(path -> withHealthPath);
+
+    StartFailed failed = start("socket").note(StartFailed.class, any -> true);
+
+    assertThat(failed.conflict()).isTrue();
+    assertThat(failed.cause().message()).contains("cannot bind TCP port " + port, "in use");
+    assertThat(answering(10)).containsExactly(owner.pid());
+  }
+
+  @Test
+  @DisplayName("A UDP port that is taken fails the start as a conflict")
+  void udp() throws Exception {
+    try (DatagramSocket taken = new DatagramSocket()) {
+      port = taken.getLocalPort();
+
+      StartFailed failed = start("udp").note(StartFailed.class, any -> true);
+
+      assertThat(failed.conflict()).isTrue();
+      assertThat(failed.cause().message()).contains("cannot bind UDP port " + port);
+    }
+  }
+
+  @Test
+  @DisplayName("A program without a port is ready when it has stayed up, and owns its logging")
+  void withoutPort() throws Exception {
+    host.expectsPort = false;
+    Jvm jvm = start("worker").ready();
+
+    State state = jvm.state();
+    assertThat(state.ports()).isEmpty();
+    assertThat(state.unhealthy()).isEmpty();
+    assertThat(state.warnings()).isEmpty();
+    assertThat(state.heapUsed()).isBetween(1L, state.heapMax());
+    assertThat(state.threads()).isPositive();
+    assertThat(jvm.note(Thrown.class, any -> true).cause().message())
+        .contains("NumberFormatException", "seven");
+    jvm.awaitOutput("OwnLogManager");
+
+    jvm.send(ThreadDumpPart.ask(7));
+    eventually(
+        () -> jvm.messages.stream().flatMap(one -> ThreadDumpPart.of(one).stream()).toList(),
+        parts -> parts.stream().anyMatch(part -> part.text().contains("PlainApplication.main")));
+  }
+
+  @Test
+  @DisplayName("A replica that is expected to listen is not ready before it does")
+  void slowStarter() throws Exception {
+    Jvm jvm = start("late");
+    Optional<String> waiting = Optional.of("the application listens on no port yet");
+    eventually(jvm::state, state -> state.unhealthy().equals(waiting));
+    assertThat(jvm.process.ready().isComplete()).isFalse();
+
+    Files.createFile(directory.resolve("go"));
+
+    assertThat(jvm.ready().state().ports()).containsExactly(port);
+  }
+
+  @Test
+  @DisplayName("Without its host a replica shuts down gracefully, and takes its children along")
+  void hostGone() throws Exception {
+    Jvm jvm = start("parent").ready();
+    ProcessHandle child =
+        ProcessHandle.of(jvm.process.pid()).orElseThrow().children().findFirst().orElseThrow();
+
+    get(host.launcher.close());
+
+    assertThat(jvm.output()).contains("hook");
+    assertThat(get(jvm.process.ended())).isEqualTo(new Exit(137));
+    eventually(() -> child.info().command(), Optional::isEmpty);
+  }
+
+  @Test
+  @DisplayName("A shutdown hook that never returns does not let a replica outlive its host")
+  void stubborn() throws Exception {
+    host.closeGrace = Duration.ofSeconds(1);
+    Jvm jvm = start("stubborn").ready();
+
+    get(host.launcher.close());
+
+    assertThat(get(jvm.process.ended())).isEqualTo(new Exit(137));
+  }
+
+  @Test
+  @DisplayName("A replica is killed when its lease expires, without shutdown hooks")
+  void lease() throws Exception {
+    Jvm jvm = start("socket").ready();
+
+    jvm.send(ReplicaMessages.lease(Ticker.sinceBoot().now().plusSeconds(1)));
+
+    assertThat(jvm.output()).doesNotContain("hook");
+    assertThat(get(jvm.process.ended())).isEqualTo(new Exit(137));
+  }
+
+  @Test
+  @DisplayName("The application can see only the hooks, and a damaged jar is installed again")
+  void jars() throws IOException {
+    List<String> options = JavaAgent.jvmOptions(directory);
+    Path boot = Path.of(options.get(0).substring("-Xbootclasspath/a:".length()));
+    Files.writeString(boot, "damaged");
+
+    assertThat(JavaAgent.jvmOptions(directory)).isEqualTo(options);
+
+    try (JarFile visible = new JarFile(boot.toFile());
+        JarFile agent = new JarFile(options.get(1).replaceAll("-javaagent:|=.*", ""))) {
+      assertThat(visible.stream().map(ZipEntry::getName))
+          .isNotEmpty()
+          .allMatch(name -> name.startsWith("dev/vertxmesh/javaagent/boot/"));
+      assertThat(agent.stream().map(ZipEntry::getName)).containsExactly(JarFile.MANIFEST_NAME);
+    }
+  }
+}
