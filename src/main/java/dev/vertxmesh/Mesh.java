@@ -3,6 +3,7 @@ package dev.vertxmesh;
 import dev.vertxmesh.agent.VertxVersion;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.NameRules;
+import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.DumpThreads;
@@ -10,12 +11,15 @@ import dev.vertxmesh.protocol.AgentMessages.LeaveHost;
 import dev.vertxmesh.protocol.AgentMessages.StopAll;
 import dev.vertxmesh.protocol.AgentMessages.ThreadDump;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.Drill;
 import dev.vertxmesh.protocol.HostMessages.HostStopped;
+import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.Deployed;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
+import dev.vertxmesh.service.Service;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
@@ -25,6 +29,7 @@ import io.vertx.core.shareddata.Shareable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -237,7 +242,7 @@ public final class Mesh implements Shareable {
   }
 
   /**
-   * Deploys an unmodified verticle as a persistent service, or updates it without downtime.
+   * Deploys an unmodified application as a persistent service, or updates it without downtime.
    * Deploying the same specification again changes nothing.
    *
    * <pre>{@code
@@ -254,18 +259,34 @@ public final class Mesh implements Shareable {
   /** Stops a service gracefully, and removes it from the cluster. */
   public Future<Void> undeploy(String service, String reason) {
     return client
-        .call(() -> record(service))
-        .compose(
-            actors -> {
-              if (!actors.isService()) {
-                throw new MeshException(
-                    "mesh '" + service + "' is not a service: stop it through its handle");
-              }
-              return handle(actors)
-                  .stop(reason)
-                  .compose(stopped -> findProcs(actors.on()))
-                  .compose(procs -> procs.stop(reason));
-            })
+        .call(
+            () ->
+                client
+                    .services()
+                    .find(service)
+                    .compose(
+                        found ->
+                            found.isPresent()
+                                ? client
+                                    .services()
+                                    .stop(found.get(), Ranks.none(), reason, Optional.empty())
+                                    .recover(
+                                        failure ->
+                                            Future.failedFuture(
+                                                new MeshException(
+                                                    "service '"
+                                                        + service
+                                                        + "' was not stopped: "
+                                                        + EventBusClient.describe(failure),
+                                                    failure)))
+                                : record(service)
+                                    .compose(
+                                        other ->
+                                            Future.failedFuture(
+                                                new MeshException(
+                                                    "mesh '"
+                                                        + service
+                                                        + "' is not a service: stop it through its handle")))))
         .compose(
             procs ->
                 procs.left().isEmpty()
@@ -278,7 +299,11 @@ public final class Mesh implements Shareable {
                                 + " did not stop in time")));
   }
 
-  /** Finds a mesh of any kind and owner by name. */
+  /**
+   * Finds a mesh of any kind and owner by name. The name of a service finds the mesh of its
+   * replicas: the actors of a clustered one, or the procs of a standalone one. Commands to it apply
+   * to the service.
+   */
   public Future<MeshHandle<?>> find(String name) {
     return client.call(() -> record(name).map(this::handle));
   }
@@ -315,7 +340,8 @@ public final class Mesh implements Shareable {
     return client
         .registry()
         .meshes()
-        .get(name)
+        .get(Set.of(name, ServiceMessages.procMesh(name)))
+        .map(meshes -> Service.resolve(name, meshes))
         .compose(found -> found.map(Future::succeededFuture).orElseGet(() -> noSuchMesh(name)));
   }
 

@@ -22,6 +22,8 @@ import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.service.ServiceCluster;
+import dev.vertxmesh.service.Services;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.subscription.SubscriptionHub;
 import io.vertx.core.Context;
@@ -420,5 +422,9 @@ final class MeshClient {
         promise.tryFail(refused);
       }
     }
+  }
+
+  Services services() {
+    return new Services(ServiceCluster.of(vertx()));
   }
 }

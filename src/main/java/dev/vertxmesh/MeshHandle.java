@@ -15,6 +15,7 @@ import dev.vertxmesh.protocol.ControllerMessages.ScaleMesh;
 import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.service.Services;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Setting;
 import dev.vertxmesh.subscription.Subscription;
@@ -175,7 +176,10 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
         STOP_TIMEOUTS.stream()
             .map(setting -> client().settings().get(setting))
             .reduce(Duration.ZERO, Duration::plus);
-    return end(Action.STOP, new StopMesh(name(), stopped(), reason, null, owned), longest);
+    return end(
+        Action.STOP,
+        new StopMesh(name(), stopped(), reason, null, owned),
+        isOfService() ? Services.LONGEST : longest);
   }
 
   /**
@@ -229,7 +233,7 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
 
   /** As {@link #restart(Ranks, String, Duration)}, for all ranks of this view. */
   public Future<MeshState> restart(String reason) {
-    return restart(Ranks.range(0, ranks()), reason, LONGEST_RESTART);
+    return restart(Ranks.range(0, ranks()), reason, defaultDeadline());
   }
 
   /**
@@ -242,13 +246,18 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
    *     mesh of hosts
    */
   public Future<MeshState> restart(Ranks ranks, String reason, Duration deadline) {
+    return restart(ranks, reason, Optional.of(deadline));
+  }
+
+  private Future<MeshState> restart(Ranks ranks, String reason, Optional<Duration> deadline) {
     return client()
         .call(
             () ->
                 request(
                         Action.RESTART,
-                        new RestartRanks(name(), requireBaseRanks(ranks), reason, deadline),
-                        deadline.plus(STOP_GRACE))
+                        new RestartRanks(
+                            name(), requireBaseRanks(ranks), reason, deadline.orElse(null)),
+                        deadline.orElse(Services.LONGEST).plus(STOP_GRACE))
                     .compose(
                         state ->
                             state.epoch() == mesh.epoch()
@@ -303,9 +312,18 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
             () ->
                 request(
                         Action.SCALE,
-                        new ScaleMesh(name(), label, size, reason, LONGEST_RESTART),
-                        LONGEST_RESTART.plus(STOP_GRACE))
+                        new ScaleMesh(name(), label, size, reason, defaultDeadline().orElse(null)),
+                        defaultDeadline().orElse(Services.LONGEST).plus(STOP_GRACE))
                     .compose(this::again));
+  }
+
+  /** A service has timeouts of its own. */
+  private Optional<Duration> defaultDeadline() {
+    return isOfService() ? Optional.empty() : Optional.of(LONGEST_RESTART);
+  }
+
+  private boolean isOfService() {
+    return mesh.record().serviceName().isPresent();
   }
 
   private Future<MeshState> again(MeshState state) {

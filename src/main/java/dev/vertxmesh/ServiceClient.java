@@ -1,5 +1,6 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.process.ApplicationArchive;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.HostMessages.JarPart;
@@ -51,7 +52,7 @@ final class ServiceClient {
                                 DeployService.TIMEOUT)));
   }
 
-  /** All callers choose the same host, which runs their deployments one after the other. */
+  /** Only a host of the latest release can say what the others do not support. */
   private Future<String> host(String what) {
     return client
         .registry()
@@ -61,15 +62,30 @@ final class ServiceClient {
             hosts ->
                 hosts.stream()
                     .filter(host -> !host.version().isEmpty())
+                    .min(Comparator.comparing(HostRecord::isOlder).thenComparing(HostRecord::name))
                     .map(HostRecord::name)
-                    .min(Comparator.naturalOrder())
                     .orElseThrow(
                         () ->
                             new MeshException(
                                 what + ": no host supports services; start or upgrade one")));
   }
 
-  private Future<Optional<String>> upload(String what, String host, Path jar) {
+  /** A directory or a tar archive is packed into a temporary file first. */
+  private Future<Optional<String>> upload(String what, String host, Path application) {
+    Vertx vertx = client.vertx();
+    return vertx
+        .fileSystem()
+        .createTempDirectory("mesh-upload-")
+        .compose(
+            scratch ->
+                vertx
+                    .executeBlocking(
+                        () -> ApplicationArchive.pack(application, Path.of(scratch)), false)
+                    .compose(file -> send(what, host, file))
+                    .eventually(() -> vertx.fileSystem().deleteRecursive(scratch)));
+  }
+
+  private Future<Optional<String>> send(String what, String host, Path jar) {
     Vertx vertx = client.vertx();
     ActionConsumer source =
         ActionConsumer.at(

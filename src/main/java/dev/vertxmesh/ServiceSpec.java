@@ -1,7 +1,9 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.model.UpdateOrder;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
+import dev.vertxmesh.protocol.ServiceMessages.ServiceRuntime;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +28,14 @@ public final class ServiceSpec {
   private Optional<String> memory = Optional.empty();
   private Optional<String> health = Optional.empty();
   private Optional<Duration> minHealthy = Optional.empty();
+  private Optional<ServiceRuntime> runtime = Optional.empty();
+  private Optional<String> main = Optional.empty();
+  private Optional<List<String>> arguments = Optional.empty();
+  private Optional<List<String>> jvmOptions = Optional.empty();
+  private Optional<String> workdir = Optional.empty();
+  private Optional<UpdateOrder> updateOrder = Optional.empty();
+  private Optional<Duration> startTimeout = Optional.empty();
+  private Optional<Duration> stopTimeout = Optional.empty();
   private final Map<String, String> env = new HashMap<>();
   private final List<String> unsetEnv = new ArrayList<>();
 
@@ -34,7 +44,10 @@ public final class ServiceSpec {
     this.jar = jar;
   }
 
-  /** Deploys a jar. The service is named after the file, without version and classifier. */
+  /**
+   * Deploys a jar, a directory or an archive. The service is named after it, without version and
+   * classifier.
+   */
   public static ServiceSpec of(Path jar) {
     return new ServiceSpec(ServiceMessages.defaultName(jar), Optional.of(jar));
   }
@@ -104,6 +117,60 @@ public final class ServiceSpec {
     return this;
   }
 
+  /** Runs the application's own {@code main}, with its own Vert.x, event bus and shared data. */
+  public ServiceSpec standalone() {
+    runtime = Optional.of(ServiceRuntime.STANDALONE);
+    return this;
+  }
+
+  /** Runs the application's verticle in the host's Vert.x, on the cluster's event bus. */
+  public ServiceSpec clustered() {
+    runtime = Optional.of(ServiceRuntime.CLUSTERED);
+    return this;
+  }
+
+  /** Sets the jar within a directory or archive, or the class, to run; "none" removes it. */
+  public ServiceSpec main(String jarOrClass) {
+    main = Optional.of(jarOrClass);
+    return this;
+  }
+
+  /** Replaces the program arguments of a standalone service; without any, removes them. */
+  public ServiceSpec arguments(String... words) {
+    arguments = Optional.of(List.of(words));
+    return this;
+  }
+
+  /** Replaces the options of the JVM, such as "-Dregion=eu"; without any, removes them. */
+  public ServiceSpec jvmOptions(String... options) {
+    jvmOptions = Optional.of(List.of(options));
+    return this;
+  }
+
+  /** Sets the working directory, an absolute path on each host; "none" restores the default. */
+  public ServiceSpec workdir(String path) {
+    workdir = Optional.of(path);
+    return this;
+  }
+
+  /** Sets whether a new replica starts before the old one stops, as it does by default. */
+  public ServiceSpec updateOrder(UpdateOrder order) {
+    updateOrder = Optional.of(order);
+    return this;
+  }
+
+  /** Sets how long a replica may take to become ready; zero restores the default. */
+  public ServiceSpec startTimeout(Duration time) {
+    startTimeout = Optional.of(time);
+    return this;
+  }
+
+  /** Sets how long a replica may take to finish its requests; zero restores the default. */
+  public ServiceSpec stopTimeout(Duration time) {
+    stopTimeout = Optional.of(time);
+    return this;
+  }
+
   DeployService request(Optional<String> uploaded) {
     return new DeployService(
         name,
@@ -116,6 +183,14 @@ public final class ServiceSpec {
         unsetEnv,
         memory,
         health,
-        minHealthy);
+        minHealthy,
+        runtime,
+        main,
+        arguments,
+        jvmOptions,
+        workdir,
+        updateOrder,
+        startTimeout,
+        stopTimeout);
   }
 }

@@ -3,12 +3,15 @@ package dev.vertxmesh.agent;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.TimeoutException;
 
 /** An end to every wait, and how the deadline of a stop is shared out. */
 public final class Deadlines {
   private static final int PARTS_FOR_ANSWERS = 4;
   private static final int PARTS_FOR_AGENTS = 8;
+  private static final Duration TO_EXIT = Duration.ofSeconds(10);
 
   private Deadlines() {}
 
@@ -33,6 +36,14 @@ public final class Deadlines {
   /** The deadline for the next level; the rest is for ending by force what has not ended. */
   public static Duration forThoseBelow(Duration deadline) {
     return allButOne(PARTS_FOR_AGENTS, deadline);
+  }
+
+  /** The deadline of a stop that leaves {@code time} for answers, and enough for a JVM to exit. */
+  public static Duration toAnswerFor(Duration time) {
+    Duration shared =
+        time.multipliedBy(PARTS_FOR_ANSWERS * PARTS_FOR_AGENTS)
+            .dividedBy((PARTS_FOR_ANSWERS - 1) * (PARTS_FOR_AGENTS - 1));
+    return Collections.max(List.of(shared, time.plus(TO_EXIT)));
   }
 
   private static Duration allButOne(int parts, Duration deadline) {

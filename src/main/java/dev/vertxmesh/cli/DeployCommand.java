@@ -16,9 +16,11 @@ import picocli.CommandLine.Parameters;
 /** {@code mesh deploy}. */
 @Command(
     name = "deploy",
+    preprocessor = ServiceOptions.ProgramArguments.class,
     description = {
-      "Deploys a jar as a service, or updates it without downtime.",
-      "A version that fails is rolled back. Options that are left out keep their values."
+      "Deploys an application as a service, or updates it without downtime.",
+      "A version that fails is rolled back. Options that are left out keep their values.",
+      "Words after -- replace the program arguments of a standalone service; -- alone removes them."
     },
     footer = {
       "  ${COMMAND-FULL-NAME} target/shop-fat.jar --replicas 3 --health /health",
@@ -30,7 +32,8 @@ final class DeployCommand extends ClientCommand {
   @Parameters(
       paramLabel = "<jar>",
       arity = "0..1",
-      description = "The application. Without it, the service of --name keeps its jar.")
+      description =
+          "A jar, a directory or an archive. Without it, the service of --name keeps its jar.")
   private Path jar;
 
   @Option(names = "--name", description = "The service. Default: the jar's name without version.")
@@ -39,7 +42,8 @@ final class DeployCommand extends ClientCommand {
   @Option(names = "--conf", description = "The verticle's config(), as JSON or a file.")
   private String conf;
 
-  @Mixin private ServiceOptions options;
+  @Mixin(name = "service")
+  private ServiceOptions options;
 
   @Option(
       names = "--unset-env",
@@ -69,8 +73,9 @@ final class DeployCommand extends ClientCommand {
   }
 
   static Path requireFile(Path jar) {
-    if (!Files.isRegularFile(jar) || !Files.isReadable(jar)) {
-      throw CliException.usage(jar + " is not a readable file. Build the jar first.");
+    if (!(Files.isRegularFile(jar) || Files.isDirectory(jar)) || !Files.isReadable(jar)) {
+      throw CliException.usage(
+          jar + " is not a readable file or directory. Build the application first.");
     }
     return jar;
   }

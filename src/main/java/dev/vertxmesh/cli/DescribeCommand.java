@@ -2,12 +2,15 @@ package dev.vertxmesh.cli;
 
 import dev.vertxmesh.cli.Console.Colour;
 import dev.vertxmesh.model.LogText;
+import dev.vertxmesh.settings.DurationText;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -75,12 +78,21 @@ final class DescribeCommand extends ClientCommand {
 
   private void printService(JsonObject service) {
     for (Map.Entry<String, Object> property : service) {
-      String value =
-          property.getValue() instanceof JsonArray list
-              ? Json.joined(list)
-              : property.getValue().toString();
-      console.line(
-          console.paint(Colour.BOLD, "%-14s".formatted(property.getKey())) + LogText.escape(value));
+      String key = property.getKey();
+      String value = property.getValue().toString();
+      if (property.getValue() instanceof JsonArray list) {
+        value =
+            key.equals("env")
+                ? Json.joined(list)
+                : list.stream().map(String::valueOf).collect(Collectors.joining(" "));
+      } else if (key.endsWith("-ms")) {
+        value = DurationText.spoken(Duration.ofMillis(service.getLong(key)));
+      }
+      if (!value.isEmpty()) {
+        console.line(
+            console.paint(Colour.BOLD, "%-14s".formatted(key.replaceFirst("-ms$", "")))
+                + LogText.escape(value));
+      }
     }
   }
 

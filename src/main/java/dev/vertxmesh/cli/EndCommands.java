@@ -2,6 +2,7 @@ package dev.vertxmesh.cli;
 
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.service.Services;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -11,8 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IDefaultValueProvider;
 import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Ends of ranks: in order, at once, or of all on a host; and what gives them new lives. */
 final class EndCommands {
@@ -30,9 +33,11 @@ final class EndCommands {
         defaultValue = "10s",
         description = {
           "How long to wait. A stopping proc receives SIGTERM after mesh.process.exit-timeout",
-          "at the latest."
+          "at the latest. Without this option, a service's own timeouts apply."
         })
     Duration deadline;
+
+    @Spec private CommandSpec command;
 
     JsonObject withTerms(JsonObject body) {
       return body.put("reason", reason).put("deadline", deadline.toMillis() + "ms");
@@ -52,15 +57,32 @@ final class EndCommands {
         String late,
         String problem) {
       String path = what.path() + "/" + operation;
-      JsonObject result = session.post(doing + what, deadline, path, withTerms(what.body()));
+      JsonObject body = withTerms(what.body());
+      boolean ownTimeouts =
+          !command.commandLine().getParseResult().hasMatchedOption("--deadline")
+              && isService(session, what);
+      if (ownTimeouts) {
+        body.remove("deadline");
+      }
+      JsonObject result =
+          session.post(doing + what, ownTimeouts ? Services.LONGEST : deadline, path, body);
       String ranks = result.getString(late);
       if (!ranks.isEmpty()) {
         throw new CliException(
             ExitCode.FAILED,
-            "%s of mesh %s %s after %s ms. `mesh describe %2$s` shows more."
-                .formatted(Target.named(ranks), what.mesh(), problem, deadline.toMillis()));
+            "%s of mesh %s %s %s. `mesh describe %2$s` shows more."
+                .formatted(
+                    Target.named(ranks),
+                    what.mesh(),
+                    problem,
+                    ownTimeouts ? "in time" : "after " + deadline.toMillis() + " ms"));
       }
       return new JsonObject().put("mesh", what.mesh()).mergeIn(result);
+    }
+
+    private static boolean isService(ClusterSession session, Target what) {
+      return Json.rows(session.get("listing meshes", "meshes"), "meshes").stream()
+          .anyMatch(mesh -> what.mesh().equals(mesh.getString("service-name")));
     }
 
     void printProcs(JsonObject result) {

@@ -179,7 +179,10 @@ final class FollowCommands {
         }
         return streams.stream().noneMatch(CompletableFuture::isCompletedExceptionally)
             && Json.rows(session.get("looking for " + target, "meshes"), "meshes").stream()
-                .filter(mesh -> mesh.getString("mesh").equals(wanted.mesh()))
+                .filter(
+                    mesh ->
+                        wanted.mesh().equals(mesh.getString("mesh"))
+                            || wanted.mesh().equals(mesh.getString("service-name")))
                 .anyMatch(mesh -> !mesh.getString("status").equals("ended"));
       } catch (CliException unknown) {
         return !streams.stream().allMatch(CompletableFuture::isDone);

@@ -169,7 +169,12 @@ final class ListCommands {
     @Override
     ExitCode run() {
       String none = "There is no mesh in this cluster.";
-      return list("meshes", none, "mesh kind extent on actor status owner started");
+      return list("meshes", none, "mesh kind extent on actor status owner started service");
+    }
+
+    @Override
+    void complete(JsonObject row) {
+      row.put("service", row.getString("service-name", ""));
     }
   }
 }

@@ -3,8 +3,13 @@ package dev.vertxmesh.cli;
 import static dev.vertxmesh.protocol.Json.toJson;
 
 import dev.vertxmesh.model.LogText;
+import dev.vertxmesh.process.ApplicationArchive;
+import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,8 +27,24 @@ record Rollout(Console console, Await await, ClusterSession session) {
   private static final Duration UPLOAD_LIMIT = Duration.ofMinutes(10);
   private static final int LOG_LINES = 15;
 
-  /** Uploads a jar, and returns the name that the host gave it. */
-  String upload(Path jar) {
+  /** Uploads a jar, a directory or an archive, and returns the name that the host gave it. */
+  String upload(Path application) {
+    try {
+      Path scratch = Files.createTempDirectory("mesh-upload-");
+      try {
+        return send(ApplicationArchive.pack(application, scratch));
+      } finally {
+        UserDirectory.delete(scratch);
+      }
+    } catch (IllegalArgumentException invalid) {
+      throw new CliException(ExitCode.USAGE, invalid.getMessage() + ".", invalid);
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(
+          "cannot pack " + application + ": " + unreadable.getMessage(), unreadable);
+    }
+  }
+
+  private String send(Path jar) {
     String path = ClusterSession.path("jars", jar.getFileName().toString());
     String modified = Instant.ofEpochMilli(jar.toFile().lastModified()).toString();
     return await

@@ -12,6 +12,7 @@ import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
+import dev.vertxmesh.service.Service;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.SettingsLayer;
@@ -43,10 +44,12 @@ import picocli.CommandLine.Spec;
 /** {@code mesh run}. */
 @Command(
     name = "run",
+    preprocessor = ServiceOptions.ProgramArguments.class,
     description = {
       "Runs a jar or a verticle under supervision, in the foreground.",
       "It runs until Ctrl-C or until all verticles have stopped, and exits 1 if any failed.",
-      "Given a jar, it starts a host, deploys the jar as `mesh deploy` does, and prints its log."
+      "Given a jar, it starts a host, deploys the jar as `mesh deploy` does, and prints its log.",
+      "The application runs in the current directory, with the words after -- as its arguments."
     },
     footer = {
       "  ${COMMAND-FULL-NAME} target/shop-fat.jar --replicas 2",
@@ -58,7 +61,7 @@ final class RunCommand extends MeshCommand.NodeCommand {
 
   @Parameters(
       paramLabel = "<jar>|<class>",
-      description = "An application's jar, or the class of a verticle.")
+      description = "An application's jar, directory or archive, or the class of a verticle.")
   private String type;
 
   @Option(
@@ -106,7 +109,7 @@ final class RunCommand extends MeshCommand.NodeCommand {
 
   @Override
   ExitCode run() {
-    if (type.endsWith(".jar")) {
+    if (isApplication()) {
       refuse(
           Stream.of("--classpath", "--procs", "--actors", "--restart", "--restarts"),
           "a class; a jar takes the options of `mesh deploy`");
@@ -114,7 +117,15 @@ final class RunCommand extends MeshCommand.NodeCommand {
     }
     refuse(
         command.mixins().get("service").options().stream().map(OptionSpec::longestName), "a jar");
+    if (service.hasArguments()) {
+      throw CliException.usage("arguments after -- are only for a jar.");
+    }
     return runClass();
+  }
+
+  private boolean isApplication() {
+    return type.matches(".*\\.(jar|zip|tar|tar\\.gz|tgz)")
+        || (!isGiven("--classpath") && Files.isDirectory(Path.of(UserText.path(type))));
   }
 
   private boolean isGiven(String option) {
@@ -133,16 +144,25 @@ final class RunCommand extends MeshCommand.NodeCommand {
 
   private ExitCode runService(Path jar) {
     String serviceName = isGiven("--name") ? name : ServiceMessages.defaultName(jar);
-    DeployService request =
-        service.request(serviceName, Optional.of(Json.configuration(conf)), List.of());
+    Optional<JsonObject> config =
+        Optional.of(conf).filter(any -> isGiven("--conf")).map(Json::configuration);
+    // An invalid option is refused before a host starts.
+    service.request(serviceName, config, List.of());
     try (OwnHost host = OwnHost.start(this, settings())) {
-      if (await.get("listing meshes", host.mesh().list()).stream()
-          .anyMatch(mesh -> mesh.name().equals(serviceName) && !mesh.status().equals("ended"))) {
+      if (Service.resolve(serviceName, await.get("listing meshes", host.mesh().list()))
+          .filter(mesh -> !mesh.hasEnded())
+          .isPresent()) {
         throw new CliException(
             ExitCode.CONFLICT,
             serviceName
                 + " already runs in this cluster: update it with `mesh deploy`, or pass another --name.");
       }
+      // Other hosts may be on machines that lack this directory.
+      if (service.isStandalone()
+          || await.get("listing hosts", host.mesh().hostList()).size() == 1) {
+        service.defaultWorkdir(Path.of("").toAbsolutePath());
+      }
+      DeployService request = service.request(serviceName, config, List.of());
       Rollout rollout =
           new Rollout(console, await, ClusterSession.local(await, Optional.of(host.cluster())));
       rollout.announce(rollout.deploy(request, Optional.of(jar)));
@@ -150,13 +170,13 @@ final class RunCommand extends MeshCommand.NodeCommand {
       await.get(
           "subscribing",
           host.mesh()
-              .findActors(serviceName)
-              .compose(actors -> actors.subscribe(event -> onEvent(host, event))));
+              .find(serviceName)
+              .compose(replicas -> replicas.subscribe(event -> onEvent(host, event))));
       Main.run(console, await, "logs", serviceName, "--follow", "--cluster", host.cluster());
       await.untilEnd(ended);
       await.finish(
           "stopping " + serviceName,
-          STOP_LIMIT,
+          STOP_LIMIT.plus(request.stopTimeout().orElse(Duration.ZERO).multipliedBy(2)),
           host.mesh().undeploy(serviceName, "mesh run was stopped"));
     }
     return ExitCode.OK;

@@ -1,5 +1,6 @@
 package dev.vertxmesh.cli;
 
+import dev.vertxmesh.service.Services;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import picocli.CommandLine.Command;
@@ -16,7 +17,8 @@ import picocli.CommandLine.Parameters;
     },
     footer = {"  ${COMMAND-FULL-NAME} pool 12", "  ${COMMAND-FULL-NAME} scores procs=12"})
 final class ScaleCommand extends ClientCommand {
-  private static final Duration LIMIT = Duration.ofMinutes(3);
+  /** The host enforces the deadline, which depends on the timeouts of a service. */
+  private static final Duration LIMIT = Services.LONGEST;
 
   @Parameters(
       index = "0",
@@ -57,6 +59,11 @@ final class ScaleCommand extends ClientCommand {
                 order);
     if (json) {
       console.json(mesh);
+    } else if (mesh.containsKey("service-name")) {
+      long replicas = mesh.getLong("ranks");
+      console.line(
+          "Service %s has %s %s now."
+              .formatted(name, replicas, replicas == 1 ? "replica" : "replicas"));
     } else {
       long ranks = mesh.getLong("ranks");
       String kind = mesh.getString("kind").replaceFirst("s$", ranks == 1 ? "" : "s");

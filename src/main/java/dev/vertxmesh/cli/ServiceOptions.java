@@ -1,13 +1,25 @@
 package dev.vertxmesh.cli;
 
+import dev.vertxmesh.model.UpdateOrder;
+import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
+import dev.vertxmesh.protocol.ServiceMessages.ServiceRuntime;
+import dev.vertxmesh.settings.DurationText;
+import dev.vertxmesh.settings.UserText;
 import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Stack;
+import java.util.stream.Stream;
+import picocli.CommandLine.IParameterPreprocessor;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /** The options that {@code mesh deploy} and {@code mesh run app.jar} share. */
@@ -52,6 +64,87 @@ final class ServiceOptions {
       description = "How long each updated replica must stay healthy. Initially 5s.")
   private Duration minHealthy;
 
+  @Option(
+      names = "--standalone",
+      description = "Runs the application's own main, with its own Vert.x and event bus.")
+  private boolean standalone;
+
+  @Option(
+      names = "--clustered",
+      description = "Runs the verticle in the host's Vert.x, on the cluster's event bus.")
+  private boolean clustered;
+
+  @Option(
+      names = "--main",
+      paramLabel = "<jar|class>",
+      description = "Standalone: the jar within a directory or archive, or the class; or none.")
+  private String main;
+
+  @Option(
+      names = "--jvm-option",
+      paramLabel = "<option>",
+      description =
+          "An option of the JVM. Those given replace all earlier ones; none removes them.")
+  private final List<String> jvmOptions = new ArrayList<>();
+
+  @Option(
+      names = "--workdir",
+      paramLabel = "<path>",
+      description = "The working directory, an absolute path on each host; or none.")
+  private String workdir;
+
+  @Option(
+      names = "--update-order",
+      paramLabel = "<order>",
+      description =
+          "start-first, or stop-first if two versions cannot overlap. Initially start-first.")
+  private String updateOrder;
+
+  @Option(
+      names = "--start-timeout",
+      paramLabel = "<duration>",
+      description = "How long a replica may take to become ready; none restores the default.")
+  private String startTimeout;
+
+  @Option(
+      names = "--stop-timeout",
+      paramLabel = "<duration>",
+      description =
+          "How long a replica may take to finish its requests; none restores the default.")
+  private String stopTimeout;
+
+  private Optional<List<String>> arguments = Optional.empty();
+
+  /** Takes the words after {@code --} as program arguments, before they count as the jar. */
+  static final class ProgramArguments implements IParameterPreprocessor {
+    @Override
+    public boolean preprocess(
+        Stack<String> words, CommandSpec command, ArgSpec option, Map<String, Object> info) {
+      // The next word is the last of the stack. A leading -- ends the options, as it always did.
+      int separator = words.lastIndexOf("--");
+      if (separator >= 0 && separator < words.size() - 1) {
+        List<String> given = new ArrayList<>(words.subList(0, separator));
+        Collections.reverse(given);
+        words.subList(0, separator + 1).clear();
+        ((ServiceOptions) command.mixins().get("service").userObject()).arguments =
+            Optional.of(given);
+      }
+      return false;
+    }
+  }
+
+  boolean hasArguments() {
+    return arguments.isPresent();
+  }
+
+  boolean isStandalone() {
+    return standalone;
+  }
+
+  void defaultWorkdir(Path directory) {
+    workdir = workdir == null ? directory.toString() : workdir;
+  }
+
   /** Returns the validated request, without its jar. */
   DeployService request(String name, Optional<JsonObject> config, List<String> unsetEnv) {
     try {
@@ -66,12 +159,56 @@ final class ServiceOptions {
           unsetEnv,
           Optional.ofNullable(memory),
           Optional.ofNullable(health),
-          Optional.ofNullable(minHealthy));
+          Optional.ofNullable(minHealthy),
+          runtime(),
+          Optional.ofNullable(main),
+          arguments,
+          Optional.of(jvmOptions)
+              .filter(given -> !given.isEmpty())
+              .map(given -> given.equals(List.of(ServiceMessages.NONE)) ? List.of() : given),
+          Optional.ofNullable(workdir),
+          Optional.ofNullable(updateOrder).map(ServiceOptions::updateOrder),
+          timeout("--start-timeout", startTimeout),
+          timeout("--stop-timeout", stopTimeout));
     } catch (IllegalArgumentException invalid) {
       throw new CliException(
           ExitCode.USAGE,
-          invalid.getMessage().replaceFirst("^field '(\\w+)'", "--$1") + ".",
+          invalid
+                  .getMessage()
+                  .replaceFirst("^field '([\\w-]+?)(-ms)?'", "--$1")
+                  .replaceFirst("^--jvm-options", "--jvm-option")
+              + ".",
           invalid);
+    }
+  }
+
+  private Optional<ServiceRuntime> runtime() {
+    if (standalone && clustered) {
+      throw CliException.usage("give --standalone or --clustered, not both.");
+    }
+    return Optional.of(standalone ? ServiceRuntime.STANDALONE : ServiceRuntime.CLUSTERED)
+        .filter(any -> standalone || clustered);
+  }
+
+  private static UpdateOrder updateOrder(String text) {
+    return Stream.of(UpdateOrder.values())
+        .filter(order -> UserText.of(order).equals(text))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                CliException.usage(
+                    "--update-order is '" + text + "': give start-first or stop-first."));
+  }
+
+  private static Optional<Duration> timeout(String option, String text) {
+    try {
+      return Optional.ofNullable(text)
+          .map(
+              given ->
+                  given.equals(ServiceMessages.NONE) ? Duration.ZERO : DurationText.parse(given));
+    } catch (IllegalArgumentException invalid) {
+      throw new CliException(
+          ExitCode.USAGE, option + " is '" + text + "': " + invalid.getMessage() + ".", invalid);
     }
   }
 

@@ -114,7 +114,7 @@ final class TopCommand extends ClientCommand {
         .map(
             traffic ->
                 new JsonObject()
-                    .put("service", mesh.getString("mesh"))
+                    .put("service", mesh.getString("service-name", mesh.getString("mesh")))
                     .put(
                         "version",
                         mesh.getJsonObject("service", new JsonObject()).getString("jar", "-"))

@@ -150,8 +150,11 @@ final class ActorCheck {
   private Check combine(Ranks asked, Check health, List<ProcListing.Progress> answers) {
     Ranks settled = asked.intersect(health.settled()).minus(changed);
     List<Fault> faults = new ArrayList<>(health.faults());
+    ServiceRules rules = mesh.runner.serviceRules();
+    Ranks standalone =
+        mesh.runner.assignments().ranks(slot -> rules.isStandalone(ProcPublisher.listed(slot)));
     for (ProcListing.Progress answer : answers) {
-      settled = settled.minus(answer.busy());
+      settled = settled.minus(answer.busy().minus(standalone));
       faults.addAll(answer.faults());
     }
     return new Check(health.at(), settled, faults);

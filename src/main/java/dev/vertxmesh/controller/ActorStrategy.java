@@ -24,6 +24,9 @@ import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.MeshState.Place;
 import dev.vertxmesh.protocol.ProcListing;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.protocol.ServiceControl.FollowService;
+import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.reconciler.Assignments;
 import dev.vertxmesh.reconciler.Assignments.Assignment;
 import dev.vertxmesh.reconciler.Assignments.Placed;
@@ -69,6 +72,7 @@ final class ActorStrategy extends MeshStrategy {
   private final Set<Member> streamed = new HashSet<>();
   private ReportReader reader;
   private ProcFollower follower;
+  private Optional<ServiceFollower> service = Optional.empty();
   private Check check = Check.NONE;
   private boolean checking;
 
@@ -94,6 +98,22 @@ final class ActorStrategy extends MeshStrategy {
     procs.attach(controlled);
     reader = new ReportReader(controlled);
     follower = new ProcFollower(controlled, procs);
+    service = isService() ? Optional.of(new ServiceFollower(controlled, procs)) : Optional.empty();
+  }
+
+  private boolean isService() {
+    return scope.spec().type().equals(ServiceDefinition.ACTOR_TYPE)
+        && below.equals(ServiceMessages.procMesh(scope.mesh()));
+  }
+
+  @Override
+  Optional<ServiceFollower> service() {
+    return service;
+  }
+
+  @Override
+  Optional<Duration> startTimeout() {
+    return procs.service().flatMap(ProcListing.Service::startTimeout);
   }
 
   @Override
@@ -101,6 +121,8 @@ final class ActorStrategy extends MeshStrategy {
     endpoint
         .on(Action.FOLLOW_PROCS, ProcListing.class, follower::onListing)
         .on(Action.LEAVE_HOST, LeaveHost.class, follower::onLeaveHost);
+    service.ifPresent(
+        own -> endpoint.on(Action.FOLLOW_SERVICE, FollowService.class, own::onFollow));
   }
 
   @Override
@@ -112,7 +134,36 @@ final class ActorStrategy extends MeshStrategy {
 
   @Override
   Future<Shape> findShape() {
-    return lookup.meshBelow(below, MeshKind.PROCS).compose(this::shapeOn);
+    return lookup
+        .meshBelow(below, MeshKind.PROCS)
+        .compose(
+            procMesh ->
+                isService() && procMesh.serviceName().isPresent()
+                    ? shapeOfService(procMesh)
+                    : shapeOn(procMesh));
+  }
+
+  /** The procs of a service need not run yet: it may be changing its runtime. */
+  private Future<Shape> shapeOfService(MeshRecord procMesh) {
+    ProcListing.Query query = new ProcListing.Query(below, -1, 0, Duration.ZERO);
+    Extent extent = procMesh.extent();
+    return scope
+        .client()
+        .ask(
+            Addresses.controller(below),
+            Action.LIST_PROCS,
+            query,
+            ProcListing.class,
+            StepSender.ATTEMPT)
+        .map(
+            listing -> {
+              if (listing.procs().size() < extent.ranks()) {
+                throw ErrorCode.UNAVAILABLE.because("mesh '" + below + "' is being scaled");
+              }
+              procs.begin(
+                  listing.epoch(), listing.procs().stream().map(ProcListing.Proc::target).toList());
+              return new Shape(extent, extent.ranks(), 1, List.of(), false, "");
+            });
   }
 
   private Future<Shape> shapeOn(MeshRecord procMesh) {
@@ -230,6 +281,7 @@ final class ActorStrategy extends MeshStrategy {
   void onRound() {
     streamed.retainAll(members().toList());
     procs.onRound();
+    service.ifPresent(ServiceFollower::onRound);
   }
 
   @Override

@@ -43,15 +43,15 @@ final class HealthGate {
 
     /** The rules for a mesh, and for the actor meshes that run on it. */
     static Rules of(SpawnMesh spec, List<ProcListing.Progress> actors) {
-      boolean startFirst =
-          spec.startsFirst() || actors.stream().anyMatch(ProcListing.Progress::startFirst);
+      boolean gated =
+          spec.startsFirst()
+              || spec.service().isPresent()
+              || actors.stream().anyMatch(ProcListing.Progress::startFirst);
       Optional<Duration> longest =
           actors.stream().flatMap(one -> one.minHealthy().stream()).max(Comparator.naturalOrder());
       return new Rules(
-          spec.minHealthy()
-              .or(() -> longest)
-              .orElse(startFirst ? DEFAULT_MIN_HEALTHY : Duration.ZERO),
-          startFirst);
+          spec.minHealthy().or(() -> longest).orElse(gated ? DEFAULT_MIN_HEALTHY : Duration.ZERO),
+          gated);
     }
   }
 

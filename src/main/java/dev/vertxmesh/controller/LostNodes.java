@@ -48,7 +48,7 @@ final class LostNodes {
   private final ControlledMesh mesh;
   private final ControllerContext scope;
   private final Quorum quorum;
-  private final Duration wait;
+
   private final Map<String, Duration> since = new LinkedHashMap<>();
   private long timer = Scheduler.NO_TIMER;
 
@@ -56,7 +56,10 @@ final class LostNodes {
     this.mesh = mesh;
     this.scope = mesh.scope;
     this.quorum = scope.node().quorum();
-    this.wait = scope.spec().startsFirst() ? START_FIRST_MEMORY : waitAfter(scope.lease());
+  }
+
+  private Duration memory() {
+    return mesh.runner.policy().startFirst() ? START_FIRST_MEMORY : waitAfter(scope.lease());
   }
 
   /** When instances with this lease have stopped, counted from the last possible renewal. */
@@ -102,6 +105,7 @@ final class LostNodes {
 
   /** This node was frozen for so long until now. */
   void frozen(Duration late) {
+    Duration wait = memory();
     Duration earliest = scope.now().minus(wait).plus(Collections.min(List.of(AWAKE, wait)));
     since.replaceAll((node, time) -> Collections.max(List.of(time.plus(late), earliest)));
   }
@@ -162,6 +166,7 @@ final class LostNodes {
     if (mesh.strategy.isGone(member) || quorum.isDead(node)) {
       return true;
     }
+    Duration wait = memory();
     Duration lost = scope.now().minus(since.get(node));
     if (!quorum.fencesItself(node)) {
       return !scope.lease().isZero() && lost.compareTo(wait) >= 0;

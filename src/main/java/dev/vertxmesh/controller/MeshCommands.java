@@ -58,7 +58,7 @@ final class MeshCommands {
     return runner.edit(intent -> new Intent(change.apply(intent.desired()), intent.versions()));
   }
 
-  private void requireStartable(String purpose) {
+  void requireStartable(String purpose) {
     requireRunning();
     if (strategy.whyNotKillable().isPresent()) {
       throw ErrorCode.BAD_REQUEST.because(
@@ -91,7 +91,7 @@ final class MeshCommands {
     return runner.assignments().ranks(test);
   }
 
-  private RuntimeException unfinished(String what, Ranks ranks) {
+  RuntimeException unfinished(String what, Ranks ranks) {
     String reason =
         runner.waiting().stream()
             .filter(waiting -> waiting.ranks().intersects(ranks))
@@ -144,8 +144,11 @@ final class MeshCommands {
   Future<?> restart(RestartRanks request) {
     requireStartable("restart them");
     Ranks ranks = orAll(request.ranks());
+    int turns = scope.spec().serviceName().isPresent() ? ranks.size() : 1;
     Optional<Duration> given = Optional.ofNullable(request.deadline());
-    Duration deadline = given.orElseGet(() -> strategy.stopDeadline().plus(strategy.spawnIdle()));
+    Duration deadline =
+        given.orElseGet(
+            () -> strategy.stopDeadline().plus(strategy.spawnIdle()).multipliedBy(turns));
     long stopDeadline = given.map(Deadlines::forAnswers).map(Duration::toMillis).orElse(0L);
     mesh.publisher.logLater(Level.INFO, ranks.named() + ": restart: " + request.reason());
     Supplier<Ranks> unfinished =
@@ -203,7 +206,9 @@ final class MeshCommands {
               return runner.edit(
                   intent -> {
                     id[0] = intent.desired().generation() + 1;
-                    return roll(intent, request, terms(id[0], request, rules));
+                    return request.back()
+                        ? backward(intent, terms(id[0], request, rules))
+                        : forward(intent, request, rules, spec -> spec.with(request));
                   });
             })
         .compose(stored -> runner.await(any -> hasEnded(id[0]), request.deadline()))
@@ -232,16 +237,22 @@ final class MeshCommands {
         rules.reverts());
   }
 
-  private Intent roll(Intent intent, RollMesh request, Rollout.Terms terms) {
+  private Intent backward(Intent intent, Rollout.Terms terms) {
+    Rollout rollout = intent.desired().rollout();
+    // Another rollback may have been stored since this one was checked.
+    requireEarlierVersion(rollout);
+    return new Intent(
+        intent.desired().roll(rollout.backward(runner.assignments().incarnation(), terms)),
+        intent.versions());
+  }
+
+  /** Adds the version that {@code revise} makes of the target, and begins the update to it. */
+  Intent forward(
+      Intent intent, RollMesh request, HealthGate.Rules rules, UnaryOperator<SpawnMesh> revise) {
     Desired desired = intent.desired();
     Rollout rollout = desired.rollout();
+    Rollout.Terms terms = terms(desired.generation() + 1, request, rules);
     Assignments assignments = runner.assignments();
-    if (request.back()) {
-      // Another rollback may have been stored since this one was checked.
-      requireEarlierVersion(rollout);
-      return new Intent(
-          desired.roll(rollout.backward(assignments.incarnation(), terms)), intent.versions());
-    }
     Set<Integer> used =
         new HashSet<>(List.of(rollout.target(), rollout.lastGood(), rollout.previous()));
     for (Assignment one : assignments.slots()) {
@@ -249,7 +260,7 @@ final class MeshCommands {
       used.add(one.slot().current().version());
       one.slot().change().ifPresent(change -> used.add(change.version()));
     }
-    SpawnMesh spec = intent.versions().get(rollout.target()).spec().with(request);
+    SpawnMesh spec = revise.apply(intent.versions().get(rollout.target()).spec());
     Versions versions = intent.versions().add(spec, used);
     return new Intent(
         desired.roll(rollout.forward(versions.latest(), assignments.incarnation(), terms)),
@@ -292,37 +303,54 @@ final class MeshCommands {
   // Scaling
 
   Future<?> scale(ScaleMesh request) {
+    Ranks before = runner.assignments().announced().ranks();
+    return resize(request)
+        .map(
+            over -> {
+              if (!over) {
+                Ranks wanted = runner.desired().shape().ranks();
+                throw unfinished("scaling", wanted.minus(before).union(mesh.alive().minus(wanted)));
+              }
+              return null;
+            });
+  }
+
+  /** Completes with whether the mesh has reached that size by the deadline. */
+  Future<Boolean> resize(ScaleMesh request) {
     requireStartable("start more");
     Shape present = runner.desired().shape();
-    Shape resized = resized(present, request);
+    Shape resized = resized(present, request.dimension(), request.size());
     Duration deadline = Optional.ofNullable(request.deadline()).orElse(LONGEST_SCALING);
     Future<Void> stored =
         resized.size() == present.size()
             ? Future.succeededFuture()
-            : strategy
-                .homesFor(present, resized)
-                .compose(homes -> edit(desired -> scale(desired, present, resized.with(homes))));
+            : shapeFor(present, request.dimension(), request.size())
+                .compose(next -> edit(desired -> scale(desired, present, next)));
     Ranks added = resized.ranks().minus(runner.assignments().announced().ranks());
     return stored
         .compose(done -> runner.await(failures -> hasScaled(resized, added, failures), deadline))
         .map(
             over -> {
               requireRunning();
-              if (!over) {
-                throw unfinished("scaling", added.union(mesh.alive().minus(resized.ranks())));
-              }
-              return null;
+              return over;
             });
   }
 
-  private Shape resized(Shape present, ScaleMesh request) {
+  /** Checks that the mesh can have that size, and places the ranks that it gains. */
+  Future<Shape> shapeFor(Shape present, Optional<String> label, int size) {
+    Shape resized = resized(present, label, size);
+    return resized.size() == present.size()
+        ? Future.succeededFuture(present)
+        : strategy.homesFor(present, resized).map(resized::with);
+  }
+
+  private Shape resized(Shape present, Optional<String> label, int size) {
     String dimension =
-        request
-            .dimension()
+        label
             .or(() -> Optional.of(present.dimension()).filter(last -> !last.isEmpty()))
             .orElseGet(present.extent()::largest);
-    boolean zero = request.size() == 0 && dimension.equals("replicas");
-    Extent extent = present.extent().resized(dimension, zero ? 1 : request.size());
+    boolean zero = size == 0 && dimension.equals("replicas");
+    Extent extent = present.extent().resized(dimension, zero ? 1 : size);
     strategy.lookup.requireAllowed(extent);
     List<String> labels = extent.labels();
     boolean inner =

@@ -2,7 +2,6 @@ package dev.vertxmesh.controller;
 
 import dev.vertxmesh.agent.RegistrationKeeper;
 import dev.vertxmesh.controller.ControlledMesh.Phase;
-import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
@@ -66,7 +65,7 @@ final class MeshRegistration {
         spec.on().orElse(""),
         members,
         shape.size() / members.size(),
-        spec.kind() == MeshKind.ACTORS ? spec.type() : "",
+        strategy.type(),
         phase.text(),
         startedAt,
         Optional.of(scope.term().takeovers()).filter(count -> scope.resident()),

@@ -9,6 +9,7 @@ import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Membership.MembershipChange;
@@ -77,7 +78,25 @@ public final class MeshSpawnService extends VerticleBase {
       Vertx vertx, SpawnMesh spec, Settings settings, Optional<Handler<MeshEvent>> owner) {
     return Future.succeededFuture(vertx)
         .map(VertxNode::new)
-        .compose(node -> Controller.spawn(node, spec, settings, owner));
+        .compose(
+            node ->
+                requireNoService(node, spec)
+                    .compose(free -> Controller.spawn(node, spec, settings, owner)));
+  }
+
+  /** A standalone service has its name, although no mesh is called so. */
+  private static Future<?> requireNoService(ControllerNode node, SpawnMesh spec) {
+    return node.registry()
+        .meshes()
+        .get(ServiceMessages.procMesh(spec.mesh()))
+        .map(
+            procs -> {
+              if (procs.filter(one -> one.isStandalone() && !one.hasEnded()).isPresent()) {
+                throw ErrorCode.CONFLICT.because(
+                    "the mesh name '" + spec.mesh() + "' is taken by a service");
+              }
+              return null;
+            });
   }
 
   @Override

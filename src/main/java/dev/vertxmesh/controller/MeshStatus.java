@@ -9,6 +9,7 @@ import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.reconciler.Assignments;
 import dev.vertxmesh.reconciler.Change.Reason;
 import dev.vertxmesh.reconciler.Change.Stage;
+import dev.vertxmesh.reconciler.Plan;
 import dev.vertxmesh.reconciler.Rollout;
 import dev.vertxmesh.reconciler.Slot;
 import java.util.ArrayList;
@@ -92,9 +93,24 @@ record MeshStatus(ControlledMesh mesh) {
         assignments().ranks(ready.and(slot -> slot.current().version() == target)).size(),
         target,
         mesh.runner.waiting().stream()
-            .map(waiting -> new MeshState.Waiting(waiting.ranks(), waiting.reason()))
+            .map(waiting -> new MeshState.Waiting(waiting.ranks(), reason(waiting)))
             .toList(),
         mesh.runner.versions().all().stream().map(this::summary).toList());
+  }
+
+  private boolean isService() {
+    return mesh.scope.spec().serviceName().isPresent();
+  }
+
+  private String reason(Plan.Waiting waiting) {
+    return isService() && waiting.reason().equals(Plan.Waiting.MIGRATING)
+        ? "switching the traffic of " + named(waiting.ranks())
+        : waiting.reason();
+  }
+
+  /** The ranks of a service are its replicas. */
+  private String named(Ranks ranks) {
+    return isService() ? (ranks.size() == 1 ? "replica " : "replicas ") + ranks : ranks.named();
   }
 
   private MeshState.VersionSummary summary(Versions.Version version) {
@@ -151,12 +167,13 @@ record MeshStatus(ControlledMesh mesh) {
           updating.isEmpty()
               ? ""
               : (verifying.equals(updating) ? "; checking the health of " : "; updating ")
-                  + updating.named();
-      return "%s: %s of %s ranks have %s%s"
+                  + named(updating);
+      return "%s: %s of %s %s have %s%s"
           .formatted(
               rollout.failure().isEmpty() ? "rolling" : "rolling back",
               having(rollout.target()).minus(updating).size(),
               wanted.size(),
+              isService() ? "replicas" : "ranks",
               name(rollout.target()),
               now);
     }
@@ -167,7 +184,7 @@ record MeshStatus(ControlledMesh mesh) {
         .filter(version -> !having(version).isEmpty())
         .map(
             version ->
-                having(version).named()
+                named(having(version))
                     + (having(version).size() == 1 ? " has " : " have ")
                     + name(version))
         .collect(Collectors.joining(", ", "half rolled: ", ""));
@@ -181,6 +198,9 @@ record MeshStatus(ControlledMesh mesh) {
   private String name(int number) {
     Versions versions = mesh.runner.versions();
     String description = versions.get(number).describe();
+    if (isService()) {
+      return "version " + number + " (" + description + ")";
+    }
     int other = number == rollout().target() ? rollout().lastGood() : rollout().target();
     return description.isEmpty()
             || (other != number && description.equals(versions.get(other).describe()))

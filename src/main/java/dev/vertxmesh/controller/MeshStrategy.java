@@ -23,6 +23,7 @@ import dev.vertxmesh.reconciler.Instance;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed.Check;
 import dev.vertxmesh.reconciler.Observed.Evidence;
+import dev.vertxmesh.reconciler.Observed.Followers;
 import dev.vertxmesh.reconciler.Observed.Hosts;
 import dev.vertxmesh.reconciler.Observed.Report;
 import dev.vertxmesh.reconciler.Observed.Target;
@@ -152,6 +153,15 @@ abstract class MeshStrategy {
     return Check.NONE;
   }
 
+  Followers followers() {
+    return Followers.NONE;
+  }
+
+  /** Present for the actor mesh of a service. */
+  Optional<ServiceFollower> service() {
+    return Optional.empty();
+  }
+
   /** Whether everything on a member of a lost node is known to have terminated. */
   boolean isGone(Member member) {
     return false;
@@ -270,6 +280,11 @@ abstract class MeshStrategy {
     return targets().stream().limit(shape.blocks()).map(target -> target.member().name()).toList();
   }
 
+  /** The type that the registry lists. */
+  String type() {
+    return scope.spec().type();
+  }
+
   /** Which agent has which ranks. */
   List<Place> places() {
     List<Target> targets = targets();
@@ -340,7 +355,12 @@ abstract class MeshStrategy {
   // Times
 
   final Duration spawnIdle() {
-    return scope.settings().get(spawnIdleSetting());
+    return startTimeout().orElseGet(() -> scope.settings().get(spawnIdleSetting()));
+  }
+
+  /** The start timeout of a service that has one. */
+  Optional<Duration> startTimeout() {
+    return Optional.empty();
   }
 
   Setting<Duration> spawnIdleSetting() {
@@ -348,6 +368,6 @@ abstract class MeshStrategy {
   }
 
   final Duration stopDeadline() {
-    return Duration.ofMillis(policy.stopDeadline());
+    return Duration.ofMillis((mesh == null ? policy : mesh.runner.policy()).stopDeadline());
   }
 }

@@ -5,8 +5,10 @@ import dev.vertxmesh.controller.ControlledMesh.Phase;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.ServiceControl;
 import dev.vertxmesh.reconciler.Assignments;
 import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Deployment;
 import dev.vertxmesh.reconciler.Desired;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed;
@@ -81,7 +83,11 @@ final class PlanRunner {
       Versions versions, Desired desired, Assignments assignments, long reserved, long clock) {
 
     static Saved of(SpawnMesh spec, Shape shape) {
-      return new Saved(Versions.of(spec), Desired.of(shape), Assignments.of(shape), BLOCK, 0);
+      Desired desired =
+          spec.serviceName().isPresent()
+              ? Desired.of(Deployment.first(ServiceControl.FIRST_DEPLOYMENT, shape))
+              : Desired.of(shape);
+      return new Saved(Versions.of(spec), desired, Assignments.of(shape), BLOCK, 0);
     }
 
     SpawnMesh spec() {
@@ -133,7 +139,16 @@ final class PlanRunner {
   }
 
   Policy policy() {
-    return policy;
+    return scope.spec().serviceName().isPresent() ? serviceRules().applyTo(policy) : policy;
+  }
+
+  ServiceRules serviceRules() {
+    return new ServiceRules(versions, desired.rollout());
+  }
+
+  /** Whether the latest plan may be acted on. */
+  boolean isStored() {
+    return holds == 0;
   }
 
   Versions versions() {
@@ -262,7 +277,7 @@ final class PlanRunner {
   private void reconcile() {
     Assignments before = assignments;
     Rollout rollout = desired.rollout();
-    Policy rules = mesh.phase() == Phase.RUNNING ? policy : policy.withoutRestarts();
+    Policy rules = mesh.phase() == Phase.RUNNING ? policy() : policy().withoutRestarts();
     plan = Reconciler.reconcile(rules, desired, assignments, observed(), now());
     desired = plan.desired();
     assignments = plan.assignments();
@@ -312,7 +327,8 @@ final class PlanRunner {
         drains,
         mesh.strategy.targets(),
         mesh.strategy.check(),
-        scope.scheduler().jitter());
+        scope.scheduler().jitter(),
+        mesh.strategy.followers());
   }
 
   /** Succeeds once the state is stored, or the mesh is no longer this controller's. */

@@ -2,6 +2,7 @@ package dev.vertxmesh.controller;
 
 import dev.vertxmesh.controller.ControlledMesh.Phase;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.ProcListing;
 import dev.vertxmesh.reconciler.Assignments;
 import dev.vertxmesh.reconciler.Assignments.Assignment;
@@ -14,6 +15,7 @@ import dev.vertxmesh.reconciler.Observed.Target;
 import dev.vertxmesh.reconciler.Slot;
 import dev.vertxmesh.reconciler.Slot.Outcome;
 import io.vertx.core.Future;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -60,7 +62,17 @@ final class ProcPublisher {
       }
     }
     boolean terminated = mesh.runner.desired().terminating() || mesh.phase() == Phase.ENDED;
-    if (!List.of(procs).equals(listing.procs()) || terminated != listing.terminated()) {
+    Optional<ProcListing.Service> service =
+        scope
+            .spec()
+            .serviceName()
+            .map(
+                name ->
+                    new ProcListing.Service(
+                        mesh.runner.desired().terminating(), mesh.strategy.startTimeout()));
+    if (!List.of(procs).equals(listing.procs())
+        || terminated != listing.terminated()
+        || !service.equals(listing.service())) {
       listing =
           new ProcListing(
               listing.mesh(),
@@ -68,14 +80,27 @@ final class ProcPublisher {
               listing.takeovers(),
               listing.sequence() + 1,
               terminated,
-              List.of(procs));
+              List.of(procs),
+              service);
     }
     return changed.build();
   }
 
+  /** A standalone replica takes no actors: they stay on the clustered one until that stops. */
   private Target target(int rank, Slot slot) {
-    Instance proc = listed(slot);
-    String id = mesh.strategy.agentOf(rank, slot);
+    ServiceRules rules = mesh.runner.serviceRules();
+    if (!rules.isStandalone(listed(slot))) {
+      return target(rank, slot, listed(slot), isOnTrial(slot));
+    }
+    Target old = target(rank, slot, slot.current(), false);
+    return rules.isStandalone(slot.current())
+        ? old.with(Target.State.PENDING, Target.STANDALONE)
+        : old;
+  }
+
+  private Target target(int rank, Slot slot, Instance proc, boolean onTrial) {
+    String id =
+        InternalNames.proc(scope.mesh(), rank, scope.epoch(), Math.max(1, proc.incarnation()));
     Member member =
         new Member(id, proc.member().name(), proc.member().node(), rank, proc.incarnation());
     Optional<Change> change = slot.change();
@@ -84,10 +109,15 @@ final class ProcPublisher {
     Target target =
         new Target(
             member,
-            isOnTrial(slot) ? Target.State.TRIAL : Target.State.READY,
+            onTrial ? Target.State.TRIAL : Target.State.READY,
             renewed ? proc.incarnation() : slot.renewedAt(),
             change.filter(any -> !slot.is(Stage.STARTING)).map(Change::message).orElse(""),
-            change.filter(any -> !slot.is(Stage.STARTING)).map(Change::stopDeadline).orElse(0L));
+            change
+                .filter(any -> !slot.is(Stage.STARTING))
+                .map(Change::stopDeadline)
+                .filter(given -> given > 0)
+                .or(() -> mesh.runner.serviceRules().stopDeadline().map(Duration::toMillis))
+                .orElse(0L));
     if (mesh.runner.unverified().contains(rank)) {
       return target.with(Target.State.PENDING, "");
     }

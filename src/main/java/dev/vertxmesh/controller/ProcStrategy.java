@@ -21,7 +21,7 @@ import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.MeshState.Place;
 import dev.vertxmesh.protocol.ProcListing;
-import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.reconciler.Assignments.Assignment;
 import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Instance;
@@ -29,6 +29,7 @@ import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed.Check;
 import dev.vertxmesh.reconciler.Observed.Drain;
 import dev.vertxmesh.reconciler.Observed.Evidence;
+import dev.vertxmesh.reconciler.Observed.Followers;
 import dev.vertxmesh.reconciler.Observed.Host;
 import dev.vertxmesh.reconciler.Observed.Hosts;
 import dev.vertxmesh.reconciler.Observed.Report;
@@ -68,6 +69,7 @@ final class ProcStrategy extends MeshStrategy {
   private ReportReader reader;
   private ProcPublisher publisher;
   private ActorCheck actors;
+  private Optional<ServiceActors> service = Optional.empty();
 
   ProcStrategy(ControllerContext scope) {
     super(scope, Policy.Kind.PROCS);
@@ -90,11 +92,13 @@ final class ProcStrategy extends MeshStrategy {
     reader = new ReportReader(controlled);
     publisher = new ProcPublisher(controlled);
     actors = new ActorCheck(controlled, publisher);
+    service = scope.spec().serviceName().map(name -> new ServiceActors(controlled, name));
   }
 
   @Override
   void close() {
     actors.close();
+    service.ifPresent(ServiceActors::close);
   }
 
   // Shapes
@@ -209,6 +213,7 @@ final class ProcStrategy extends MeshStrategy {
               for (MeshRecord other : meshes) {
                 if (!other.status().equals(Phase.ENDED.text())
                     && other.perMember() > 0
+                    && service.filter(own -> own.leads(other)).isEmpty()
                     && other.members().stream().anyMatch(isSurplus)) {
                   throw ErrorCode.CONFLICT.because(
                       "mesh '"
@@ -238,8 +243,19 @@ final class ProcStrategy extends MeshStrategy {
   }
 
   @Override
+  Followers followers() {
+    return service.map(ServiceActors::followers).orElse(Followers.NONE);
+  }
+
+  @Override
+  void onRound() {
+    service.ifPresent(ServiceActors::onRound);
+  }
+
+  @Override
   void onPlan(Plan plan) {
     actors.onPlan(publisher.update());
+    service.ifPresent(ServiceActors::onPlan);
     if (plan.needsHosts() && !survey.hosts().fresh() && !survey.isPending()) {
       survey
           .refresh(allowed, mesh.spec())
@@ -251,6 +267,7 @@ final class ProcStrategy extends MeshStrategy {
   @Override
   void onMembership() {
     survey.invalidate();
+    service.ifPresent(ServiceActors::onMembership);
   }
 
   @Override
@@ -283,15 +300,15 @@ final class ProcStrategy extends MeshStrategy {
   }
 
   private boolean isStandalone(Instance proc) {
-    return specOf(proc).service().flatMap(ServiceDefinition::standalone).isPresent();
+    return mesh.runner.serviceRules().isStandalone(proc);
   }
 
   /** A replaced replica finishes its requests for as long as the stop timeout of its service. */
   private boolean outlastsItsLease(Instance proc) {
-    return proc.status() == Status.STOPPING
+    return proc.stop().isPresent()
         && !mesh.lost.contains(proc.member())
         && mesh.spec().startsFirst()
-        && mesh.spec().service().flatMap(ServiceDefinition::stopTimeout).isPresent();
+        && mesh.runner.serviceRules().stopDeadline().isPresent();
   }
 
   private void renew(
@@ -324,6 +341,12 @@ final class ProcStrategy extends MeshStrategy {
 
   @Override
   Future<List<Report>> start(Placed placed) {
+    return service
+        .map(own -> own.admit(placed.instance()).compose(admitted -> launch(placed)))
+        .orElseGet(() -> launch(placed));
+  }
+
+  private Future<List<Report>> launch(Placed placed) {
     Instance proc = placed.instance();
     SpawnProcs request =
         SpawnProcs.of(
@@ -389,7 +412,10 @@ final class ProcStrategy extends MeshStrategy {
   @Override
   Future<List<Report>> stop(Placed placed) {
     boolean kill = placed.instance().stop().orElseThrow().kill();
-    return sendStop(placed, kill ? Action.KILL_PROCS : Action.STOP_PROCS);
+    Action action = kill ? Action.KILL_PROCS : Action.STOP_PROCS;
+    return service
+        .map(own -> own.release(placed).compose(released -> sendStop(released, action)))
+        .orElseGet(() -> sendStop(placed, action));
   }
 
   /** A conflict is a host that is stopping or full. */
@@ -427,6 +453,21 @@ final class ProcStrategy extends MeshStrategy {
                     ? id(rank, 1)
                     : agentOf(rank, assignments().slotOf(rank).orElseThrow()))
         .toList();
+  }
+
+  @Override
+  String type() {
+    if (scope.spec().serviceName().isEmpty()) {
+      return "";
+    }
+    return (mesh == null ? scope.spec() : mesh.spec()).isStandalone()
+        ? ServiceMessages.STANDALONE_TYPE
+        : ServiceMessages.CLUSTERED_TYPE;
+  }
+
+  @Override
+  Optional<Duration> startTimeout() {
+    return service.flatMap(any -> mesh.runner.serviceRules().startTimeout());
   }
 
   @Override

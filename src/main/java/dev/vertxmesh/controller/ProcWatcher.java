@@ -63,6 +63,7 @@ final class ProcWatcher {
   private long sequence;
   private Optional<String> orphaned = Optional.empty();
   private Optional<Duration> missingSince = Optional.empty();
+  private Optional<ProcListing.Service> service = Optional.empty();
 
   /** Whether the controller of the procs has no listing; it logs each request for one. */
   private boolean unlisted;
@@ -115,6 +116,11 @@ final class ProcWatcher {
 
   boolean isOrphaned() {
     return orphaned.isPresent();
+  }
+
+  /** What the procs have last said of their service. */
+  Optional<ProcListing.Service> service() {
+    return service;
   }
 
   boolean isPinned(Member proc) {
@@ -171,11 +177,15 @@ final class ProcWatcher {
 
   void apply(ProcListing listing) {
     if (listing.epoch() != epoch) {
+      if (listing.epoch() > epoch) {
+        service = listing.service().map(any -> new ProcListing.Service(true, Optional.empty()));
+      }
       orphan(spawnedAgain(below));
     } else if (listing.isAfter(takeovers, sequence)) {
       unlisted = false;
       takeovers = listing.takeovers();
       sequence = listing.sequence();
+      service = listing.service();
       take(listing.procs(), listing.terminated());
     }
   }
@@ -243,7 +253,8 @@ final class ProcWatcher {
   /** Failed ranks return when their procs are restarted, and end with the mesh of their procs. */
   void onRound() {
     exiting.retainAll(mesh.strategy.members().toList());
-    boolean needsListing = takeovers < 0 || mesh.runner.assignments().anyMatch(Slot::hasFailed);
+    boolean needsListing =
+        takeovers < 0 || service.isPresent() || mesh.runner.assignments().anyMatch(Slot::hasFailed);
     if ((needsListing && !unlisted && orphaned.isEmpty()) || mesh.isExhausted()) {
       watch(Duration.ZERO);
     }

@@ -11,20 +11,27 @@ import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.MeshState.Place;
 import dev.vertxmesh.reconciler.Assignments;
+import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Change.Reason;
 import dev.vertxmesh.reconciler.Desired;
 import dev.vertxmesh.reconciler.Plan;
 import dev.vertxmesh.reconciler.Rollout;
 import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.service.Advice;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.event.Level;
 
 /** Turns what happens to ranks into events for the subscribers and the owner, and log lines. */
 final class RankEvents {
+
+  private static final int MOST_INCIDENTS = 20;
 
   private final ControlledMesh mesh;
   private final ControllerContext scope;
@@ -39,6 +46,8 @@ final class RankEvents {
   /** The trace in which a rank has terminated last. */
   private Optional<String> trace = Optional.empty();
 
+  private final Map<Placed, MeshEvent> incidents = new LinkedHashMap<>();
+
   RankEvents(ControlledMesh mesh) {
     this.mesh = mesh;
     this.scope = mesh.scope;
@@ -52,6 +61,28 @@ final class RankEvents {
   /** The ranks that were asked to stop, did not, and were killed or given up. */
   Ranks forced() {
     return forced;
+  }
+
+  /** The latest failures and interrupted stops, also of instances that subscribers never saw. */
+  List<MeshEvent> incidents() {
+    return List.copyOf(incidents.values());
+  }
+
+  /** Notes the termination of a service's instance. Agents also repeat those of long ago. */
+  void onTerminated(Placed placed, MeshEvent end) {
+    boolean service = scope.spec().serviceName().isPresent() || mesh.strategy.service().isPresent();
+    if (service
+        && Advice.isIncident(end)
+        && mesh.runner.assignments().instances().stream()
+            .anyMatch(
+                one ->
+                    one.instance().incarnation() == placed.instance().incarnation()
+                        && one.ranks().intersects(placed.ranks()))) {
+      incidents.putIfAbsent(placed, new MeshEvent(scope.mesh(), placed.ranks(), end));
+      if (incidents.size() > MOST_INCIDENTS) {
+        incidents.remove(incidents.keySet().iterator().next());
+      }
+    }
   }
 
   /** How many restarts there were within the window of the restart policy. */

@@ -96,6 +96,8 @@ final class ReportReader {
         new Instance(member, 0, state.incarnation(), state.status(), Optional.empty());
     Placed placed = new Placed(report.ranks(), instance);
     Optional<MeshEvent> end = Reports.end(state, () -> strategy.subject(placed));
+    end.filter(any -> state.status().isTerminated())
+        .ifPresent(event -> mesh.events.onTerminated(placed, event));
     Status status = state.status() == Status.NOT_EXIST ? Status.STOPPED : state.status();
     return Optional.of(Reports.of(placed, status, end, evidence));
   }

@@ -9,9 +9,10 @@ import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Change.Reason;
+import dev.vertxmesh.reconciler.Slot;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -28,7 +29,7 @@ final class StartupBarrier {
   private final ControlledMesh mesh;
   private final ControllerContext scope;
   private final MeshStrategy strategy;
-  private final Duration idle;
+
   private final Promise<Void> passed = Promise.promise();
   private final List<MeshEvent> refusals = new ArrayList<>();
 
@@ -39,7 +40,6 @@ final class StartupBarrier {
     this.mesh = mesh;
     this.scope = mesh.scope;
     this.strategy = mesh.strategy;
-    this.idle = strategy.spawnIdle();
   }
 
   Future<Void> passed() {
@@ -57,7 +57,7 @@ final class StartupBarrier {
     if (passed.future().isComplete()) {
       return;
     }
-    if (prepared && ranks(status -> status != Status.RUNNING).isEmpty()) {
+    if (prepared && !mesh.runner.assignments().anyMatch(StartupBarrier::isAwaited)) {
       passed.tryComplete();
     } else if (!ended.isEmpty()) {
       fail(
@@ -67,6 +67,12 @@ final class StartupBarrier {
     } else {
       restartIdleTimer();
     }
+  }
+
+  /** The actor of a replica that is still standalone starts later, as a migration. */
+  private static boolean isAwaited(Slot slot) {
+    return slot.status() != Status.RUNNING
+        && !(slot.is(Reason.MIGRATE) && slot.current().incarnation() == 0);
   }
 
   private Ranks ranks(Predicate<Status> test) {
@@ -156,7 +162,7 @@ final class StartupBarrier {
 
   private void restartIdleTimer() {
     scope.scheduler().cancel(idleTimer);
-    idleTimer = scope.after(idle, this::onIdle);
+    idleTimer = scope.after(strategy.spawnIdle(), this::onIdle);
   }
 
   private void onIdle() {
@@ -171,8 +177,10 @@ final class StartupBarrier {
             "mesh '%s' did not come up: nothing changed for %s ms; %s not run. Raise %s if they need longer"
                 .formatted(
                     scope.mesh(),
-                    idle.toMillis(),
+                    strategy.spawnIdle().toMillis(),
                     missing.named() + (missing.size() == 1 ? " does" : " do"),
-                    strategy.spawnIdleSetting())));
+                    strategy.service().isPresent()
+                        ? "--start-timeout"
+                        : strategy.spawnIdleSetting())));
   }
 }

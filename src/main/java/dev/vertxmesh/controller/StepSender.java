@@ -227,7 +227,12 @@ final class StepSender {
     Cause cause =
         Cause.of(
             DetectedBy.START,
-            "it did not start within " + DurationText.spoken(strategy.spawnIdle()));
+            "it did not start within "
+                + DurationText.spoken(strategy.spawnIdle())
+                + strategy
+                    .service()
+                    .map(any -> ": raise --start-timeout if it needs longer")
+                    .orElse(""));
     mesh.runner.observe(
         starting().stream()
             .filter(one -> one.instance().incarnation() == incarnation)

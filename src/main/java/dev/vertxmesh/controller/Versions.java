@@ -24,6 +24,9 @@ record Versions(List<Version> all) {
       if (spec.kind() == MeshKind.ACTORS) {
         return spec.type();
       }
+      if (spec.serviceName().isPresent()) {
+        return String.join(", ", spec.classPath()) + (spec.isStandalone() ? ", standalone" : "");
+      }
       List<String> parts = new ArrayList<>();
       if (!spec.classPath().isEmpty()) {
         parts.add("class path " + String.join(",", spec.classPath()));

@@ -263,7 +263,8 @@ public final class HostAgent extends AgentVerticle {
               Instant.now(),
               options.machine(),
               settings.get(MeshSettings.HOST_MAX_PROCS),
-              Build.version());
+              Build.version(),
+              HostRecord.PROTOCOL);
       Scheduler scheduler = Scheduler.of(vertx);
       Transport transport = new EventBusClient(vertx);
       this.procs = new Procs(scheduler, transport, record.name(), settings);
@@ -312,10 +313,7 @@ public final class HostAgent extends AgentVerticle {
           .on(Action.READ_LOG, ReadLog.class, logs::onReadLog)
           .on(Action.READ_JAR, ReadJar.class, jars::onReadJar)
           .on(Action.UPLOAD_JAR, UploadJar.class, jars::onUpload)
-          .on(
-              Action.DEPLOY,
-              DeployService.class,
-              new ServiceDeployer(vertx, options, jars)::onDeploy)
+          .on(Action.DEPLOY, DeployService.class, new DeployingHost(vertx, options, jars)::onDeploy)
           .on(Action.FETCH_JAR, ReadJar.class, jars::onFetchJar)
           .on(Action.DUMP_THREADS, DumpThreads.class, diagnostics::onDumpThreads)
           .on(Action.DRILL, Drill.class, diagnostics::onDrill);

@@ -34,6 +34,9 @@ import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.service.Service;
+import dev.vertxmesh.service.ServiceCluster;
+import dev.vertxmesh.service.Services;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
@@ -121,13 +124,21 @@ class Cluster {
     return mesh.list();
   }
 
+  final Future<Optional<Service>> findService(String name) {
+    return meshes()
+        .compose(
+            meshes ->
+                Service.of(name, meshes, List.of()).isEmpty()
+                    ? Future.succeededFuture(Optional.empty())
+                    : hosts().map(hosts -> Service.of(name, meshes, hosts)));
+  }
+
+  /** The mesh of that name, or the one that has the replicas of such a service. */
   final Future<MeshRecord> mesh(String name) {
     return meshes()
         .map(
             meshes ->
-                meshes.stream()
-                    .filter(each -> each.name().equals(name))
-                    .findFirst()
+                Service.resolve(name, meshes)
                     .orElseThrow(
                         () ->
                             HttpProblem.unknown(
@@ -138,9 +149,9 @@ class Cluster {
     return mesh.find(name).compose(MeshHandle::state);
   }
 
-  /** The reports of those procs of an actor mesh that answer promptly. */
+  /** The reports of those procs of an actor mesh or a standalone service that answer promptly. */
   Future<List<ProcState>> procStates(MeshRecord of, MeshState state) {
-    if (of.kind() != MeshKind.ACTORS) {
+    if (of.kind() != MeshKind.ACTORS && !of.isStandalone()) {
       return Future.succeededFuture(List.of());
     }
     List<Future<List<ProcState>>> asked =
@@ -290,6 +301,25 @@ class Cluster {
     return new ControllerClient(vertx).roll(order);
   }
 
+  Future<MeshState> stopService(
+      Service service, Ranks ranks, String reason, Optional<Duration> deadline) {
+    return services().stop(service, ranks, reason, deadline);
+  }
+
+  Future<MeshState> restartService(
+      Service service, Ranks ranks, String reason, Optional<Duration> deadline) {
+    return services().restart(service, ranks, reason, deadline);
+  }
+
+  Future<MeshState> scaleService(
+      Service service, Optional<String> dimension, int size, String reason) {
+    return services().scale(service, dimension, size, reason, Optional.empty());
+  }
+
+  private Services services() {
+    return new Services(ServiceCluster.of(vertx));
+  }
+
   Future<Deployed> deploy(DeployService request) {
     return anyHost()
         .compose(
@@ -303,10 +333,10 @@ class Cluster {
   }
 
   /** The specification of a service's procs; empty once it has stopped. */
-  Future<Optional<SpawnMesh>> service(MeshRecord actors) {
+  Future<Optional<SpawnMesh>> service(String procs) {
     return Registry.of(vertx)
         .controllers()
-        .get(actors.on())
+        .get(procs)
         .map(found -> found.map(ControllerRecord::order));
   }
 

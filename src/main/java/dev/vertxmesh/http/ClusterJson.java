@@ -87,15 +87,18 @@ final class ClusterJson {
   }
 
   static JsonObject mesh(MeshRecord mesh) {
-    return new JsonObject()
-        .put("mesh", mesh.name())
-        .put("kind", UserText.of(mesh.kind()))
-        .put("extent", mesh.extent().toString())
-        .put("on", mesh.on())
-        .put("actor", mesh.type())
-        .put("status", mesh.status())
-        .put("owner", mesh.owner())
-        .put("started", seconds(mesh.startedAt()));
+    JsonObject json =
+        new JsonObject()
+            .put("mesh", mesh.name())
+            .put("kind", UserText.of(mesh.kind()))
+            .put("extent", mesh.extent().toString())
+            .put("on", mesh.on())
+            .put("actor", mesh.kind() == MeshKind.ACTORS ? mesh.type() : "")
+            .put("status", mesh.status())
+            .put("owner", mesh.owner())
+            .put("started", seconds(mesh.startedAt()));
+    mesh.serviceName().ifPresent(name -> json.put("service-name", name));
+    return json;
   }
 
   static JsonObject withLease(JsonObject json, MeshState state) {
@@ -105,7 +108,10 @@ final class ClusterJson {
 
   /** Without its events, and without its leases, which change all the time. */
   static JsonObject meshWithoutEvents(MeshRecord mesh, MeshState state, List<Backlog> behind) {
-    MeshSummary summary = MeshSummary.of(state);
+    MeshSummary summary =
+        mesh.isService() || mesh.isStandalone()
+            ? MeshSummary.of(state, "replicas")
+            : MeshSummary.of(state);
     JsonObject json = mesh(mesh).put("state", summary.state()).put("sentence", summary.sentence());
     state
         .restarts()

@@ -46,7 +46,10 @@ final class EventStream {
     SseResponse response = new SseResponse(request, streams);
     clients.put(response, mesh);
     response.ended().onComplete(gone -> remove(response));
-    Future<?> known = mesh.isEmpty() ? Future.succeededFuture() : cluster.mesh(mesh);
+    Future<?> known =
+        mesh.isEmpty()
+            ? Future.succeededFuture()
+            : cluster.mesh(mesh).onSuccess(found -> clients.replace(response, found.name()));
     known
         .compose(found -> poll().timeout(START_TIMEOUT_MS, TimeUnit.MILLISECONDS).otherwiseEmpty())
         .onSuccess(begun -> response.send(SseResponse.event("hello", hello().encode())))

@@ -3,16 +3,15 @@ package dev.vertxmesh.http;
 import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.http.TrafficMeter.Rates;
 import dev.vertxmesh.model.Ranks;
-import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.MeshState.DesiredState;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Backlog;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
-import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
+import dev.vertxmesh.service.ServiceDescription;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -58,12 +57,13 @@ final class MeshDetails {
 
   /** A service's versions and rolling updates are those of its proc mesh. */
   private Future<?> addService(JsonObject json, MeshRecord mesh, MeshState actors) {
+    if (mesh.isStandalone()) {
+      return addOptions(json, mesh.name());
+    }
     if (!mesh.isService()) {
       return Future.succeededFuture();
     }
-    return cluster
-        .service(mesh)
-        .map(spec -> spec.map(found -> json.put("service", service(found))))
+    return addOptions(json, mesh.on())
         .compose(added -> cluster.state(mesh.on()))
         .map(
             procs -> {
@@ -86,18 +86,10 @@ final class MeshDetails {
     return json;
   }
 
-  /** Omits the configuration and the values of the environment, which may hold secrets. */
-  private static JsonObject service(SpawnMesh spec) {
-    ServiceDefinition service = spec.service().orElseThrow();
-    JsonObject json =
-        new JsonObject()
-            .put("jar", String.join(", ", spec.classPath()))
-            .put("verticle", service.verticle())
-            .put("instances", service.instances())
-            .put("env", new JsonArray(service.env().keySet().stream().sorted().toList()));
-    service.memory().ifPresent(size -> json.put("memory", size));
-    service.health().ifPresent(path -> json.put("health", path));
-    return json;
+  private Future<?> addOptions(JsonObject json, String procs) {
+    return cluster
+        .service(procs)
+        .map(spec -> spec.map(found -> json.put("service", ServiceDescription.of(found))));
   }
 
   private Future<?> addTraffic(
@@ -195,7 +187,7 @@ final class MeshDetails {
     Map<String, Traffic> byProc = new TreeMap<>();
     for (ProcState proc : procs) {
       proc.traffic().stream()
-          .filter(traffic -> traffic.mesh().equals(mesh.name()))
+          .filter(traffic -> traffic.mesh().equals(mesh.serviceName().orElse(mesh.name())))
           .forEach(traffic -> byProc.put(proc.proc(), traffic));
     }
     return byProc;

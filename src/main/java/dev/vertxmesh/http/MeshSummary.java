@@ -37,6 +37,11 @@ record MeshSummary(String state, String sentence) {
   }
 
   static MeshSummary of(MeshState mesh) {
+    return of(mesh, mesh.kind().text());
+  }
+
+  /** Calls the ranks {@code members}, a plural. */
+  static MeshSummary of(MeshState mesh, String members) {
     Ranks restarting = mesh.restarting();
     Ranks alive = mesh.left().minus(restarting);
     Ranks unreachable = mesh.outOfReach().intersect(alive);
@@ -51,7 +56,7 @@ record MeshSummary(String state, String sentence) {
     }
     return new MeshSummary(
         UserText.of(counts.keySet().stream().findFirst().orElse(Condition.MISSING)),
-        sentence(counts, mesh.extent().ranks(), mesh.kind().text())
+        sentence(counts, mesh.extent().ranks(), members)
             + mesh.roll().map(roll -> "; " + roll.message()).orElse(""));
   }
 

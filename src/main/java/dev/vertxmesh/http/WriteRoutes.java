@@ -15,6 +15,7 @@ import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
+import dev.vertxmesh.service.Service;
 import dev.vertxmesh.settings.UserText;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** What changes the cluster, or sends messages to actors. Over TCP it needs a token. */
 final class WriteRoutes {
@@ -63,14 +65,10 @@ final class WriteRoutes {
 
   void mount(Router router, boolean trusted) {
     post(router, trusted, "/meshes", CREATED, this::spawn);
-    post(router, trusted, "/meshes/:mesh/stop", OK, order("stop", "stopped", DEADLINE, this::stop));
-    post(router, trusted, "/meshes/:mesh/kill", OK, order("kill", "killed", DEADLINE, this::kill));
+    post(router, trusted, "/meshes/:mesh/stop", OK, order("stop", "stopped", this::stop));
+    post(router, trusted, "/meshes/:mesh/kill", OK, order("kill", "killed", this::kill));
     post(
-        router,
-        trusted,
-        "/meshes/:mesh/restart",
-        OK,
-        order("restart", "restarted", RESTART_DEADLINE, this::restart));
+        router, trusted, "/meshes/:mesh/restart", OK, order("restart", "restarted", this::restart));
     post(router, trusted, "/meshes/:mesh/roll", OK, this::roll);
     post(router, trusted, "/meshes/:mesh/scale", OK, this::scale);
     post(router, trusted, "/meshes/:mesh/ask", OK, this::ask);
@@ -207,29 +205,28 @@ final class WriteRoutes {
     int size =
         body.number("size", 0, ReadRoutes.MAX_RANK).orElseThrow(() -> Parameters.missing("size"));
     request.put(ORDER, "scale of mesh %s to %s".formatted(mesh, size));
-    return cluster
-        .mesh(mesh)
-        .compose(
-            known ->
-                known.isService()
-                    ? scaleService(mesh, body.text("dimension").orElse("replicas"), size)
-                    : cluster
-                        .resize(
-                            mesh,
-                            body.text("dimension"),
-                            size,
-                            body.text("reason").orElse("scaled over HTTP"))
-                        .map(state -> requireStarted(known, state)))
-        .map(WriteRoutes::shape);
+    Optional<String> dimension = body.text("dimension");
+    String reason = body.text("reason").orElse("scaled over HTTP");
+    return forService(
+        mesh,
+        service ->
+            cluster
+                .scaleService(service, dimension, size, reason)
+                .map(state -> shape(state).put("service-name", mesh)),
+        () ->
+            cluster
+                .mesh(mesh)
+                .compose(
+                    known ->
+                        cluster
+                            .resize(mesh, dimension, size, reason)
+                            .map(state -> shape(requireStarted(known, state)))));
   }
 
-  private Future<MeshState> scaleService(String service, String dimension, int size) {
-    if (!dimension.equals("replicas")) {
-      throw Kind.BAD_REQUEST.because("a service scales by replicas, not by " + dimension);
-    }
-    return cluster
-        .deploy(Json.read(DeployService.class, JsonObject.of("service", service, "replicas", size)))
-        .compose(scaled -> cluster.state(service));
+  /** Runs {@code verb} if {@code name} is that of a service. */
+  private <T> Future<T> forService(
+      String name, Function<Service, Future<T>> verb, Supplier<Future<T>> otherwise) {
+    return cluster.findService(name).compose(found -> found.map(verb).orElseGet(otherwise));
   }
 
   /** A controller answers at the deadline, even if the added ranks do not run yet. */
@@ -248,14 +245,14 @@ final class WriteRoutes {
   }
 
   /** What a request to stop, to kill or to restart ranks says. */
-  private record End(String mesh, Ranks ranks, String reason, Duration deadline) {
-    static End of(RoutingContext request, String verb, Duration deadline) {
+  private record End(String mesh, Ranks ranks, String reason, Optional<Duration> deadline) {
+    static End of(RoutingContext request, String verb) {
       Parameters body = Parameters.ofBody(request, "ranks", "reason", "deadline");
       return new End(
           request.pathParam("mesh"),
           body.ranks("ranks"),
           body.text("reason").orElse(verb + " over HTTP"),
-          body.duration("deadline", deadline));
+          body.text("deadline").map(given -> body.duration("deadline", DEADLINE)));
     }
 
     String describe(String verb) {
@@ -266,12 +263,9 @@ final class WriteRoutes {
 
   /** Carries out such a request: {@code change} gets it with the ranks that are meant. */
   private Function<RoutingContext, Future<JsonObject>> order(
-      String verb,
-      String done,
-      Duration deadline,
-      BiFunction<End, Ranks, Future<JsonObject>> change) {
+      String verb, String done, BiFunction<End, Ranks, Future<JsonObject>> change) {
     return request -> {
-      End order = End.of(request, done, deadline);
+      End order = End.of(request, done);
       request.put(ORDER, order.describe(verb));
       return cluster
           .mesh(order.mesh())
@@ -281,19 +275,13 @@ final class WriteRoutes {
   }
 
   private Future<JsonObject> stop(End order, Ranks ranks) {
-    return cluster
-        .stop(order.mesh(), order.ranks(), order.reason(), order.deadline())
-        .compose(
-            state ->
-                onProcsOfService(
-                        order,
-                        procs ->
-                            cluster.stop(procs, order.ranks(), order.reason(), order.deadline()))
-                    .map(
-                        procs ->
-                            procs
-                                .filter(late -> !late.left().intersect(ranks).isEmpty())
-                                .orElse(state)))
+    return forService(
+            order.mesh(),
+            service ->
+                cluster.stopService(service, order.ranks(), order.reason(), order.deadline()),
+            () ->
+                cluster.stop(
+                    order.mesh(), order.ranks(), order.reason(), order.deadline().orElse(DEADLINE)))
         .map(
             state ->
                 new JsonObject()
@@ -302,53 +290,17 @@ final class WriteRoutes {
   }
 
   private Future<JsonObject> restart(End order, Ranks ranks) {
-    return onProcsOfService(
-            order, procs -> cluster.restart(procs, order.ranks(), order.reason(), order.deadline()))
-        .compose(
-            procs ->
-                procs.isPresent()
-                    ? startMissing(order, ranks)
-                    : cluster.restart(
-                        order.mesh(), order.ranks(), order.reason(), order.deadline()))
+    return forService(
+            order.mesh(),
+            service ->
+                cluster.restartService(service, order.ranks(), order.reason(), order.deadline()),
+            () ->
+                cluster.restart(
+                    order.mesh(),
+                    order.ranks(),
+                    order.reason(),
+                    order.deadline().orElse(RESTART_DEADLINE)))
         .map(state -> new JsonObject().put("away", ranks.minus(state.running()).toString()));
-  }
-
-  /** Running actors follow their restarted procs; stopped ones need a request of their own. */
-  private Future<MeshState> startMissing(End order, Ranks ranks) {
-    return cluster
-        .state(order.mesh())
-        .compose(
-            state ->
-                state.running().containsAll(ranks)
-                    ? Future.succeededFuture(state)
-                    : cluster.restart(
-                        order.mesh(),
-                        ranks.minus(state.running()),
-                        order.reason(),
-                        order.deadline()));
-  }
-
-  /** Applies {@code change} to the proc mesh if the request names a service; empty otherwise. */
-  private Future<Optional<MeshState>> onProcsOfService(
-      End order, Function<String, Future<MeshState>> change) {
-    return cluster
-        .meshes()
-        .compose(
-            meshes ->
-                meshes.stream()
-                    .filter(mesh -> mesh.name().equals(order.mesh()) && mesh.isService())
-                    .findFirst()
-                    .map(service -> change.apply(service.on()).map(Optional::of))
-                    .orElseGet(() -> Future.succeededFuture(Optional.empty())));
-  }
-
-  private static RollMesh rollOfService(MeshRecord service, RollMesh roll) {
-    if (roll.type().isPresent() || roll.config().isPresent()) {
-      throw Kind.BAD_REQUEST.because(
-          "%s is a service: change its verticle or configuration with `mesh deploy --name %1$s`"
-              .formatted(service.name()));
-    }
-    return Json.read(RollMesh.class, Json.toJson(roll).put("mesh", service.on()));
   }
 
   /** Answered once all ranks have the new version, or after the deadline. */
@@ -356,9 +308,10 @@ final class WriteRoutes {
     String mesh = request.pathParam("mesh");
     RollMesh order = Json.read(RollMesh.class, Parameters.body(request).put("mesh", mesh));
     request.put(ORDER, "roll of mesh %s (%s)".formatted(mesh, order.reason()));
-    return cluster
-        .mesh(mesh)
-        .compose(known -> cluster.roll(known.isService() ? rollOfService(known, order) : order))
+    return forService(
+            mesh,
+            service -> cluster.roll(service.roll(order)),
+            () -> cluster.mesh(mesh).compose(known -> cluster.roll(order)))
         .map(
             state ->
                 state
@@ -384,7 +337,18 @@ final class WriteRoutes {
     return given.isEmpty() ? all : given;
   }
 
+  /** The replicas of a service are killed with their JVMs. */
   private Future<JsonObject> kill(End order, Ranks ranks) {
+    return forService(
+        order.mesh(),
+        service ->
+            killRanks(
+                new End(service.procs().name(), order.ranks(), order.reason(), order.deadline()),
+                ranks),
+        () -> killRanks(order, ranks));
+  }
+
+  private Future<JsonObject> killRanks(End order, Ranks ranks) {
     return Future.all(cluster.state(order.mesh()), cluster.procs(), cluster.meshes())
         .compose(
             found -> {
@@ -412,7 +376,11 @@ final class WriteRoutes {
                 running.isEmpty()
                     ? Future.succeededFuture(answer)
                     : cluster
-                        .kill(order.mesh(), running, order.reason(), order.deadline())
+                        .kill(
+                            order.mesh(),
+                            running,
+                            order.reason(),
+                            order.deadline().orElse(DEADLINE))
                         .map(state -> state.left().intersect(running).toString())
                         .map(left -> answer.put("left", left)));
   }

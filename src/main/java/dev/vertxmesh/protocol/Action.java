@@ -63,6 +63,10 @@ public enum Action {
   LEAVE_HOST,
   LIST_PROCS,
   FOLLOW_PROCS,
+  GET_SERVICE,
+  APPLY_SERVICE,
+  FOLLOW_SERVICE,
+  GET_INCIDENTS,
   // to spawn services
   SPAWN_MESH,
   TAKE_OVER,

@@ -534,6 +534,24 @@ public final class ControllerMessages {
       return updateOrder.equals(Optional.of(UpdateOrder.START_FIRST));
     }
 
+    /** The name of the service, if this is the stored record of one. */
+    public Optional<String> serviceName() {
+      return service
+          .filter(any -> persistent.orElse(false))
+          .map(any -> ServiceMessages.serviceOf(mesh))
+          .filter(name -> !name.equals(mesh));
+    }
+
+    /** Whether the procs run an application's own {@code main}. */
+    public boolean isStandalone() {
+      return service.flatMap(ServiceDefinition::standalone).isPresent();
+    }
+
+    /** The same mesh with another update order. */
+    public SpawnMesh with(UpdateOrder order) {
+      return copy(extent, hosts, replicas, Optional.of(order));
+    }
+
     /** The same mesh with the changes of {@code roll}; refuses those that its kind ignores. */
     public SpawnMesh with(RollMesh roll) {
       return new SpawnMesh(
@@ -567,15 +585,16 @@ public final class ControllerMessages {
 
     /** The same mesh with other ranks on each member, or on other members. */
     public SpawnMesh resized(Extent each, int hostCount) {
-      return resized(each, hostCount, replicas);
+      return copy(each, hostCount, replicas, updateOrder);
     }
 
     /** The same mesh with another number of replicas. */
     public SpawnMesh withReplicas(int count) {
-      return resized(extent, hosts, Optional.of(count));
+      return copy(extent, hosts, Optional.of(count), updateOrder);
     }
 
-    private SpawnMesh resized(Extent each, int hostCount, Optional<Integer> replicaCount) {
+    private SpawnMesh copy(
+        Extent each, int hostCount, Optional<Integer> replicaCount, Optional<UpdateOrder> order) {
       return new SpawnMesh(
           mesh,
           kind,
@@ -596,7 +615,7 @@ public final class ControllerMessages {
           restart,
           onEscape,
           inbox,
-          updateOrder,
+          order,
           minHealthy,
           replicaCount,
           service,

@@ -15,9 +15,31 @@ import java.util.Optional;
  * @param takeovers of the controller; with {@code sequence} it orders the listings of a mesh
  * @param terminated whether the mesh is stopping or has stopped
  * @param procs by rank
+ * @param service present for the procs of a service
  */
 public record ProcListing(
-    String mesh, long epoch, long takeovers, long sequence, boolean terminated, List<Proc> procs) {
+    String mesh,
+    long epoch,
+    long takeovers,
+    long sequence,
+    boolean terminated,
+    List<Proc> procs,
+    Optional<Service> service) {
+
+  /** What the actors of a service need to know of it. */
+  public record Service(
+      boolean stopped, @JsonProperty("start-timeout-ms") Optional<Duration> startTimeout) {}
+
+  /** Lists procs that are no service. */
+  public ProcListing(
+      String mesh,
+      long epoch,
+      long takeovers,
+      long sequence,
+      boolean terminated,
+      List<Proc> procs) {
+    this(mesh, epoch, takeovers, sequence, terminated, procs, Optional.empty());
+  }
 
   /** One rank, and the nodes on which procs of it may be running. */
   public record Proc(Target target, List<String> nodes) {}

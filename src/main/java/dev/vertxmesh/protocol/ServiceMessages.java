@@ -22,6 +22,12 @@ public final class ServiceMessages {
   /** The value of a text option that removes the option. */
   public static final String NONE = "none";
 
+  /** The type under which the registry lists the proc mesh of a standalone service. */
+  public static final String STANDALONE_TYPE = "mesh:standalone";
+
+  /** The type under which the registry lists the proc mesh of a clustered service. */
+  public static final String CLUSTERED_TYPE = "mesh:clustered";
+
   /** How the replicas of a service run. */
   public enum ServiceRuntime {
     /** As a verticle in a proc, with the cluster's event bus and shared data. */
@@ -32,7 +38,7 @@ public final class ServiceMessages {
 
   private static final Pattern JAR_SUFFIX =
       Pattern.compile(
-          "(?i)(-(fat|all|shaded|jar-with-dependencies))?([-_]v?\\d+([-._+].*)?)?(\\.jar)?$");
+          "(?i)(-(fat|all|shaded|jar-with-dependencies))?([-_]v?\\d+([-._+].*)?)?(\\.(jar|zip|tar|tar\\.gz|tgz))?$");
 
   private ServiceMessages() {}
 
@@ -54,7 +60,7 @@ public final class ServiceMessages {
   /** Returns a jar's name without version and classifier: "shop" for shop-1.0-fat.jar. */
   public static String defaultName(Path jar) {
     return JAR_SUFFIX
-        .matcher(String.valueOf(jar.getFileName()))
+        .matcher(String.valueOf(jar.toAbsolutePath().normalize().getFileName()))
         .replaceFirst("")
         .replaceAll("[^A-Za-z0-9._-]+", "-");
   }
@@ -99,7 +105,7 @@ public final class ServiceMessages {
       implements Audit.Order {
 
     /** How long a sender should wait for the answer. */
-    public static final Duration TIMEOUT = Duration.ofHours(1);
+    public static final Duration TIMEOUT = Duration.ofDays(1);
 
     public DeployService {
       InternalNames.requireMesh(procMesh(NameRules.require("service name", service)));

@@ -1,7 +1,9 @@
 package dev.vertxmesh.reconciler;
 
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.reconciler.Deployment.Stage;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -11,6 +13,7 @@ import java.util.stream.Stream;
  *
  * @param generation rises with each request
  * @param terminating whether the whole mesh is being stopped
+ * @param deployments the latest ones of a service, oldest first; only the last may be open
  */
 public record Desired(
     long generation,
@@ -18,7 +21,11 @@ public record Desired(
     Rollout rollout,
     List<StopRequest> stops,
     List<RestartRequest> restarts,
-    boolean terminating) {
+    boolean terminating,
+    List<Deployment> deployments) {
+
+  /** The sender of a deployment may ask for its outcome after later ones have begun. */
+  private static final int RECENT_DEPLOYMENTS = 8;
 
   /** Ranks that must not run. */
   public record StopRequest(Ranks ranks, Stop stop, boolean byOwner) {}
@@ -29,11 +36,33 @@ public record Desired(
   public Desired {
     stops = List.copyOf(stops);
     restarts = List.copyOf(restarts);
+    deployments = deployments == null ? List.of() : List.copyOf(deployments);
+  }
+
+  /** The desired state of a mesh without deployments. */
+  public Desired(
+      long generation,
+      Shape shape,
+      Rollout rollout,
+      List<StopRequest> stops,
+      List<RestartRequest> restarts,
+      boolean terminating) {
+    this(generation, shape, rollout, stops, restarts, terminating, List.of());
+  }
+
+  /** The desired state of a new service. */
+  public static Desired of(Deployment first) {
+    return new Desired(
+        1, first.shape(), Rollout.INITIAL, List.of(), List.of(), false, List.of(first));
   }
 
   /** The desired state of a new mesh. */
   public static Desired of(Shape shape) {
     return new Desired(1, shape, Rollout.INITIAL, List.of(), List.of(), false);
+  }
+
+  public Optional<Deployment> openDeployment() {
+    return deployments.stream().filter(Deployment::isOpen).findFirst();
   }
 
   public Ranks stopped() {
@@ -68,13 +97,15 @@ public record Desired(
         rollout,
         all.filter(stop -> !stop.ranks().isEmpty()).toList(),
         restarts(others -> others.minus(request.ranks())),
-        terminating);
+        terminating,
+        deployments);
   }
 
   /** Stops all ranks, and then the mesh. */
   public Desired terminate(Stop stop, boolean byOwner) {
     Desired stopped = stop(new StopRequest(shape.ranks(), stop, byOwner));
-    return new Desired(stopped.generation, shape, rollout, stopped.stops, List.of(), true);
+    return new Desired(
+        stopped.generation, shape, rollout, stopped.stops, List.of(), true, deployments);
   }
 
   public Desired restart(RestartRequest request) {
@@ -85,29 +116,72 @@ public record Desired(
         rollout,
         stops(others),
         Stream.concat(restarts(others).stream(), Stream.of(request)).toList(),
-        terminating);
+        terminating,
+        deployments);
   }
 
   /** A rank that is removed and added again is no longer stopped. */
   public Desired scale(Shape next) {
     UnaryOperator<Ranks> kept = ranks -> ranks.intersect(next.ranks());
-    return new Desired(generation + 1, next, rollout, stops(kept), restarts(kept), terminating);
+    return new Desired(
+        generation + 1, next, rollout, stops(kept), restarts(kept), terminating, deployments);
   }
 
   public Desired roll(Rollout next) {
-    return new Desired(generation + 1, shape, next, stops, restarts, terminating);
+    return new Desired(generation + 1, shape, next, stops, restarts, terminating, deployments);
+  }
+
+  /** Begins a deployment, in place of one that is open. Its shape applies after its update. */
+  public Desired deploy(String id, Optional<Rollout> update, Shape next) {
+    Deployment deployment =
+        new Deployment(
+            id,
+            update.isPresent() ? Stage.UPDATING : Stage.SCALING,
+            update.map(one -> one.terms().id()).orElse(0L),
+            next,
+            Optional.of(shape),
+            rollout.previous(),
+            "");
+    Stream<Deployment> earlier =
+        deployments.stream()
+            .skip(Math.max(0, deployments.size() + 1 - RECENT_DEPLOYMENTS))
+            .map(
+                old ->
+                    old.isOpen()
+                        ? old.at(
+                            Stage.SUPERSEDED, "it was blocked, and a later one continues from it")
+                        : old);
+    return update
+        .map(this::roll)
+        .orElseGet(() -> scale(next))
+        .with(Stream.concat(earlier, Stream.of(deployment)).toList());
   }
 
   // Progress
 
+  /** Replaces the open deployment. */
+  Desired with(Deployment next) {
+    return with(deployments.stream().map(old -> old.isOpen() ? next : old).toList());
+  }
+
+  private Desired with(List<Deployment> all) {
+    return new Desired(generation, shape, rollout, stops, restarts, terminating, all);
+  }
+
   Desired with(Rollout next) {
-    return new Desired(generation, shape, next, stops, restarts, terminating);
+    return new Desired(generation, shape, next, stops, restarts, terminating, deployments);
   }
 
   Desired withoutRestarts(Ranks ranks) {
     return restarting().intersects(ranks)
         ? new Desired(
-            generation, shape, rollout, stops, restarts(others -> others.minus(ranks)), terminating)
+            generation,
+            shape,
+            rollout,
+            stops,
+            restarts(others -> others.minus(ranks)),
+            terminating,
+            deployments)
         : this;
   }
 

@@ -20,6 +20,7 @@ import java.util.Set;
  * @param targets for other ranks, where each block belongs
  * @param check the latest check of the actors on new instances
  * @param jitter a random number from -1 to 1
+ * @param followers for a service, how far its actor mesh has followed
  */
 public record Observed(
     List<Report> reports,
@@ -30,7 +31,42 @@ public record Observed(
     Map<String, Drain> drains,
     List<Target> targets,
     Check check,
-    double jitter) {
+    double jitter,
+    Followers followers) {
+
+  /** The observations of a mesh that is no service. */
+  public Observed(
+      List<Report> reports,
+      Set<String> lostNodes,
+      Optional<String> noQuorum,
+      Takeover takeover,
+      Hosts hosts,
+      Map<String, Drain> drains,
+      List<Target> targets,
+      Check check,
+      double jitter) {
+    this(
+        reports,
+        lostNodes,
+        noQuorum,
+        takeover,
+        hosts,
+        drains,
+        targets,
+        check,
+        jitter,
+        Followers.NONE);
+  }
+
+  /**
+   * The actor mesh of a service is as that generation needs it for so many replicas.
+   *
+   * @param failure why it cannot be
+   */
+  public record Followers(long generation, int replicas, Optional<String> failure) {
+
+    public static final Followers NONE = new Followers(0, 0, Optional.empty());
+  }
 
   /** A state of the instances with that incarnation; {@code end} is there once they terminate. */
   public record Report(
@@ -103,6 +139,9 @@ public record Observed(
   public record Target(
       Member member, State state, long renewedAt, String message, long stopDeadlineMs) {
 
+    /** The message of a pending target that takes no actors until its service is clustered. */
+    public static final String STANDALONE = "its replica is standalone";
+
     public enum State {
       /** The proc does not run, and will. */
       PENDING,
@@ -120,6 +159,10 @@ public record Observed(
 
     public Target with(State next, String why) {
       return new Target(member, next, renewedAt, why, stopDeadlineMs);
+    }
+
+    boolean isStandalone() {
+      return state == State.PENDING && message.equals(STANDALONE);
     }
 
     public boolean isUsable() {

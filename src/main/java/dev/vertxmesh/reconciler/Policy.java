@@ -3,14 +3,17 @@ package dev.vertxmesh.reconciler;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Restart;
+import java.util.Set;
 
 /**
- * The rules of a mesh that no request changes.
+ * The rules of a mesh. Only a new version of a service changes them.
  *
  * @param startFirst whether two instances of a rank may run at the same time
  * @param resident whether the mesh outlives its controller
  * @param stopDeadline how long an instance may take to stop, unless a request says otherwise
  * @param retryDelay how long to avoid a host that has refused a start
+ * @param stopFirstVersions the versions of a service whose procs never run beside another of their
+ *     rank
  */
 public record Policy(
     Kind kind,
@@ -20,7 +23,30 @@ public record Policy(
     boolean persistent,
     boolean rebalances,
     long stopDeadline,
-    long retryDelay) {
+    long retryDelay,
+    Set<Integer> stopFirstVersions) {
+
+  /** The rules of a mesh that is no service. */
+  public Policy(
+      Kind kind,
+      Restart restart,
+      boolean startFirst,
+      boolean resident,
+      boolean persistent,
+      boolean rebalances,
+      long stopDeadline,
+      long retryDelay) {
+    this(
+        kind,
+        restart,
+        startFirst,
+        resident,
+        persistent,
+        rebalances,
+        stopDeadline,
+        retryDelay,
+        Set.of());
+  }
 
   /** What the ranks are. */
   public enum Kind {
@@ -28,6 +54,16 @@ public record Policy(
     ACTORS,
     /** Hosts or procs that the mesh only watches. */
     EXTERNAL
+  }
+
+  /** The same rules with the options of a service's versions. */
+  public Policy forService(Set<Integer> stopFirst, boolean overlaps, long deadline) {
+    return new Policy(
+        kind, restart, overlaps, resident, persistent, rebalances, deadline, retryDelay, stopFirst);
+  }
+
+  boolean stopsFirst(int version) {
+    return stopFirstVersions.contains(version);
   }
 
   /** Whether ranks start elsewhere when their host leaves. */

@@ -57,7 +57,7 @@ final class Progress {
         this::activate);
     draft.await(
         draft.ranks(slot -> slot.is(Stage.MIGRATING) || slot.is(Stage.REVERTING)),
-        "its actors are migrating",
+        Plan.Waiting.MIGRATING,
         Obstacle.TEMPORARY);
   }
 

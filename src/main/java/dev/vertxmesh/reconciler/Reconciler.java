@@ -59,6 +59,7 @@ public final class Reconciler {
       starts.launch();
       complete();
     }
+    Deployment.advance(draft);
     retireSuperseded();
   }
 
@@ -117,12 +118,8 @@ public final class Reconciler {
               slot.current().incarnation() <= request.upTo()
                   && slot.isIdle()
                   && (slot.change().isEmpty() || slot.is(Reason.FAILURE));
-      int surge =
-          draft.hasProcs()
-              ? RESTART_SURGE - draft.ranks(slot -> slot.replacement().isPresent()).size()
-              : Integer.MAX_VALUE;
       draft.updateEach(
-          withinBudget(request.ranks().intersect(draft.ranks(idle)), surge),
+          withinBudget(request.ranks().intersect(draft.ranks(idle)), restartBudget()),
           idle,
           (ranks, slot) ->
               starts.begin(
@@ -135,6 +132,18 @@ public final class Reconciler {
                       request.stopDeadline(),
                       draft.now)));
     }
+  }
+
+  /**
+   * The replicas of a stop-first service are unavailable while they restart, so they take turns.
+   */
+  private int restartBudget() {
+    if (!draft.hasProcs()) {
+      return Integer.MAX_VALUE;
+    }
+    return draft.policy.stopsFirst(draft.rollout().lastGood())
+        ? 1 - draft.ranks(slot -> slot.is(Reason.REQUEST)).size()
+        : RESTART_SURGE - draft.ranks(slot -> slot.replacement().isPresent()).size();
   }
 
   /** Actors move to the proc that replaces theirs. A restarted or updated one also revives them. */

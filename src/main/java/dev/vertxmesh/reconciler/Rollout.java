@@ -87,6 +87,13 @@ public record Rollout(
         State.RUNNING, lastGood, lastGood, previous, true, cause, incarnation, terms);
   }
 
+  /**
+   * Takes back an update that has completed; {@code earlier} was the previous version before it.
+   */
+  Rollout undo(int earlier, String cause, long incarnation) {
+    return new Rollout(State.RUNNING, previous, previous, earlier, true, cause, incarnation, terms);
+  }
+
   Rollout complete() {
     int before = target == lastGood ? previous : lastGood;
     return new Rollout(State.COMPLETE, target, target, before, back, failure, upTo, terms);

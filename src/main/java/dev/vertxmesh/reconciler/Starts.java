@@ -50,7 +50,7 @@ final class Starts {
       if (member.isEmpty() || isOccupied(ranks, member.get())) {
         return slot;
       }
-      if (overlaps(slot, member.get())) {
+      if (overlaps(slot, member.get(), change.version())) {
         next = next.with(change.with(Optional.of(draft.start(member.get(), change.version()))));
       }
     }
@@ -62,8 +62,10 @@ final class Starts {
   }
 
   /** An actor that cannot start beside its predecessor gets one more attempt without it. */
-  private boolean overlaps(Slot slot, Member member) {
-    return draft.hasProcs() || (draft.policy.startFirst() && !isRejectedBy(slot, member));
+  private boolean overlaps(Slot slot, Member member, int version) {
+    return draft.hasProcs()
+        ? !draft.policy.stopsFirst(version) && !draft.policy.stopsFirst(slot.current().version())
+        : draft.policy.startFirst() && !isRejectedBy(slot, member);
   }
 
   private static boolean isRejectedBy(Slot slot, Member proc) {
@@ -129,7 +131,9 @@ final class Starts {
     if (draft.isLost(leftover.member())) {
       return !draft.policy.startFirst();
     }
-    return leftover.stop().isEmpty() || (draft.hasActors() && !draft.policy.startFirst());
+    return leftover.stop().isEmpty()
+        || (!draft.policy.startFirst()
+            && (draft.hasActors() || !draft.policy.stopFirstVersions().isEmpty()));
   }
 
   private String mayStillRun(Member member) {
@@ -150,7 +154,7 @@ final class Starts {
   }
 
   private Slot start(Ranks ranks, Slot waiting) {
-    Slot slot = giveUpWithoutProc(ranks, waiting);
+    Slot slot = deferSpawn(ranks, giveUpWithoutProc(ranks, waiting));
     if (slot.change().isEmpty() || !mayAct(ranks)) {
       return slot;
     }
@@ -168,6 +172,13 @@ final class Starts {
     Instance current = slot.current();
     draft.durable |= !member.get().equals(current.member()) || version != current.version();
     return slot.with(draft.start(member.get(), version)).rejected(Optional.empty());
+  }
+
+  /** The actor of a replica that is still standalone starts when its clustered proc is on trial. */
+  private Slot deferSpawn(Ranks ranks, Slot slot) {
+    return slot.is(Reason.SPAWN) && draft.targetOf(ranks).filter(Target::isStandalone).isPresent()
+        ? slot.with(Change.of(Reason.MIGRATE, Target.STANDALONE, slot.version(), 0, draft.now))
+        : slot;
   }
 
   private Slot giveUpWithoutProc(Ranks ranks, Slot slot) {

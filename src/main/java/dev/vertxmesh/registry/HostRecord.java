@@ -12,6 +12,7 @@ import java.util.Objects;
  * @param startedAt when that JVM started, by its own clock
  * @param machine what people call the machine
  * @param version its version and build of vertx-mesh; "" for releases that do not report it
+ * @param protocol the {@link #PROTOCOL} that it speaks; 0 for releases that do not report it
  */
 public record HostRecord(
     String name,
@@ -21,9 +22,14 @@ public record HostRecord(
     Instant startedAt,
     String machine,
     int maxProcs,
-    String version) {
+    String version,
+    Integer protocol) {
+
+  /** Rises with each release that needs more of all hosts. 1 has standalone services. */
+  public static final int PROTOCOL = 1;
 
   public HostRecord {
+    protocol = Objects.requireNonNullElse(protocol, 0);
     NameRules.require("name", name);
     RecordMap.require("node", node);
     RecordMap.require("address", address);
@@ -42,5 +48,23 @@ public record HostRecord(
       String machine,
       int maxProcs) {
     this(name, node, address, pid, startedAt, machine, maxProcs, "");
+  }
+
+  /** Describes a host that announces no protocol. */
+  public HostRecord(
+      String name,
+      String node,
+      String address,
+      long pid,
+      Instant startedAt,
+      String machine,
+      int maxProcs,
+      String version) {
+    this(name, node, address, pid, startedAt, machine, maxProcs, version, 0);
+  }
+
+  /** Whether it runs an earlier release than this one. */
+  public boolean isOlder() {
+    return protocol < PROTOCOL;
   }
 }

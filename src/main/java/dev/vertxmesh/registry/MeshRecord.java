@@ -5,6 +5,7 @@ import dev.vertxmesh.model.KeyMapping;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.Term;
 import java.time.Instant;
 import java.util.List;
@@ -21,7 +22,7 @@ import java.util.Optional;
  * @param on the mesh below, "" for none
  * @param members host names or proc ids in rank order
  * @param perMember how many ranks each member has; 0 while the mesh is scaled to zero
- * @param type the class of its actors; "" for hosts and procs
+ * @param type the class of its actors; for the procs of a service, its runtime; otherwise ""
  * @param status starting, running, stopping or ended
  * @param startedAt when it was spawned, by its controller's clock
  * @param takeovers how often its controller has failed over; absent if it cannot fail over
@@ -165,6 +166,23 @@ public record MeshRecord(
   /** Whether this is the actor mesh of a deployed service. */
   public boolean isService() {
     return type.equals(ServiceDefinition.ACTOR_TYPE);
+  }
+
+  /** Whether this is the proc mesh of a standalone service. */
+  public boolean isStandalone() {
+    return type.equals(ServiceMessages.STANDALONE_TYPE);
+  }
+
+  /** The service that this mesh is a part of. */
+  public Optional<String> serviceName() {
+    return isStandalone() || type.equals(ServiceMessages.CLUSTERED_TYPE)
+        ? Optional.of(ServiceMessages.serviceOf(name))
+        : Optional.of(name).filter(own -> isService());
+  }
+
+  /** Whether the mesh has terminated, and is only listed for a while. */
+  public boolean hasEnded() {
+    return status.equals("ended");
   }
 
   /** Whether the mesh has started, and is neither stopping nor terminated. */

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The OpenAPI document and the routes say the same. */
 final class ContractTest {
@@ -129,23 +130,40 @@ final class ContractTest {
   }
 
   @Test
-  @DisplayName("a service's name stands for both of its meshes; rebalancing reaches the hosts")
-  void serviceName() {
-    api.cluster.meshes = List.of(FakeCluster.SHOP);
+  @DisplayName("the name of a standalone service describes its procs, with their traffic")
+  void standaloneService() {
+    api.cluster.meshes = List.of(FakeCluster.STANDALONE_SHOP);
+    JsonObject shop = api.get("/api/v1/meshes/shop").json();
+    assertFits(shop, "MeshDetail");
+    assertThat(shop.getString("mesh")).isEqualTo("shop-procs");
+    assertThat(shop.getString("service-name")).isEqualTo("shop");
+    assertThat(shop.getString("sentence")).startsWith("1 of 2 replicas running");
+    assertThat(shop.getJsonObject("traffic").getJsonArray("ports")).containsExactly(8080, 8081);
+    assertThat(api.get("/api/v1/meshes/shop/endpoints").json().getJsonArray("endpoints"))
+        .hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @DisplayName("a service's name stands for its meshes; rebalancing reaches the hosts")
+  void serviceName(boolean standalone) {
+    api.cluster.meshes =
+        standalone
+            ? List.of(FakeCluster.STANDALONE_SHOP)
+            : List.of(FakeCluster.SHOP, FakeCluster.SHOP_PROCS);
     assertThat(api.post("services", "", "{\"service\": \"shop\"}").status()).isEqualTo(401);
     api.post("meshes/shop/scale", "{\"size\": 0}");
     api.post("meshes/shop/roll", "{\"back\": true}");
     api.post("meshes/shop/restart", "{\"ranks\": \"0\"}");
-    api.post("meshes/shop/stop", "{}");
+    api.post("meshes/shop/stop", "{\"deadline\": \"5s\"}");
     assertFits(api.post("rebalance", "").json(), "Rebalanced");
     assertThat(api.cluster.orders)
         .map(order -> order.replaceFirst(",.*", ""))
         .containsExactly(
-            "deploy shop",
+            "scale service shop/0",
             "roll shop-procs",
-            "restart shop-procs/0",
-            "stop shop/",
-            "stop shop-procs/",
+            "restart service shop/0",
+            "stop service shop/ PT5S",
             "rebalance alpha");
   }
 

@@ -27,11 +27,13 @@ import dev.vertxmesh.protocol.MeshState.LeaseStatus;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Backlog;
 import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.protocol.ServiceMessages.Deployed;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
+import dev.vertxmesh.service.Service;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
@@ -57,6 +59,10 @@ final class FakeCluster extends Cluster {
   static final MeshRecord SCORES = mesh("scores", MeshKind.ACTORS, "workers", "com.acme.S");
   static final MeshRecord SHOP =
       mesh("shop", MeshKind.ACTORS, "shop-procs", ServiceDefinition.ACTOR_TYPE);
+  static final MeshRecord SHOP_PROCS =
+      mesh("shop-procs", MeshKind.PROCS, "", ServiceMessages.CLUSTERED_TYPE);
+  static final MeshRecord STANDALONE_SHOP =
+      mesh("shop-procs", MeshKind.PROCS, "", ServiceMessages.STANDALONE_TYPE);
   static final String JAR = "shop.jar@0123456789abcdef";
   static final MeshRecord WORKERS = mesh("workers", MeshKind.PROCS, "", "");
 
@@ -183,17 +189,27 @@ final class FakeCluster extends Cluster {
   }
 
   @Override
-  Future<Optional<SpawnMesh>> service(MeshRecord actors) {
+  Future<Optional<SpawnMesh>> service(String procs) {
     JsonObject secret = JsonObject.of("PASSWORD", "hunter2");
     JsonObject service =
-        JsonObject.of("verticle", "com.acme.Shop", "env", secret, "config", secret);
+        JsonObject.of(
+            "verticle",
+            "com.acme.Shop",
+            "env",
+            secret,
+            "config",
+            secret,
+            "jvm-options",
+            List.of("-Dtoken=hunter2", "-Xss1m"));
     return Future.succeededFuture(
         Optional.of(
             Json.read(
                 SpawnMesh.class,
                 JsonObject.of(
                     "mesh",
-                    actors.on(),
+                    procs,
+                    "update-order",
+                    "start-first",
                     "kind",
                     "procs",
                     "class-path",
@@ -206,6 +222,32 @@ final class FakeCluster extends Cluster {
   Future<Deployed> deploy(DeployService request) {
     orders.add("deploy " + request.service() + ", replicas " + request.replicas().orElse(1));
     return Future.succeededFuture(new Deployed(request.service(), "created", JAR, 2, List.of()));
+  }
+
+  @Override
+  Future<MeshState> stopService(
+      Service service, Ranks ranks, String reason, Optional<Duration> deadline) {
+    return order("stop", service, ranks, deadline);
+  }
+
+  @Override
+  Future<MeshState> restartService(
+      Service service, Ranks ranks, String reason, Optional<Duration> deadline) {
+    return order("restart", service, ranks, deadline);
+  }
+
+  @Override
+  Future<MeshState> scaleService(
+      Service service, Optional<String> dimension, int size, String reason) {
+    return order("scale", service, size, Optional.empty());
+  }
+
+  private Future<MeshState> order(
+      String verb, Service service, Object what, Optional<Duration> deadline) {
+    orders.add(
+        "%s service %s/%s%s"
+            .formatted(verb, service.name(), what, deadline.map(time -> " " + time).orElse("")));
+    return state(service.replicas().name());
   }
 
   @Override

@@ -47,7 +47,7 @@ function card(mesh, { state, route, theme, now, actions }) {
   return html`
     <article class=${classes.join(" ")} data-mesh=${mesh.name} aria-label=${`mesh ${mesh.name}`}>
       <header>
-        <h3><a href=${formatRoute({ kind: "mesh", mesh: mesh.name })}>${mesh.name}</a></h3>
+        <h3><a href=${formatRoute({ kind: "mesh", mesh: mesh.name })}>${(mesh.service && mesh["service-name"]) || mesh.name}</a></h3>
         <span class="kind">${mesh.service ? "service" : mesh.kind}</span>
         ${mesh.status === "running" ? nothing : html`<span class="state">${mesh.status}</span>`}
         <span class="extent">${number(mesh.size)}<small>${mesh.extent || "1 rank"}</small></span>
@@ -66,6 +66,7 @@ function about(mesh, now) {
   const verticle = mesh.service?.verticle ?? mesh.actor;
   const parts = [
     verticle ? html`<code title=${verticle}>${simpleName(verticle)}</code>` : nothing,
+    mesh.service?.runtime === "standalone" ? "standalone" : nothing,
     mesh.on ? html`on <a href=${formatRoute({ kind: "mesh", mesh: mesh.on })}>${mesh.on}</a>` : nothing,
     html`up ${duration(now - Date.parse(mesh.started))}`,
   ].filter((part) => part !== nothing);

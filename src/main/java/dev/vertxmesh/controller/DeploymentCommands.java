@@ -1,0 +1,248 @@
+package dev.vertxmesh.controller;
+
+import dev.vertxmesh.controller.ControlledMesh.Phase;
+import dev.vertxmesh.controller.PlanRunner.Intent;
+import dev.vertxmesh.protocol.ActionConsumer.Ack;
+import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
+import dev.vertxmesh.protocol.ControllerMessages.ScaleMesh;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.ServiceControl.ApplyService;
+import dev.vertxmesh.protocol.ServiceControl.ServiceQuery;
+import dev.vertxmesh.protocol.ServiceControl.ServiceState;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Change.Reason;
+import dev.vertxmesh.reconciler.Deployment;
+import dev.vertxmesh.reconciler.Desired;
+import dev.vertxmesh.reconciler.Plan.Obstacle;
+import dev.vertxmesh.reconciler.Rollout;
+import dev.vertxmesh.reconciler.Shape;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
+
+/** The commands that store a {@link Deployment} in the proc mesh of a service, and follow it. */
+final class DeploymentCommands {
+
+  private static final Duration LONGEST_SCALING = Duration.ofHours(2);
+
+  private final ControlledMesh mesh;
+  private final ControllerContext scope;
+  private final PlanRunner runner;
+  private final MeshCommands commands;
+
+  DeploymentCommands(ControlledMesh mesh) {
+    this.mesh = mesh;
+    this.scope = mesh.scope;
+    this.runner = mesh.runner;
+    this.commands = new MeshCommands(mesh);
+  }
+
+  Future<ServiceState> onQuery(ServiceQuery query) {
+    return runner
+        .await(any -> state(query.deployment()).settled(), query.patience())
+        .map(over -> state(query.deployment()));
+  }
+
+  /** Stores a deployment, unless the service has changed since its sender has read it. */
+  Future<Ack> onApply(ApplyService request) {
+    if (find(request.id()).isPresent()) {
+      return Future.succeededFuture(Ack.YES);
+    }
+    commands.requireStartable("deploy");
+    Desired seen = runner.desired();
+    if (seen.generation() != request.generation() || seen.rollout().target() != request.version()) {
+      return Future.succeededFuture(new Ack(false));
+    }
+    Future<UnaryOperator<Intent>> update =
+        request
+            .update()
+            .map(roll -> update(roll, mesh.spec().with(roll).with(request.updateOrder())))
+            .orElseGet(() -> Future.succeededFuture(UnaryOperator.identity()));
+    return update
+        .compose(change -> store(request.id(), seen, request.replicas(), change))
+        .map(Ack::new);
+  }
+
+  private Future<UnaryOperator<Intent>> update(RollMesh roll, SpawnMesh spec) {
+    return mesh.strategy
+        .gateFor(spec)
+        .map(rules -> intent -> commands.forward(intent, roll, rules, any -> spec));
+  }
+
+  /** Completes with false if the desired state is no longer the one that was {@code seen}. */
+  private Future<Boolean> store(
+      String id, Desired seen, int replicas, UnaryOperator<Intent> update) {
+    AtomicBoolean accepted = new AtomicBoolean();
+    AtomicBoolean outdated = new AtomicBoolean();
+    UnaryOperator<Intent> check =
+        intent -> {
+          // Once it is stored it applies, whatever the reconciler has done meanwhile.
+          if (!accepted.get() && !isSame(intent.desired(), seen)) {
+            outdated.set(true);
+            throw ErrorCode.CONFLICT.because("the service has changed");
+          }
+          accepted.set(true);
+          return intent;
+        };
+    return commands
+        .shapeFor(seen.shape(), Optional.of("replicas"), replicas)
+        .compose(shape -> runner.edit(intent -> deploy(check.apply(intent), id, shape, update)))
+        .map(true)
+        .recover(
+            failure ->
+                outdated.get() ? Future.succeededFuture(false) : Future.failedFuture(failure));
+  }
+
+  private static boolean isSame(Desired one, Desired other) {
+    return one.generation() == other.generation()
+        && one.rollout().target() == other.rollout().target();
+  }
+
+  private static Intent deploy(
+      Intent intent, String id, Shape shape, UnaryOperator<Intent> update) {
+    Intent next = update.apply(intent);
+    Optional<Rollout> rollout =
+        Optional.of(next.desired().rollout())
+            .filter(one -> !one.equals(intent.desired().rollout()));
+    return new Intent(intent.desired().deploy(id, rollout, shape), next.versions());
+  }
+
+  /** Scales the service as a deployment that keeps the version, after the one that is open. */
+  Future<?> scale(ScaleMesh request) {
+    commands.requireStartable("start more");
+    if (!request.dimension().orElse("replicas").equals("replicas")) {
+      throw ErrorCode.BAD_REQUEST.because(
+          "a service scales by replicas, not by " + request.dimension().get());
+    }
+    Duration deadline = Optional.ofNullable(request.deadline()).orElse(LONGEST_SCALING);
+    return scale(request.size(), scope.now().plus(deadline));
+  }
+
+  private Future<Void> scale(int replicas, Duration until) {
+    return runner
+        .await(any -> runner.desired().openDeployment().isEmpty() || isBlocked(), left(until))
+        .compose(
+            free -> {
+              commands.requireStartable("start more");
+              if (!free) {
+                throw ErrorCode.CONFLICT.because(
+                    "'" + scope.mesh() + "' is being deployed: scale it when that has completed");
+              }
+              Desired seen = runner.desired();
+              String id = "scale-" + seen.generation() + "-to-" + replicas;
+              return store(id, seen, replicas, UnaryOperator.identity())
+                  .compose(stored -> stored ? awaitScaled(id, until) : scale(replicas, until));
+            });
+  }
+
+  private Future<Void> awaitScaled(String id, Duration until) {
+    return runner
+        .await(any -> state(Optional.of(id)).settled(), left(until))
+        .map(
+            over -> {
+              if (!over) {
+                throw commands.unfinished("scaling", runner.assignments().ranks());
+              }
+              state(Optional.of(id))
+                  .failure()
+                  .ifPresent(
+                      failure -> {
+                        throw ErrorCode.FAILED.because(failure);
+                      });
+              return null;
+            });
+  }
+
+  private Duration left(Duration until) {
+    return Duration.ofMillis(Math.max(1, until.minus(scope.now()).toMillis()));
+  }
+
+  // What has become of a deployment
+
+  private Optional<Deployment> find(String id) {
+    return runner.desired().deployments().stream().filter(one -> one.id().equals(id)).findFirst();
+  }
+
+  private ServiceState state(Optional<String> id) {
+    Desired desired = runner.desired();
+    Optional<Deployment> found = id.flatMap(this::find);
+    boolean settled =
+        found
+            .map(this::isOver)
+            .orElseGet(
+                () ->
+                    id.isPresent()
+                        || mesh.phase() == Phase.ENDED
+                        || (mesh.phase() == Phase.RUNNING && (isAtRest() || isBlocked())));
+    return new ServiceState(
+        mesh.spec(),
+        desired.generation(),
+        desired.rollout().target(),
+        desired.rollout().state() == Rollout.State.COMPLETE,
+        desired.terminating() || mesh.phase() == Phase.ENDED,
+        found.isPresent(),
+        settled,
+        found.flatMap(this::failure));
+  }
+
+  private boolean isAtRest() {
+    return runner.desired().openDeployment().isEmpty() && !isUpdating();
+  }
+
+  private boolean isUpdating() {
+    return runner.desired().rollout().isRunning()
+        || runner.assignments().anyMatch(slot -> slot.is(Reason.UPDATE) || slot.is(Reason.RESTORE));
+  }
+
+  private boolean isBlocked() {
+    return runner.waiting().stream().anyMatch(one -> one.obstacle() != Obstacle.TEMPORARY);
+  }
+
+  /** It is over once the replicas that it has replaced, removed or taken back have exited. */
+  private boolean isOver(Deployment deployment) {
+    List<Deployment> all = runner.desired().deployments();
+    if (deployment.isOpen() || (deployment.isFirst() && mesh.phase() == Phase.STOPPING)) {
+      return false;
+    }
+    if (deployment.isFirst() && deployment.stage() == Deployment.Stage.FAILED) {
+      return mesh.phase() == Phase.ENDED;
+    }
+    if (deployment.stage() == Deployment.Stage.SUPERSEDED
+        || !all.get(all.size() - 1).equals(deployment)) {
+      return true;
+    }
+    boolean returning = deployment.stage() == Deployment.Stage.FAILED && isOwn(deployment);
+    return !(returning && isUpdating() && !isBlocked())
+        && runner.desired().shape().ranks().containsAll(mesh.alive())
+        && runner.assignments().leftovers().stream()
+            .map(Placed::instance)
+            .allMatch(old -> mesh.lost.contains(old.member()));
+  }
+
+  private boolean isOwn(Deployment deployment) {
+    return deployment.update() != 0
+        && runner.desired().rollout().terms().id() == deployment.update();
+  }
+
+  private Optional<String> failure(Deployment deployment) {
+    return switch (deployment.stage()) {
+      case UPDATING, SCALING, COMPLETE -> Optional.empty();
+      case SUPERSEDED -> Optional.of("the deployment has not completed: " + deployment.failure());
+      case FAILED -> Optional.of(explain(deployment));
+    };
+  }
+
+  private String explain(Deployment failed) {
+    Rollout rollout = runner.desired().rollout();
+    if (failed.update() == 0) {
+      return failed.failure();
+    }
+    return isOwn(failed) && rollout.state() != Rollout.State.COMPLETE
+        ? "the update has halted, " + new MeshStatus(mesh).progress() + ": " + rollout.failure()
+        : "the update was rolled back: " + failed.failure();
+  }
+}

@@ -1,0 +1,114 @@
+package dev.vertxmesh.reconciler;
+
+import dev.vertxmesh.reconciler.Change.Reason;
+import dev.vertxmesh.reconciler.Observed.Followers;
+import java.util.Optional;
+
+/**
+ * A change of a service's version and replicas together. The version comes first, and a failure of
+ * either step leaves both as they were.
+ *
+ * @param id chosen by its sender
+ * @param update the id of its rolling update; 0 if it keeps the version
+ * @param shape the shape that it asks for
+ * @param before the shape that it found; absent if it creates the service
+ * @param previous the version that {@link Rollout#previous} named before it
+ * @param failure why it has failed; empty otherwise
+ */
+public record Deployment(
+    String id,
+    Stage stage,
+    long update,
+    Shape shape,
+    Optional<Shape> before,
+    int previous,
+    String failure) {
+
+  public enum Stage {
+    UPDATING,
+    /** The procs, and the actors on them, reach the shape. */
+    SCALING,
+    COMPLETE,
+    /** The service returns to what it was, if it existed. */
+    FAILED,
+    /** Another request has taken its place; what it had changed stays. */
+    SUPERSEDED
+  }
+
+  /** The deployment that creates a service. */
+  public static Deployment first(String id, Shape shape) {
+    return new Deployment(id, Stage.SCALING, 0, shape, Optional.empty(), 0, "");
+  }
+
+  public boolean isOpen() {
+    return stage == Stage.UPDATING || stage == Stage.SCALING;
+  }
+
+  public boolean isFirst() {
+    return before.isEmpty();
+  }
+
+  Deployment at(Stage next, String cause) {
+    return new Deployment(id, next, update, shape, before, previous, cause);
+  }
+
+  /** Takes the open deployment to its next stage, if that is due. */
+  static void advance(Draft draft) {
+    Optional<Deployment> open = draft.desired.openDeployment();
+    if (open.isEmpty()) {
+      return;
+    }
+    Deployment next = open.get().next(draft);
+    if (!next.equals(open.get())) {
+      draft.desired = draft.desired.with(next);
+      draft.wakeAt(draft.now);
+    }
+  }
+
+  private Deployment next(Draft draft) {
+    if (draft.desired.terminating()) {
+      return at(Stage.SUPERSEDED, "the service was stopped");
+    }
+    return stage == Stage.UPDATING ? afterUpdate(draft) : afterScaling(draft);
+  }
+
+  private Deployment afterUpdate(Draft draft) {
+    Rollout rollout = draft.rollout();
+    if (rollout.terms().id() != update) {
+      return at(Stage.SUPERSEDED, "another update has begun: " + rollout.terms().reason());
+    }
+    if (!rollout.failure().isEmpty()) {
+      return at(Stage.FAILED, rollout.failure());
+    }
+    if (rollout.isRunning()) {
+      return this;
+    }
+    draft.desired = draft.desired.scale(shape);
+    return at(Stage.SCALING, "");
+  }
+
+  private Deployment afterScaling(Draft draft) {
+    Followers actors = draft.observed.followers();
+    boolean current = actors.generation() == draft.desired.generation();
+    Optional<String> cause =
+        draft.failures.stream()
+            .filter(failed -> failed.reason() == Reason.SCALE)
+            .map(Plan.Failure::cause)
+            .findFirst()
+            .or(() -> actors.failure().filter(any -> current));
+    if (cause.isPresent()) {
+      undo(draft, cause.get());
+      return at(Stage.FAILED, cause.get());
+    }
+    boolean reached = current && actors.replicas() == shape.size() && draft.announced.equals(shape);
+    return reached ? at(Stage.COMPLETE, "") : this;
+  }
+
+  private void undo(Draft draft, String cause) {
+    before.ifPresent(old -> draft.desired = draft.desired.scale(old));
+    Rollout rollout = draft.rollout();
+    if (update != 0 && rollout.terms().id() == update) {
+      draft.desired = draft.desired.with(rollout.undo(previous, cause, draft.lastIncarnation()));
+    }
+  }
+}

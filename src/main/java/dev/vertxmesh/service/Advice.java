@@ -1,0 +1,101 @@
+package dev.vertxmesh.service;
+
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.MeshEvent;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Derives the warnings of a deployment, and the remedy for its failure, from what was reported. */
+public final class Advice {
+
+  private static final int MOST_ADDRESSES = 5;
+  private static final Pattern INTERRUPTED =
+      Pattern.compile("\\d+ requests? (was|were) interrupted");
+
+  /** How the JDK, embedded databases and search indexes report a lock or a port that is taken. */
+  private static final Pattern EXCLUSIVE =
+      Pattern.compile(
+          "(?i)BindException|already in use|FileLock|LockObtainFailed|\\b(lock|locked|lockfile)\\b");
+
+  private Advice() {}
+
+  /** Whether {@code end} is a failure, or a stop that has interrupted requests. */
+  public static boolean isIncident(MeshEvent end) {
+    return end.isFailure() || INTERRUPTED.matcher(end.cause().message()).find();
+  }
+
+  static List<MeshEvent> since(List<MeshEvent> before, List<MeshEvent> after) {
+    return after.stream().filter(event -> !before.contains(event)).toList();
+  }
+
+  /** One warning for each old replica whose stop has interrupted requests. */
+  static List<String> interruptions(List<MeshEvent> incidents) {
+    return incidents.stream()
+        .flatMap(
+            end ->
+                INTERRUPTED
+                    .matcher(end.cause().message())
+                    .results()
+                    .map(MatchResult::group)
+                    .map(
+                        what ->
+                            "%s when replica %s stopped: raise --stop-timeout to give them more time"
+                                .formatted(what, end.ranks())))
+        .distinct()
+        .toList();
+  }
+
+  /**
+   * Adds the remedy to a failure that looks like a conflict with the old replica.
+   *
+   * @param overlapped whether the new replica was started beside the old one
+   */
+  static String explain(String failure, List<MeshEvent> incidents, boolean overlapped) {
+    Stream<String> evidence =
+        Stream.concat(
+            Stream.of(failure),
+            incidents.stream().filter(MeshEvent::isFailure).flatMap(end -> texts(end.cause())));
+    return overlapped && evidence.anyMatch(EXCLUSIVE.asPredicate())
+        ? failure
+            + "; if the old replica holds a lock or a port that the new one needs, deploy with --update-order stop-first"
+        : failure;
+  }
+
+  private static Stream<String> texts(Cause cause) {
+    Stream<String> thrown =
+        cause.thrown().stream()
+            .flatMap(outer -> Stream.concat(Stream.of(outer), outer.causes().stream()))
+            .map(one -> one.type() + ": " + one.message());
+    return Stream.of(Stream.of(cause.message()), thrown, cause.output().stream())
+        .flatMap(lines -> lines);
+  }
+
+  /** One warning for each other service that consumes addresses of {@code service}. */
+  static List<String> sharedAddresses(String service, Map<String, List<String>> byService) {
+    List<String> own = byService.getOrDefault(service, List.of());
+    return new TreeMap<>(byService)
+        .entrySet().stream()
+            .filter(other -> !other.getKey().equals(service))
+            .flatMap(other -> shared(other.getKey(), other.getValue(), own))
+            .toList();
+  }
+
+  private static Stream<String> shared(String other, List<String> addresses, List<String> own) {
+    TreeSet<String> both = new TreeSet<>(addresses);
+    both.retainAll(own);
+    if (both.isEmpty()) {
+      return Stream.empty();
+    }
+    String more =
+        both.size() > MOST_ADDRESSES ? " and " + (both.size() - MOST_ADDRESSES) + " more" : "";
+    return Stream.of(
+        "service %s also consumes %s%s on the event bus, so each answers messages of the other: deploy with --standalone to isolate them"
+            .formatted(
+                other, String.join(", ", both.stream().limit(MOST_ADDRESSES).toList()), more));
+  }
+}

@@ -1,0 +1,420 @@
+package dev.vertxmesh.service;
+
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ActionConsumer.Ack;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
+import dev.vertxmesh.protocol.ProcMessages.ProcState;
+import dev.vertxmesh.protocol.ServiceControl;
+import dev.vertxmesh.protocol.ServiceControl.ApplyService;
+import dev.vertxmesh.protocol.ServiceControl.ServiceState;
+import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.protocol.ServiceMessages;
+import dev.vertxmesh.protocol.ServiceMessages.DeployService;
+import dev.vertxmesh.protocol.ServiceMessages.Deployed;
+import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.service.VersionResolver.Resolved;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Creates and updates services. It reads a service, resolves the request against it, and has the
+ * controller of its procs store the result if nothing has changed meanwhile; otherwise it begins
+ * again. From then on it only waits, so the deployment completes without it.
+ */
+public final class Deployer {
+
+  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final Duration PROC_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration SETTLE_LIMIT = Duration.ofSeconds(30);
+
+  /** How long to wait for earlier deployments, and for this one beside its replicas' timeouts. */
+  private static final Duration LIMIT = Duration.ofMinutes(45);
+
+  /** How long no controller may answer, as during a failover. */
+  private static final Duration SILENCE = Duration.ofMinutes(2);
+
+  private final ServiceCluster cluster;
+  private final Services services;
+  private final Host host;
+
+  /** The host that deploys. */
+  public interface Host {
+
+    /** The id of its node, which runs the controllers of the services that it creates. */
+    String node();
+
+    /** The stored specification of a mesh that has not stopped. */
+    Future<Optional<SpawnMesh>> stored(String mesh);
+
+    /** Fetches the jars, and runs {@link VersionResolver}. */
+    Future<Resolved> resolve(
+        DeployService request,
+        String jar,
+        Optional<String> previous,
+        Optional<ServiceDefinition> current);
+  }
+
+  public Deployer(ServiceCluster cluster, Host host) {
+    this.cluster = cluster;
+    this.services = new Services(cluster);
+    this.host = host;
+  }
+
+  /** Completes once all replicas run the requested version; fails with the cause otherwise. */
+  public Future<Deployed> deploy(DeployService request) {
+    return repeat(
+        LIMIT,
+        () -> attempt(request),
+        () ->
+            ErrorCode.CONFLICT.because(
+                "service %s is still changing, so nothing was deployed: see `mesh describe %1$s`"
+                    .formatted(request.service())));
+  }
+
+  /** Completes with nothing if the service has to be read again. */
+  private Future<Optional<Deployed>> attempt(DeployService request) {
+    String name = request.service();
+    return host.stored(ServiceMessages.procMesh(name))
+        .compose(
+            stored ->
+                cluster
+                    .meshes()
+                    .list()
+                    .compose(
+                        meshes ->
+                            cluster
+                                .hosts()
+                                .list()
+                                .compose(hosts -> attempt(request, stored, meshes, hosts))));
+  }
+
+  private Future<Optional<Deployed>> attempt(
+      DeployService request,
+      Optional<SpawnMesh> stored,
+      List<MeshRecord> meshes,
+      List<HostRecord> hosts) {
+    String name = request.service();
+    Optional<MeshRecord> named = live(name, meshes);
+    Optional<MeshRecord> procs = live(ServiceMessages.procMesh(name), meshes);
+    Optional<Service> service = Service.of(name, meshes, hosts).filter(any -> procs.isPresent());
+    named.filter(mesh -> !mesh.isService()).ifPresent(Deployer::refuse);
+    if (procs.isEmpty()) {
+      if (stored.isPresent()) {
+        return again();
+      }
+      return named.isPresent() ? removeRemains(named.get()) : create(request, hosts);
+    }
+    if (service.isEmpty()) {
+      // Only a released controller lists the procs of a service without saying so.
+      if (stored.flatMap(SpawnMesh::service).isEmpty()) {
+        refuse(procs.get());
+      }
+      return removeRemains(procs.get());
+    }
+    if (!procs.get().isRunning()) {
+      return again();
+    }
+    if (service.get().follows()) {
+      return update(request, service.get(), hosts);
+    }
+    return stored.isEmpty() ? again() : handOver(request, service.get(), stored, hosts);
+  }
+
+  private static Optional<MeshRecord> live(String name, List<MeshRecord> meshes) {
+    return meshes.stream().filter(one -> one.name().equals(name) && !one.hasEnded()).findFirst();
+  }
+
+  private static void refuse(MeshRecord other) {
+    throw ErrorCode.CONFLICT.because(
+        "mesh '%s' already exists and is not a deployed service: stop it, or choose another name"
+            .formatted(other.name()));
+  }
+
+  private static <T> Future<Optional<T>> again() {
+    return Future.succeededFuture(Optional.empty());
+  }
+
+  /** One mesh without the other serves nothing: a command of an earlier release has left it. */
+  private Future<Optional<Deployed>> removeRemains(MeshRecord mesh) {
+    StopMesh stop =
+        new StopMesh(
+            mesh.name(), Ranks.none(), "the service is deployed again", SETTLE_LIMIT, false);
+    return services
+        .ask(mesh.name(), Action.STOP, stop, MeshState.class, SETTLE_LIMIT)
+        .map(Optional.empty());
+  }
+
+  private Future<Target> resolve(
+      DeployService request, Optional<SpawnMesh> current, List<HostRecord> hosts) {
+    Optional<String> previous = current.flatMap(Target::jarOf);
+    String jar =
+        request
+            .jar()
+            .or(() -> previous)
+            .orElseThrow(
+                () ->
+                    ErrorCode.NOT_FOUND.because(
+                        "no service is called '%s': its first deployment needs a jar"
+                            .formatted(request.service())));
+    return host.resolve(request, jar, previous, current.flatMap(SpawnMesh::service))
+        .map(resolved -> Target.of(request, current, jar, resolved).requireSupportedBy(hosts));
+  }
+
+  /** A released controller knows no deployments, and its host knows how to do without. */
+  private Future<Optional<Deployed>> handOver(
+      DeployService request, Service service, Optional<SpawnMesh> stored, List<HostRecord> hosts) {
+    return resolve(request, stored, hosts)
+        .compose(
+            target -> services.deployOn(service.releasedHost().get(), Target.released(request)))
+        .map(Optional::of);
+  }
+
+  // The first deployment
+
+  private Future<Optional<Deployed>> create(DeployService request, List<HostRecord> hosts) {
+    return resolve(request, Optional.empty(), hosts)
+        .compose(
+            target ->
+                cluster
+                    .transport()
+                    .ask(
+                        Addresses.spawn(host.node()),
+                        Action.SPAWN_MESH,
+                        target.spec(),
+                        MeshState.class,
+                        target.limit(LIMIT))
+                    .compose(
+                        procs -> awaitCreated(target, procs),
+                        failure -> isTaken(failure) ? again() : Future.failedFuture(failure)));
+  }
+
+  /** Another host has created the service first. */
+  private static boolean isTaken(Throwable failure) {
+    return ErrorCode.of(failure).equals(Optional.of(ErrorCode.CONFLICT))
+        && failure.getMessage().contains("' is taken");
+  }
+
+  /** A failure names a proc, so that the caller can read its log. */
+  private Future<Optional<Deployed>> awaitCreated(Target target, MeshState procs) {
+    String log = "; see `mesh logs " + procs.agents().get(0).agent() + "`";
+    return awaitOutcome(target, ServiceControl.FIRST_DEPLOYMENT)
+        .compose(
+            state ->
+                state.failure().isPresent()
+                    ? Future.failedFuture(ErrorCode.FAILED.because(state.failure().get() + log))
+                    : report(target, "created", List.of()));
+  }
+
+  // Later deployments
+
+  private Future<Optional<Deployed>> update(
+      DeployService request, Service service, List<HostRecord> hosts) {
+    return services
+        .query(service.procs().name(), Optional.empty(), PATIENCE)
+        .compose(
+            state ->
+                !state.settled() || state.stopped()
+                    ? again()
+                    : resolve(request, Optional.of(state.spec()), hosts)
+                        .compose(target -> update(service, state, target)),
+            failure -> hasGone(failure) ? again() : Future.failedFuture(failure));
+  }
+
+  /** The mesh has stopped, or a host of an earlier release has taken it over. */
+  private static boolean hasGone(Throwable failure) {
+    return EventBusClient.isOlder(failure)
+        || ErrorCode.of(failure).equals(Optional.of(ErrorCode.NOT_FOUND));
+  }
+
+  private Future<Optional<Deployed>> update(Service service, ServiceState seen, Target target) {
+    String id = host.node() + "-" + cluster.scheduler().jitter();
+    ApplyService edit = target.edit(id, seen);
+    return services
+        .incidents(service)
+        .compose(
+            before ->
+                store(edit)
+                    .compose(
+                        stored -> stored ? awaitOutcome(target, id).map(Optional::of) : again())
+                    .compose(
+                        state ->
+                            state.filter(ServiceState::known).isEmpty()
+                                ? again()
+                                : services
+                                    .incidents(service)
+                                    .map(after -> Advice.since(before, after))
+                                    .compose(news -> conclude(seen, target, state.get(), news)))
+                    .recover(
+                        failure ->
+                            EventBusClient.isOlder(failure)
+                                ? again()
+                                : Future.failedFuture(failure)));
+  }
+
+  /** A request whose controller was lost is repeated, and the successor knows if it was stored. */
+  private Future<Boolean> store(ApplyService edit) {
+    Supplier<Future<Boolean>> send =
+        () ->
+            services
+                .ask(edit.mesh(), Action.APPLY_SERVICE, edit, Ack.class, SILENCE)
+                .map(Ack::accepted);
+    return send.get()
+        .recover(
+            failure -> Services.isUnanswered(failure) ? send.get() : Future.failedFuture(failure));
+  }
+
+  private Future<Optional<Deployed>> conclude(
+      ServiceState before, Target target, ServiceState after, List<MeshEvent> incidents) {
+    if (after.failure().isEmpty()) {
+      return report(target, target.outcome(before), Advice.interruptions(incidents));
+    }
+    boolean overlapped =
+        target.updates(before) && before.spec().startsFirst() && target.spec().startsFirst();
+    return Future.failedFuture(
+        ErrorCode.FAILED.because(Advice.explain(after.failure().get(), incidents, overlapped)));
+  }
+
+  // Waiting
+
+  private Future<ServiceState> awaitOutcome(Target target, String id) {
+    String mesh = target.spec().mesh();
+    Supplier<RuntimeException> continues =
+        () ->
+            ErrorCode.FAILED.because(
+                "the deployment of %s has not completed in time, and continues: see `mesh describe %1$s`"
+                    .formatted(target.service()));
+    Supplier<Future<Optional<ServiceState>>> once =
+        () ->
+            services
+                .query(mesh, Optional.of(id), PATIENCE)
+                .map(Optional::of)
+                .recover(
+                    failure ->
+                        Services.isUnanswered(failure) ? again() : Future.failedFuture(failure));
+    Supplier<RuntimeException> silent =
+        () ->
+            ErrorCode.UNAVAILABLE.because(
+                "the deployment of %s is stored, but its controller does not answer: see `mesh describe %1$s` later"
+                    .formatted(target.service()));
+    return repeat(
+        target.limit(LIMIT),
+        () ->
+            repeat(SILENCE, once, silent)
+                .map(state -> Optional.of(state).filter(ServiceState::settled)),
+        continues);
+  }
+
+  /** Runs {@code attempt} until it has a result or fails, and begins none after {@code limit}. */
+  private <T> Future<T> repeat(
+      Duration limit, Supplier<Future<Optional<T>>> attempt, Supplier<RuntimeException> late) {
+    Promise<T> result = Promise.promise();
+    repeat(cluster.scheduler().now().plus(limit), attempt, late, result);
+    return result.future();
+  }
+
+  private <T> void repeat(
+      Duration until,
+      Supplier<Future<Optional<T>>> attempt,
+      Supplier<RuntimeException> late,
+      Promise<T> result) {
+    Future.succeededFuture()
+        .compose(begin -> attempt.get())
+        .onComplete(
+            found -> {
+              if (found.isPresent()) {
+                result.complete(found.get());
+              } else if (cluster.scheduler().now().compareTo(until) >= 0) {
+                result.fail(late.get());
+              } else {
+                cluster.scheduler().after(PAUSE, () -> repeat(until, attempt, late, result));
+              }
+            },
+            result::fail);
+  }
+
+  // The answer
+
+  /** A later deployment may have begun, so the replicas are compared with what is desired now. */
+  private Future<Optional<Deployed>> report(Target target, String outcome, List<String> warnings) {
+    String name = target.service();
+    return services
+        .await(name, state -> missing(state, target) == 0, target.startLimit(SETTLE_LIMIT))
+        .compose(
+            state -> {
+              if (missing(state, target) > 0) {
+                throw ErrorCode.FAILED.because(
+                    "service %s runs %s of %s replicas: `mesh describe %1$s` shows why"
+                        .formatted(name, state.running().size(), target.replicas()));
+              }
+              return target.spec().isStandalone()
+                  ? Future.succeededFuture(List.<String>of())
+                  : addresses().map(all -> Advice.sharedAddresses(name, all)).otherwise(List.of());
+            })
+        .map(
+            shared ->
+                Optional.of(
+                    new Deployed(
+                        name,
+                        outcome,
+                        target.jar(),
+                        target.replicas(),
+                        Stream.of(target.warnings(), warnings, shared)
+                            .flatMap(List::stream)
+                            .toList())));
+  }
+
+  private static int missing(MeshState state, Target target) {
+    int listed =
+        state.desired().filter(one -> one.ranks() == 0).isPresent() ? 0 : state.extent().ranks();
+    return Ranks.range(0, Math.min(listed, target.replicas())).minus(state.running()).size();
+  }
+
+  /** The addresses of each clustered service, as the first of its procs reports them. */
+  private Future<Map<String, List<String>>> addresses() {
+    Map<String, List<String>> byService = new HashMap<>();
+    return cluster
+        .meshes()
+        .list()
+        .map(all -> all.stream().filter(mesh -> mesh.isService() && mesh.isRunning()).toList())
+        .compose(
+            all ->
+                all.size() < 2
+                    ? Future.succeededFuture()
+                    : Future.all(all.stream().map(mesh -> addAddresses(mesh, byService)).toList()))
+        .map(byService);
+  }
+
+  private Future<?> addAddresses(MeshRecord actors, Map<String, List<String>> byService) {
+    return cluster
+        .transport()
+        .ask(
+            Addresses.proc(actors.members().get(0)),
+            Action.DESCRIBE_PROC,
+            new DescribeProc(false),
+            ProcState.class,
+            PROC_TIMEOUT)
+        .onSuccess(
+            proc ->
+                proc.traffic().stream()
+                    .filter(traffic -> traffic.mesh().equals(actors.name()))
+                    .forEach(traffic -> byService.put(actors.name(), traffic.addresses())))
+        .otherwiseEmpty();
+  }
+}

@@ -1,0 +1,104 @@
+package dev.vertxmesh.service;
+
+import dev.vertxmesh.model.UpdateOrder;
+import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.protocol.ServiceMessages;
+import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.registry.MeshRecord;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The meshes of a service, as the registry lists them.
+ *
+ * @param actors present if it is clustered, or changes its runtime
+ * @param releasedHost a host of an earlier release that controls one of them
+ */
+public record Service(
+    String name, MeshRecord procs, Optional<MeshRecord> actors, Optional<HostRecord> releasedHost) {
+
+  /** Finds the service of that name among {@code meshes}, also if it has recently stopped. */
+  public static Optional<Service> of(String name, List<MeshRecord> meshes, List<HostRecord> hosts) {
+    Optional<MeshRecord> named = named(name, meshes);
+    return named(ServiceMessages.procMesh(name), meshes)
+        .flatMap(
+            procs -> {
+              Optional<MeshRecord> actors =
+                  named.filter(one -> one.isService() && one.on().equals(procs.name()));
+              boolean hidden =
+                  actors.isEmpty()
+                      && named.filter(other -> !other.hasEnded() || procs.hasEnded()).isPresent();
+              if (hidden || (actors.isEmpty() && procs.serviceName().isEmpty())) {
+                return Optional.empty();
+              }
+              List<String> nodes =
+                  Stream.concat(Stream.of(procs), actors.stream()).map(MeshRecord::node).toList();
+              Optional<HostRecord> released =
+                  hosts.stream()
+                      .filter(host -> host.isOlder() && nodes.contains(host.node()))
+                      .findFirst();
+              return Optional.of(new Service(name, procs, actors, released));
+            });
+  }
+
+  /** The mesh that {@code name} stands for: that of a service's replicas, or the one so called. */
+  public static Optional<MeshRecord> resolve(String name, List<MeshRecord> meshes) {
+    return of(name, meshes, List.of()).map(Service::replicas).or(() -> named(name, meshes));
+  }
+
+  private static Optional<MeshRecord> named(String name, List<MeshRecord> meshes) {
+    return meshes.stream().filter(mesh -> mesh.name().equals(name)).findFirst();
+  }
+
+  /** The mesh whose ranks are the replicas: the actors if it is clustered, else the procs. */
+  public MeshRecord replicas() {
+    return actors
+        .filter(own -> !procs.isStandalone() && (!own.hasEnded() || procs.hasEnded()))
+        .orElse(procs);
+  }
+
+  /** Whether its actor mesh follows its procs by itself, as only this release's controllers do. */
+  public boolean follows() {
+    return releasedHost.isEmpty();
+  }
+
+  /** The same rolling update or rollback, addressed to the proc mesh. */
+  public RollMesh roll(RollMesh roll) {
+    if (roll.type().isPresent() || roll.config().isPresent()) {
+      throw ErrorCode.BAD_REQUEST.because(
+          "%s is a service: change its verticle or configuration with `mesh deploy --name %1$s`"
+              .formatted(name));
+    }
+    return Json.read(RollMesh.class, Json.toJson(roll).put("mesh", procs.name()));
+  }
+
+  /** The specification of a new service's procs, with the version that {@code version} names. */
+  static SpawnMesh procSpec(RollMesh version, UpdateOrder order, int replicas) {
+    return spec(JsonObject.of("mesh", version.mesh(), "kind", "procs", "replicas", replicas))
+        .with(version)
+        .with(order);
+  }
+
+  /** The specification of a service's actors. They overlap unless their procs stop first. */
+  public static SpawnMesh actorSpec(String name) {
+    return spec(
+        new JsonObject()
+            .put("mesh", name)
+            .put("kind", "actors")
+            .put("on", ServiceMessages.procMesh(name))
+            .put("type", ServiceDefinition.ACTOR_TYPE)
+            .put("on-escape", "report")
+            .put("update-order", "start-first"));
+  }
+
+  private static SpawnMesh spec(JsonObject fields) {
+    return Json.read(
+        SpawnMesh.class, fields.put("restart", "always forever").put("persistent", true));
+  }
+}

@@ -1,0 +1,154 @@
+package dev.vertxmesh.service;
+
+import dev.vertxmesh.model.UpdateOrder;
+import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.InternalNames;
+import dev.vertxmesh.protocol.ServiceControl.ApplyService;
+import dev.vertxmesh.protocol.ServiceControl.ServiceState;
+import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.protocol.ServiceMessages;
+import dev.vertxmesh.protocol.ServiceMessages.DeployService;
+import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.service.VersionResolver.Resolved;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What a deployment asks for, once it is resolved against the service as it is.
+ *
+ * @param version the change of the version, which may change nothing
+ * @param spec the specification of the procs with that version and the replicas
+ * @param uploaded whether the request has named a jar
+ */
+record Target(
+    String service, RollMesh version, SpawnMesh spec, boolean uploaded, List<String> warnings) {
+
+  static Target of(
+      DeployService request, Optional<SpawnMesh> current, String jar, Resolved resolved) {
+    int replicas = request.replicas().or(() -> current.flatMap(SpawnMesh::replicas)).orElse(1);
+    UpdateOrder order =
+        request
+            .updateOrder()
+            .or(() -> current.flatMap(SpawnMesh::updateOrder))
+            .orElse(UpdateOrder.START_FIRST);
+    RollMesh version =
+        new RollMesh(
+            ServiceMessages.procMesh(request.service()),
+            Optional.empty(),
+            Optional.of(jar),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            1,
+            false,
+            "deployment",
+            null,
+            Optional.of(resolved.definition()),
+            request.minHealthy(),
+            Optional.empty());
+    SpawnMesh spec =
+        current
+            .map(old -> old.with(version).with(order).withReplicas(replicas))
+            .orElseGet(() -> Service.procSpec(version, order, replicas));
+    return new Target(
+        request.service(), version, spec, request.jar().isPresent(), resolved.warnings());
+  }
+
+  static Optional<String> jarOf(SpawnMesh spec) {
+    return spec.classPath().stream().filter(InternalNames::isUploadedJar).findFirst();
+  }
+
+  /** The same request with only the fields that the third release reads. */
+  static DeployService released(DeployService request) {
+    return new DeployService(
+        request.service(),
+        request.jar(),
+        request.verticle(),
+        request.replicas(),
+        request.instances(),
+        request.config(),
+        request.env(),
+        request.unsetEnv(),
+        request.memory(),
+        request.health(),
+        request.minHealthy());
+  }
+
+  String jar() {
+    return version.jar().orElseThrow();
+  }
+
+  int replicas() {
+    return spec.replicas().orElseThrow();
+  }
+
+  private ServiceDefinition definition() {
+    return spec.service().orElseThrow();
+  }
+
+  /** Whether it needs a rolling update. Naming the jar also resumes one that has halted. */
+  boolean updates(ServiceState current) {
+    return !current.spec().withReplicas(replicas()).equals(spec)
+        || (uploaded && !current.uniform());
+  }
+
+  String outcome(ServiceState before) {
+    if (updates(before)) {
+      return "updated";
+    }
+    return before.spec().replicas().equals(spec.replicas()) ? "unchanged" : "scaled";
+  }
+
+  ApplyService edit(String id, ServiceState current) {
+    return new ApplyService(
+        spec.mesh(),
+        id,
+        current.generation(),
+        current.version(),
+        Optional.of(version).filter(any -> updates(current)),
+        spec.updateOrder().orElseThrow(),
+        replicas());
+  }
+
+  /** Refuses what a host of an earlier release would run wrongly, or drop from the record. */
+  Target requireSupportedBy(List<HostRecord> hosts) {
+    List<String> older = hosts.stream().filter(HostRecord::isOlder).map(HostRecord::name).toList();
+    ServiceDefinition definition = definition();
+    List<String> used =
+        Stream.of(
+                definition.standalone().map(any -> "the standalone runtime"),
+                definition.jvmOptions().map(any -> "--jvm-option"),
+                definition.workdir().map(any -> "--workdir"),
+                Optional.of("--update-order stop-first").filter(any -> !spec.startsFirst()),
+                definition.startTimeout().map(any -> "--start-timeout"),
+                definition.stopTimeout().map(any -> "--stop-timeout"))
+            .flatMap(Optional::stream)
+            .toList();
+    if (!older.isEmpty() && !used.isEmpty()) {
+      throw ErrorCode.CONFLICT.because(
+          "service %s needs %s, which hosts of an earlier release do not support: upgrade %s first"
+              .formatted(service, String.join(", ", used), String.join(", ", older)));
+    }
+    return this;
+  }
+
+  /** How long a replica may take to start. */
+  Duration startLimit(Duration otherwise) {
+    return definition().startTimeout().orElse(otherwise);
+  }
+
+  /** {@code base}, and the time to update and roll back each replica within its timeouts. */
+  Duration limit(Duration base) {
+    Duration each =
+        Stream.of(definition().startTimeout(), definition().stopTimeout(), spec.minHealthy())
+            .flatMap(Optional::stream)
+            .reduce(Duration.ZERO, Duration::plus);
+    return Collections.min(
+        List.of(base.plus(each.multipliedBy(2L * replicas())), DeployService.TIMEOUT.dividedBy(2)));
+  }
+}

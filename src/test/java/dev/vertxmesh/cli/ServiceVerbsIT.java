@@ -1,0 +1,468 @@
+package dev.vertxmesh.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.vertxmesh.LogStream;
+import dev.vertxmesh.Mesh;
+import dev.vertxmesh.MeshHandle;
+import dev.vertxmesh.ProcSpec;
+import dev.vertxmesh.RollOptions;
+import dev.vertxmesh.ServiceSpec;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.node.ClientNode;
+import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.ServiceMessages.ServiceRuntime;
+import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.ProcRecord;
+import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.settings.UserText;
+import io.vertx.core.Future;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.eventbus.Message;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * The verbs of a service on three real hosts, through the command (a client of the HTTP API), the
+ * library and the event bus. The test that loses hosts comes last.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class ServiceVerbsIT {
+
+  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration BRIEFLY = Duration.ofMillis(100);
+
+  /** A verticle and a program. With LOCK it locks that file; with GATE it waits for that one. */
+  private static final String SOURCE =
+      """
+      package com.acme;
+
+      import com.sun.net.httpserver.HttpServer;
+      import io.vertx.core.Future;
+      import io.vertx.core.VerticleBase;
+      import java.net.InetSocketAddress;
+      import java.nio.channels.FileChannel;
+      import java.nio.file.Files;
+      import java.nio.file.Path;
+      import java.nio.file.StandardOpenOption;
+
+      public class Shop extends VerticleBase {
+        @Override
+        public Future<?> start() {
+          vertx.eventBus().consumer("orders", order -> order.reply("taken"));
+          return vertx.executeBlocking(Program::prepare).compose(port -> vertx
+              .createHttpServer()
+              .requestHandler(request -> request.response().end("VERSION clustered"))
+              .listen(port, "127.0.0.1"));
+        }
+      }
+
+      class Program {
+        static FileChannel locked;
+
+        static int prepare() throws Exception {
+          System.out.println("opening VERSION");
+          if ("VERSION".equals("bad")) {
+            throw new IllegalStateException("no database");
+          }
+          if (System.getenv("LOCK") != null) {
+            locked = FileChannel.open(
+                Path.of(System.getenv("LOCK")), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            if (locked.tryLock() == null) {
+              throw new IllegalStateException("the database is locked");
+            }
+          }
+          while (System.getenv("GATE") != null && !Files.exists(Path.of(System.getenv("GATE")))) {
+            java.util.concurrent.locks.LockSupport.parkNanos(50_000_000);
+          }
+          return Integer.parseInt(System.getenv("PORT"));
+        }
+
+        public static void main(String[] arguments) throws Exception {
+          HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", prepare()), 0);
+          server.createContext("/", exchange -> {
+            byte[] body = "VERSION standalone".getBytes();
+            exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+          });
+          server.start();
+        }
+      }
+      """;
+
+  private final String cluster = "verbs-" + UUID.randomUUID();
+  private final Map<String, Integer> ports = new LinkedHashMap<>();
+  private final Map<String, MeshProcess> hosts = new LinkedHashMap<>();
+  private final Map<String, Path> jars = new LinkedHashMap<>();
+
+  private Path folder;
+  private Optional<ClientNode> client = Optional.empty();
+  private Mesh library;
+
+  @BeforeAll
+  void startCluster(@TempDir Path temporary) throws Exception {
+    folder = temporary;
+    for (String host : List.of("alpha", "beta", "gamma")) {
+      ports.put(host, freePort());
+    }
+    for (String version : List.of("v1", "v2", "bad")) {
+      jars.put(version, pack(version));
+    }
+    startHosts();
+  }
+
+  @AfterAll
+  void killHosts() throws Exception {
+    if (client.isPresent()) {
+      get(client.get().close());
+      client = Optional.empty();
+    }
+    List.copyOf(hosts.keySet()).forEach(this::kill);
+  }
+
+  @Order(1)
+  @ParameterizedTest
+  @EnumSource(value = ServiceRuntime.class, names = "CLUSTERED")
+  void everyVerbWorksThroughEveryInterface(ServiceRuntime runtime) throws Exception {
+    String how = UserText.of(runtime);
+    int port = freePort();
+    mesh(0, "deploy", jar("v1"), "--" + how, "--env=PORT=" + port, "--min-healthy=100ms");
+    assertThat(get(library.list()).stream().filter(MeshRecord::isRunning).map(MeshRecord::name))
+        .containsExactlyElementsOf(
+            runtime == ServiceRuntime.CLUSTERED
+                ? List.of("shop", "shop-procs")
+                : List.of("shop-procs"));
+    assertThatThrownBy(() -> get(library.spawn(1, ProcSpec.named("shop").resident())))
+        .hasMessageContaining("is taken");
+
+    assertThat(mesh(1, "deploy", jar("bad"), "--replicas=2"))
+        .contains("rolled back", "IllegalStateException: no database", "opening bad");
+    assertReplicas("shop", 1);
+    assertThat(get(library.deploy(ServiceSpec.of(jars.get("v2")))).outcome()).isEqualTo("updated");
+    assertServes(port, "v2 " + how);
+
+    assertThat(mesh(0, "describe", "shop")).contains("1 replica running", how, "" + port);
+    assertThat(mesh(0, "logs", "shop")).contains("opening v2");
+    assertThat(mesh(0, "top")).containsPattern("(?m)^shop +" + port);
+    assertThat(get(handle("shop").logs(0).tail(LogStream.OUT, 100))).contains("opening v2");
+    assertThat(get(command("shop", "get-state", JsonObject.of())).getString("status"))
+        .isEqualTo("running");
+
+    mesh(0, "roll", "shop", "--back");
+    assertServes(port, "v1 " + how);
+    get(handle("shop").roll(new RollOptions().back()));
+    assertServes(port, "v2 " + how);
+    get(command("shop", "roll", JsonObject.of("back", true)));
+    assertServes(port, "v1 " + how);
+
+    assertRestarts(() -> mesh(0, "restart", "shop"));
+    assertRestarts(() -> get(handle("shop").restart("a test")));
+
+    assertThat(mesh(0, "scale", "shop", "0")).contains("0 replicas");
+    assertReplicas("shop", 0);
+    get(handle("shop").resize(1, "a test"));
+    assertReplicas("shop", 1);
+    get(command("shop", "scale", JsonObject.of("size", 2)));
+    assertReplicas("shop", 2);
+
+    mesh(0, "stop", "shop/1");
+    assertReplicas("shop", 1);
+    get(command("shop", "restart", JsonObject.of("ranks", "1")));
+    assertReplicas("shop", 2);
+    get(handle("shop").stop(Ranks.of(1), "a test", Duration.ofSeconds(30)));
+    assertReplicas("shop", 1);
+
+    get(command("shop", "stop", JsonObject.of()));
+    assertRemoved("shop");
+  }
+
+  @Order(2)
+  @Test
+  void deploymentsThroughTwoHostsTakeTurnsAndReportTheTruth() throws Exception {
+    int port = freePort();
+    String bad = upload("bad");
+    String good = upload("v2");
+    get(library.deploy(spec("v1", "till", port).clustered()));
+
+    Future<JsonObject> failing = deploy("alpha", JsonObject.of("service", "till", "jar", bad));
+    Future<JsonObject> updating =
+        deploy("beta", JsonObject.of("service", "till", "jar", good, "replicas", 2));
+    assertThat(get(updating).getString("outcome")).isEqualTo("updated");
+    assertThatThrownBy(() -> get(failing)).hasMessageContainingAll("rolled back", "no database");
+    assertReplicas("till", 2);
+    assertServes(port, "v2 clustered");
+
+    assertThat(get(library.deploy(spec("v1", "staging", freePort()).clustered())).warnings())
+        .anyMatch(warning -> warning.contains("service till also consumes orders"));
+    get(handle("till").stop("a test"));
+    assertRemoved("till");
+    get(library.undeploy("staging", "a test"));
+    assertRemoved("staging");
+  }
+
+  @Order(3)
+  @ParameterizedTest
+  @EnumSource(value = ServiceRuntime.class, names = "CLUSTERED")
+  void aServiceWithAFileLockIsUpdatedStopFirst(ServiceRuntime runtime) throws Exception {
+    String how = UserText.of(runtime);
+    int port = freePort();
+    mesh(
+        0,
+        "deploy",
+        jar("v1"),
+        "--" + how,
+        "--env=PORT=" + port,
+        "--env=LOCK=" + folder.resolve("lock"),
+        "--min-healthy=100ms");
+    assertThat(mesh(1, "deploy", jar("v2"))).contains("--update-order stop-first");
+    assertThat(mesh(1, "deploy", jar("bad"), "--update-order=stop-first")).contains("rolled back");
+    assertServes(port, "v1 " + how);
+    mesh(0, "deploy", jar("v2"), "--update-order=stop-first");
+    assertServes(port, "v2 " + how);
+    assertRestarts(() -> mesh(0, "restart", "shop"));
+    mesh(0, "stop", "shop");
+    assertRemoved("shop");
+  }
+
+  @Order(5)
+  @Test
+  void aSuccessorCompletesADeploymentAndTheServiceSurvivesAReboot() throws Exception {
+    int port = freePort();
+    get(library.deploy(spec("v1", "bank", port).clustered()));
+    String node = get(record("bank-procs")).node();
+    Map<Boolean, List<HostRecord>> controls =
+        get(library.hostList()).stream()
+            .collect(Collectors.partitioningBy(host -> host.node().equals(node)));
+    Path gate = folder.resolve("gate");
+
+    Future<JsonObject> deployed =
+        deploy(
+            controls.get(false).get(0).name(),
+            JsonObject.of(
+                "service",
+                "bank",
+                "replicas",
+                2,
+                "start-timeout-ms",
+                PATIENCE.toMillis(),
+                "env",
+                JsonObject.of("GATE", gate.toString())));
+    Awaitility.await("the update has begun")
+        .atMost(PATIENCE)
+        .until(() -> get(get(library.findProcs("bank-procs")).state()).roll().isPresent());
+    kill(controls.get(true).get(0).name());
+    Files.createFile(gate);
+    assertThat(get(deployed).getString("outcome")).isEqualTo("updated");
+    assertReplicas("bank", 2);
+
+    killHosts();
+    startHosts();
+    Awaitility.await("the service is back")
+        .atMost(PATIENCE)
+        .ignoreExceptions()
+        .untilAsserted(() -> assertReplicas("bank", 2));
+    assertServes(port, "v1 clustered");
+    mesh(0, "scale", "bank", "1");
+    assertReplicas("bank", 1);
+  }
+
+  // Observations
+
+  private static void assertServes(int port, String answer) {
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .untilAsserted(() -> assertThat(HttpLoad.once(port, "/")).isEqualTo("200 " + answer));
+  }
+
+  private void assertReplicas(String service, int count) throws Exception {
+    MeshState state = get(handle(service).state());
+    assertThat(state.running().size()).as("%s", state).isEqualTo(count);
+    assertThat(get(get(library.findProcs(service + "-procs")).state()).left().size())
+        .isEqualTo(count);
+  }
+
+  private void assertRemoved(String service) throws Exception {
+    assertThat(get(library.list()))
+        .filteredOn(mesh -> mesh.name().startsWith(service))
+        .allMatch(MeshRecord::hasEnded);
+    Awaitility.await().atMost(PATIENCE).until(() -> pids(service).isEmpty());
+  }
+
+  private interface Verb {
+    void run() throws Exception;
+  }
+
+  private void assertRestarts(Verb restart) throws Exception {
+    String before = get(handle("shop").state()).agents().get(0).agent();
+    restart.run();
+    assertReplicas("shop", 1);
+    assertThat(get(handle("shop").state()).agents().get(0).agent()).isNotEqualTo(before);
+  }
+
+  private List<Long> pids(String service) throws Exception {
+    return get(library.procList()).stream()
+        .filter(proc -> proc.mesh().equals(service + "-procs"))
+        .map(ProcRecord::pid)
+        .toList();
+  }
+
+  private Future<MeshRecord> record(String name) {
+    return library
+        .list()
+        .map(all -> all.stream().filter(one -> one.name().equals(name)).findFirst().orElseThrow());
+  }
+
+  // Interfaces
+
+  private MeshHandle<?> handle(String service) throws Exception {
+    return get(library.find(service));
+  }
+
+  private ServiceSpec spec(String version, String name, int port) {
+    return ServiceSpec.of(jars.get(version)).name(name).env("PORT", "" + port).minHealthy(BRIEFLY);
+  }
+
+  private Future<JsonObject> command(String service, String action, JsonObject body) {
+    return request("mesh.controller." + service, action, body.put("mesh", service));
+  }
+
+  /** Uploads a jar over the event bus, in one part. */
+  private String upload(String version) throws Exception {
+    byte[] bytes = Files.readAllBytes(jars.get(version));
+    JsonObject part =
+        JsonObject.of("bytes", bytes, "size", bytes.length, "modified", "2026-01-02T12:00:00Z");
+    String source = "jar." + version;
+    get(
+        client
+            .orElseThrow()
+            .vertx()
+            .eventBus()
+            .consumer(source, read -> read.reply(part))
+            .completion());
+    return get(request(
+            "mesh.host.alpha",
+            "upload-jar",
+            JsonObject.of("file", version + ".jar", "source", source)))
+        .getString("jar");
+  }
+
+  private Future<JsonObject> deploy(String host, JsonObject body) {
+    return request("mesh.host." + host, "deploy", body);
+  }
+
+  private Future<JsonObject> request(String address, String action, JsonObject body) {
+    DeliveryOptions options =
+        new DeliveryOptions().addHeader("action", action).setSendTimeout(PATIENCE.toMillis());
+    return client
+        .orElseThrow()
+        .vertx()
+        .eventBus()
+        .<JsonObject>request(address, body, options)
+        .map(Message::body);
+  }
+
+  /** Returns the output of a command that exits with {@code code}; on failure, its errors. */
+  private String mesh(int code, String... arguments) {
+    try (MeshProcess command = start(arguments)) {
+      assertThat(command.exitCode())
+          .as(() -> command.answers() + command.remarks() + logs())
+          .isEqualTo(code);
+      return code == 0 ? command.answers() : command.remarks();
+    }
+  }
+
+  private static <T> T get(Future<T> future) throws Exception {
+    return future.await(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+  }
+
+  // Hosts and jars
+
+  private void startHosts() throws Exception {
+    String members =
+        ports.values().stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+    ports.forEach(
+        (name, port) ->
+            hosts.put(
+                name,
+                start(
+                    "up",
+                    "--host=" + name,
+                    "--members=" + members,
+                    "--set=mesh.cluster.port=" + port,
+                    "--set=mesh.admin.enabled=false",
+                    "--set=mesh.host.directory=" + folder.resolve(name),
+                    "--set=mesh.host.state-directory=" + folder.resolve(name + "-state"))));
+    hosts.values().forEach(host -> host.awaitAnswer("Ctrl-C"));
+    Map<String, String> settings =
+        Map.of("mesh.cluster.name", cluster, "mesh.cluster.members", members);
+    client = Optional.of(get(ClientNode.join(Settings.fromProcess(Optional.empty(), settings))));
+    library = Mesh.create(client.get().vertx());
+    Awaitility.await().atMost(PATIENCE).until(() -> get(library.hostList()).size() == ports.size());
+  }
+
+  private void kill(String name) {
+    MeshProcess host = hosts.remove(name);
+    List<ProcessHandle> procs = host.handle().descendants().toList();
+    host.close();
+    procs.forEach(ProcessHandle::destroyForcibly);
+    host.exitCode();
+    Awaitility.await().until(() -> procs.stream().noneMatch(ProcessHandle::isAlive));
+  }
+
+  private String logs() {
+    return hosts.values().stream().map(MeshProcess::remarks).collect(Collectors.joining("\n"));
+  }
+
+  private MeshProcess start(String... arguments) {
+    List<String> all = new ArrayList<>(List.of(arguments));
+    all.add("--cluster=" + cluster);
+    return MeshProcess.start(folder, all.toArray(String[]::new));
+  }
+
+  private String jar(String version) {
+    return jars.get(version).toString();
+  }
+
+  private Path pack(String version) throws IOException {
+    Path classes = folder.resolve(version);
+    UserJar.compile(folder.resolve("Shop.java"), SOURCE.replace("VERSION", version), classes);
+    Files.writeString(
+        Files.createDirectory(classes.resolve("META-INF")).resolve("MANIFEST.MF"),
+        "Manifest-Version: 1.0\nMain-Verticle: com.acme.Shop\nMain-Class: com.acme.Program\n");
+    return UserJar.pack(classes, folder.resolve("shop-1-" + version + ".jar"));
+  }
+
+  private static int freePort() throws IOException {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return socket.getLocalPort();
+    }
+  }
+}
