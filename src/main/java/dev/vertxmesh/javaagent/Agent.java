@@ -37,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -58,7 +59,8 @@ public final class Agent {
   private static final int LAST_SHUTDOWN_SLOT = 9;
 
   private final AgentOptions options;
-  private final ExceptionReporter exceptions = new ExceptionReporter(this::reportThrown);
+  private final ExceptionReporter exceptions =
+      new ExceptionReporter(cause -> report(cause, Thrown::new));
   private final Replica replica;
   private final Readiness readiness;
   private final LoopWatch loops;
@@ -185,35 +187,35 @@ public final class Agent {
 
   private void reportStartFailure(Throwable failure) {
     if (startReported.compareAndSet(false, true)) {
-      Cause cause = fitting(Cause.thrown(DetectedBy.START, failure));
+      Cause cause = Cause.thrown(DetectedBy.START, failure);
       ExceptionInfo thrown = cause.thrown().orElseThrow();
       Pattern conflict = Pattern.compile("(?i)already in use|FileLock|\\block(ed|s)?\\b");
-      send(
-          new StartFailed(
-              cause,
-              Stream.concat(Stream.of(thrown), thrown.causes().stream())
-                  .anyMatch(one -> conflict.matcher(one.toString()).find())));
+      boolean isConflict =
+          Stream.concat(Stream.of(thrown), thrown.causes().stream())
+              .anyMatch(one -> conflict.matcher(one.toString()).find());
+      report(cause, fitting -> new StartFailed(fitting, isConflict));
     }
-  }
-
-  private void reportThrown(Cause cause) {
-    send(new Thrown(fitting(cause)));
   }
 
   /** Leaves out the causes of an exception that would not fit one line otherwise. */
-  private static Cause fitting(Cause cause) {
-    if (cause.toString().length() < ControlMessage.MAXIMUM_LINE_BYTES / 4) {
-      return cause;
+  private void report(Cause cause, Function<Cause, Note> note) {
+    try {
+      send(note.apply(cause));
+    } catch (IllegalArgumentException tooLong) {
+      Optional<ExceptionInfo> alone =
+          cause
+              .thrown()
+              .map(all -> new ExceptionInfo(all.type(), all.message(), all.stack(), List.of()));
+      send(
+          note.apply(
+              new Cause(
+                  cause.learned(),
+                  cause.message(),
+                  alone,
+                  Optional.empty(),
+                  List.of(),
+                  Optional.empty())));
     }
-    return new Cause(
-        cause.learned(),
-        cause.message(),
-        cause
-            .thrown()
-            .map(all -> new ExceptionInfo(all.type(), all.message(), all.stack(), List.of())),
-        Optional.empty(),
-        List.of(),
-        Optional.empty());
   }
 
   /** Runs on the control socket's own thread, where an exception would count as the host's end. */
