@@ -48,7 +48,7 @@ final class MeshProcess implements AutoCloseable {
     return all;
   }
 
-  private static MeshProcess run(Path folder, List<String> command) {
+  static MeshProcess run(Path folder, List<String> command) {
     try {
       Path answers = Files.createTempFile(folder, "answers", ".txt");
       Path remarks = Files.createTempFile(folder, "remarks", ".txt");

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  *
  * <p>Needs the right to make namespaces, and the command {@code ip}.
  */
-final class Lan implements AutoCloseable {
+public final class Lan implements AutoCloseable {
 
   private static final String READY = "ready";
   private static final String MAINLAND = "bridge";
@@ -58,7 +58,7 @@ final class Lan implements AutoCloseable {
   }
 
   /** One machine of the network. */
-  final class Machine {
+  public final class Machine {
 
     private final Space space;
     private final int number;
@@ -68,13 +68,18 @@ final class Lan implements AutoCloseable {
       this.number = number;
     }
 
-    String address() {
+    public String address() {
       return addressOf(number);
     }
 
     /** The command that runs {@code words} on this machine. */
-    List<String> command(List<String> words) {
+    public List<String> command(List<String> words) {
       return space.command(words.toArray(String[]::new));
+    }
+
+    /** Sets a kernel parameter below {@code /proc/sys/net} in this machine's namespace only. */
+    public void setNetworkParameter(String path, int value) {
+      run(space.command("sh", "-c", "echo " + value + " > /proc/sys/net/" + path));
     }
 
     /** Cuts its cable. */
@@ -134,7 +139,7 @@ final class Lan implements AutoCloseable {
   }
 
   /** Whether this JVM may make network namespaces, and finds the command {@code ip}. */
-  static boolean isPermitted() {
+  public static boolean isPermitted() {
     return succeeds("unshare --net ip -V");
   }
 
@@ -154,7 +159,7 @@ final class Lan implements AutoCloseable {
   }
 
   /** A network of this JVM and so many machines. */
-  static Lan of(int machines) {
+  public static Lan of(int machines) {
     return new Lan(machines);
   }
 
@@ -164,7 +169,7 @@ final class Lan implements AutoCloseable {
   }
 
   /** A machine, from 0 on. */
-  Machine machine(int index) {
+  public Machine machine(int index) {
     return machines.get(index);
   }
 
