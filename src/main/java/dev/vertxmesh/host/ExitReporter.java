@@ -30,6 +30,8 @@ final class ExitReporter {
   /** How many lines of output are in a sentence; the report carries more. */
   private static final int MOST_LINES = 5;
 
+  private static final int TERM = 15;
+
   private final Vertx vertx;
   private final Procs procs;
   private final int tailLines;
@@ -119,18 +121,24 @@ final class ExitReporter {
   }
 
   private static Cause asked(LaunchedProc proc, EndedBy by, Exit exit, ExitEvidence found) {
+    // The graceful shutdown of a standalone application ends as SIGTERM does, and is not forced.
+    boolean graceful =
+        proc.replica().isPresent() && by != EndedBy.KILL && exit.signal().orElse(0) == TERM;
     String how =
-        switch (by) {
-          case TERM -> "terminated by TERM";
-          case KILL -> "terminated by KILL";
-          case ITSELF -> exit.signal().isPresent() ? exit.toString() : "exit code " + exit.code();
-        };
+        graceful
+            ? "it shut down gracefully"
+            : switch (by) {
+              case TERM -> "terminated by TERM";
+              case KILL -> "terminated by KILL";
+              case ITSELF ->
+                  exit.signal().isPresent() ? exit.toString() : "exit code " + exit.code();
+            };
     String reason = proc.stopReason().orElseThrow();
     String interrupted =
         proc.interrupted() == 0 ? "" : "; " + ServiceMessages.interrupted(proc.interrupted());
-    return Cause.of(DetectedBy.REQUEST, "it was stopped (" + reason + "): " + how + interrupted)
-        .exited(exit)
-        .found(found);
+    Cause cause =
+        Cause.of(DetectedBy.REQUEST, "it was stopped (" + reason + "): " + how + interrupted);
+    return (graceful ? cause : cause.exited(exit)).found(found);
   }
 
   private void unasked(LaunchedProc proc, ProcessExit remains, ExitEvidence found) {

@@ -8,6 +8,7 @@ import dev.vertxmesh.process.LaunchedProcess;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.StopAll;
+import dev.vertxmesh.protocol.AttachMessages;
 import dev.vertxmesh.protocol.ControlMessage;
 import dev.vertxmesh.protocol.ControlMessage.Verb;
 import dev.vertxmesh.protocol.EventBusClient;
@@ -167,7 +168,8 @@ final class ProcRunner implements ProcLauncher {
         plan.rank(),
         plan.incarnation(),
         procs.host(),
-        node,
+        // A standalone replica is no node: its record lasts as long as its host.
+        proc.replica().isPresent() ? AttachMessages.memberOf(node) : node,
         address,
         process.pid(),
         process.startedAt(),

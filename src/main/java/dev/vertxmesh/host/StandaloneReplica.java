@@ -9,7 +9,6 @@ import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.host.LaunchPlanner.ProcPlan;
 import dev.vertxmesh.metrics.ReplicaMetrics;
 import dev.vertxmesh.model.Cause;
-import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Kind;
 import dev.vertxmesh.model.MeshEvent.Subject;
@@ -255,7 +254,7 @@ final class StandaloneReplica {
     } else if (note instanceof Blocked blocked) {
       onBlocked(blocked.cause());
     } else if (note instanceof StartFailed failed) {
-      onStartFailed(failed);
+      onStartFailed(failed.cause());
     } else if (note instanceof Interrupted interrupted) {
       proc.interrupted(interrupted.requests());
     }
@@ -269,19 +268,13 @@ final class StandaloneReplica {
     }
   }
 
-  private void onStartFailed(StartFailed failed) {
-    Cause cause = failed.cause();
-    String advice =
-        failed.conflict() && plan.incarnation() > 1
-            ? ". If two replicas cannot run at once, deploy with --update-order stop-first"
-            : "";
-    proc.startFailed(cause.says(cause.message() + advice));
+  private void onStartFailed(Cause cause) {
+    proc.startFailed(cause);
     Deadlines.within(vertx, EXIT_LIMIT, "the exit", process.ended())
         .onComplete(over -> ready.tryFail(cause.message()));
   }
 
   private void warn(Kind kind, Cause cause) {
-    LOG.warn("{}: {}", proc.id(), LogText.escape(cause.message()));
     Subject subject = new Subject(Subject.Kind.PROC, "proc " + proc.id());
     MeshEvent event = new MeshEvent(kind, subject, Status.RUNNING, cause, Instant.now());
     monitor.warn(plan.mesh(), Ranks.of(plan.rank()), plan.incarnation(), event);

@@ -55,9 +55,10 @@ final class ModuleCheck {
         .findFirst()
         .map(
             use ->
-                "%s cannot run on it, because it lacks %s.%s"
+                "%s cannot run on it (%s needs %s.%s)"
                     .formatted(
                         String.join(", ", broken.keySet()),
+                        broken.firstKey(),
                         use.owner().replace('/', '.'),
                         use.name()));
   }
