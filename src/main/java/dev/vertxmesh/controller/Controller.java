@@ -14,6 +14,7 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.reconciler.Shape;
+import dev.vertxmesh.registry.ControllerStore.Fenced;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.settings.MeshSettings;
@@ -64,10 +65,11 @@ final class Controller {
   }
 
   /** Creates the successor of a controller that ran on another node. */
-  Controller(ControllerNode node, Settings settings, MeshRecord mesh, SavedMesh saved) {
+  Controller(ControllerNode node, Settings settings, MeshRecord mesh, Fenced fenced) {
+    SavedMesh saved = SavedMesh.of(fenced.record());
     this.node = node;
     this.order = new ControllerContext.Order(saved.spec(), settings, Optional.empty(), true);
-    this.predecessor = Optional.of(new Predecessor(mesh, saved));
+    this.predecessor = Optional.of(new Predecessor(mesh, saved, fenced.takeovers()));
   }
 
   /** Spawns a mesh, and completes once every rank runs. */
@@ -79,7 +81,7 @@ final class Controller {
     return node.deploy(controller).map(deployed -> controller.spawned);
   }
 
-  private record Predecessor(MeshRecord mesh, SavedMesh saved) {}
+  private record Predecessor(MeshRecord mesh, SavedMesh saved, long takeovers) {}
 
   // Spawning
 
@@ -100,7 +102,7 @@ final class Controller {
   private Future<Void> spawnMesh() {
     InternalNames.requireMesh(order.spec().mesh());
     return awaitQuorum(QUORUM_PATIENCE)
-        .compose(quorum -> node.registry().nextEpoch())
+        .compose(quorum -> nextEpoch())
         .compose(
             epoch -> {
               ControllerContext scope = ControllerContext.of(node, order, new Term(epoch, 0));
@@ -130,6 +132,16 @@ final class Controller {
         .future()
         .compose(due -> quorum.review())
         .compose(reviewed -> awaitQuorum(patience.minus(QUORUM_INTERVAL)));
+  }
+
+  /** After a restart the registry may lack a stored mesh of this name: finding it lists it. */
+  private Future<Long> nextEpoch() {
+    Future<?> found =
+        order.resident()
+            ? node.registry().controllers().find(order.spec().mesh())
+            : Future.succeededFuture();
+    Future<Long> epoch = node.registry().nextEpoch();
+    return found.compose(listed -> epoch);
   }
 
   private Future<Void> claim(ControllerContext scope, MeshStrategy strategy, Shape shape) {
@@ -197,7 +209,7 @@ final class Controller {
   // Another host goes on
 
   private Future<Void> takeOver(Predecessor before) {
-    Term term = new Term(before.mesh().epoch(), before.mesh().term().takeovers() + 1);
+    Term term = new Term(before.mesh().epoch(), before.takeovers());
     ControllerContext scope = ControllerContext.of(node, order, term);
     MeshStrategy strategy = MeshStrategy.of(scope);
     SavedMesh.State state = before.saved().state();
@@ -207,12 +219,12 @@ final class Controller {
         new MeshRegistration(scope, strategy, shape, before.mesh().startedAt());
     return claim
         .takeOver(before.mesh())
-        // The cluster may have split during the write, and the other side begins the same term.
-        .compose(written -> scope.quorum().confirm())
-        .onSuccess(
-            ours -> {
+        .compose(
+            listed -> {
               begin(scope, strategy, claim, state, Phase.RUNNING);
               mesh.succession.restore(before.saved());
+              // The state that was read may not have been confirmed.
+              return mesh.succession.write().onFailure(failure -> mesh.close());
             })
         .compose(ours -> consumer.open().recover(this::onNotFound))
         .compose(open -> goOn(before));
@@ -281,6 +293,8 @@ final class Controller {
       undeploy();
       return;
     }
+    // Its record stays: the later mesh outranks it once that is stored.
+    mesh.succession.close();
     mesh.replaced(why);
     keeper.ifPresent(RegistrationKeeper::end);
     consumer.close().onFailure(failure -> LOG.debug("{}: its address", mesh.scope.mesh(), failure));

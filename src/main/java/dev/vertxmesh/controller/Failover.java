@@ -8,6 +8,7 @@ import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
@@ -75,6 +76,7 @@ final class Failover {
     rounds.start();
     watches.add(registry.membership().watch(this::onMembership));
     watches.add(node.quorum().watch(this::sweep));
+    watches.add(registry.meshes().watch(this::onListed, removed -> {}));
     return sweep().otherwiseEmpty();
   }
 
@@ -96,19 +98,15 @@ final class Failover {
                     () ->
                         ErrorCode.NOT_FOUND.because(
                             "there is no mesh '" + query.mesh() + "' to take over")))
-        .compose(
-            mesh ->
-                registry
-                    .load(mesh)
-                    .compose(
-                        saved ->
-                            resume(
-                                mesh,
-                                saved.orElseThrow(
-                                    () ->
-                                        ErrorCode.NOT_FOUND.because(
-                                            "mesh '" + mesh.name() + "' has no stored state")))))
+        .compose(this::resume)
         .map(Ack.YES);
+  }
+
+  /** A mesh that is restored to the registry names a node that no longer exists. */
+  private void onListed(MeshRecord mesh) {
+    if (!registry.membership().isPresent(mesh.node())) {
+      sweep();
+    }
   }
 
   private void onMembership(MembershipChange change) {
@@ -183,16 +181,40 @@ final class Failover {
   private Future<Void> recover(MeshRecord mesh) {
     List<String> unsynced = node.quorum().unsyncedNodes();
     return registry
-        .load(mesh)
+        .controllers()
+        .get(mesh.name())
         .compose(
-            saved -> {
-              if (saved.isEmpty()) {
-                return registry.meshes().remove(mesh).mapEmpty();
+            known -> {
+              Optional<SpawnMesh> spec = specOf(mesh, known);
+              if (spec.isEmpty()) {
+                return removeUnlessStored(mesh);
               }
-              return isSuccessor(mesh) && !isWaitingFor(unsynced, saved.get().spec())
-                  ? resume(mesh, saved.get())
+              return isSuccessor(mesh) && !isWaitingFor(unsynced, spec.get())
+                  ? resume(mesh)
                   : Future.succeededFuture();
             });
+  }
+
+  private static Optional<SpawnMesh> specOf(MeshRecord mesh, Optional<ControllerRecord> stored) {
+    return stored.filter(record -> record.epoch() == mesh.epoch()).map(ControllerRecord::order);
+  }
+
+  /** Only a majority knows that a resident mesh was never stored, or was deleted. */
+  private Future<Void> removeUnlessStored(MeshRecord mesh) {
+    if (mesh.takeovers().isEmpty()) {
+      return registry.meshes().remove(mesh).mapEmpty();
+    }
+    if (!node.quorum().holds()) {
+      return Future.succeededFuture();
+    }
+    return registry
+        .controllers()
+        .find(mesh.name())
+        .compose(
+            stored ->
+                specOf(mesh, stored).isEmpty()
+                    ? registry.meshes().remove(mesh).mapEmpty()
+                    : Future.succeededFuture());
   }
 
   /**
@@ -238,7 +260,7 @@ final class Failover {
             .isPresent();
   }
 
-  private Future<Void> resume(MeshRecord mesh, SavedMesh saved) {
+  private Future<Void> resume(MeshRecord mesh) {
     if (!resuming.add(mesh.name())) {
       return Future.succeededFuture();
     }
@@ -247,15 +269,21 @@ final class Failover {
         .get(mesh.name())
         .<Void>compose(
             current ->
-                current.filter(mesh::equals).isPresent()
-                    ? deploy(mesh, saved)
-                    : Future.succeededFuture())
-        .onFailure(failure -> LOG.error("mesh {}: the failover failed", mesh.name(), failure))
+                current.filter(mesh::equals).isPresent() ? deploy(mesh) : Future.succeededFuture())
+        .onFailure(failure -> onFailed(mesh, failure))
         .onComplete(done -> resuming.remove(mesh.name()));
   }
 
-  private Future<Void> deploy(MeshRecord mesh, SavedMesh saved) {
-    // Both sides of a partition would begin the same term.
+  /** A refusal is expected while hosts come and go, and the next sweep tries again. */
+  private static void onFailed(MeshRecord mesh, Throwable failure) {
+    if (ErrorCode.of(failure).isPresent()) {
+      LOG.warn("cannot fail over mesh {} yet: {}", mesh.name(), failure.getMessage());
+    } else {
+      LOG.error("mesh {}: the failover failed", mesh.name(), failure);
+    }
+  }
+
+  private Future<Void> deploy(MeshRecord mesh) {
     if (!node.quorum().holds()) {
       return Future.failedFuture(
           ErrorCode.UNAVAILABLE.because("no quorum: " + node.quorum().reason()));
@@ -263,6 +291,10 @@ final class Failover {
     if (isForeign(mesh)) {
       return Future.failedFuture(ErrorCode.UNAVAILABLE.because("it belongs to another cluster"));
     }
-    return node.deploy(new Controller(node, settings, mesh, saved)).mapEmpty();
+    return registry
+        .controllers()
+        .fence(mesh)
+        .compose(fenced -> node.deploy(new Controller(node, settings, mesh, fenced)))
+        .mapEmpty();
   }
 }

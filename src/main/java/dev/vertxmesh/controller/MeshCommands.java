@@ -121,7 +121,7 @@ final class MeshCommands {
     Duration deadline = Optional.ofNullable(request.deadline()).orElseGet(strategy::stopDeadline);
     Stop stop = new Stop(request.reason(), deadline.toMillis(), kill, false);
     if (ranks.equals(runner.assignments().ranks())) {
-      return mesh.stop(stop, request.byOwner()).compose(ended -> mesh.succession.requireRemoved());
+      return mesh.succession.stop(stop, request.byOwner());
     }
     if (mesh.phase() == Phase.STARTING) {
       throw ErrorCode.CONFLICT.because(

@@ -1,5 +1,6 @@
 package dev.vertxmesh.controller;
 
+import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.registry.Quorum;
 import io.vertx.core.Future;
 import java.util.List;
@@ -38,6 +39,13 @@ final class MeshQuorum {
 
   String reason() {
     return isForeign() ? "this host has left cluster " + clusterId.orElseThrow() : quorum.reason();
+  }
+
+  /** Fails unless this node has quorum. */
+  Future<Void> require() {
+    return holds()
+        ? Future.succeededFuture()
+        : Future.failedFuture(ErrorCode.UNAVAILABLE.because("no quorum, " + reason()));
   }
 
   /** Fails unless a majority confirms this node: what a minority has written is lost in a merge. */

@@ -77,6 +77,11 @@ final class MeshRegistration {
     return written;
   }
 
+  /** What the entry contains once the queued writes are done. */
+  MeshRecord latest() {
+    return latest;
+  }
+
   /** Takes the name, also from a mesh that has ended; fails if a running mesh has it. */
   Future<Void> claim() {
     return meshes
@@ -200,7 +205,7 @@ final class MeshRegistration {
     }
     return meshes
         .get(scope.mesh())
-        .map(found -> found.filter(record -> record.epoch() == scope.epoch()).isPresent())
+        .map(found -> found.filter(record -> record.epoch() > scope.epoch()).isEmpty())
         .otherwise(true);
   }
 

@@ -1,6 +1,6 @@
 package dev.vertxmesh.controller;
 
-import dev.vertxmesh.protocol.Term;
+import dev.vertxmesh.registry.ControllerStore;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.MeshRecord;
@@ -8,7 +8,6 @@ import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.Records;
 import io.vertx.core.Future;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -29,14 +28,8 @@ interface MeshRegistry {
   /** An epoch above all earlier ones. */
   Future<Long> nextEpoch();
 
-  /** Stores what a failover needs; false if a controller with a later term has written. */
-  Future<Boolean> save(Term term, SavedMesh mesh);
-
-  /** What the last controller of {@code mesh} has stored, if the mesh can fail over. */
-  Future<Optional<SavedMesh>> load(MeshRecord mesh);
-
-  /** Deletes what the controller with {@code term} has stored. */
-  Future<Boolean> delete(Term term, SavedMesh mesh);
+  /** What a failover needs. */
+  ControllerStore controllers();
 
   /** Sends a request to the controller of {@code mesh}, and repeats it after a failover. */
   <T> Future<T> askController(String mesh, Duration patience, Supplier<Future<T>> ask);

@@ -43,8 +43,6 @@ public final class MeshSpawnService extends VerticleBase {
 
   private Optional<Registration> membership = Optional.empty();
 
-  private Optional<Registration> restores = Optional.empty();
-
   public record SpawnedMesh(MeshState state, MeshRecord record) {}
 
   /** Reads its settings from {@code config()}, flat or nested. */
@@ -130,7 +128,7 @@ public final class MeshSpawnService extends VerticleBase {
             .formatted(spec.mesh(), spec.on().get());
     return Registry.of(vertx)
         .controllers()
-        .get(spec.on().get())
+        .find(spec.on().get())
         .map(
             base ->
                 base.filter(ControllerRecord::isPersistent)
@@ -141,7 +139,6 @@ public final class MeshSpawnService extends VerticleBase {
   private Future<?> startFailover(Registry registry, Settings settings) {
     Membership cluster = registry.membership();
     Failover controllers = new Failover(new VertxNode(vertx), settings);
-    restores = Optional.of(registry.meshes().watch(this::onListed, removed -> {}));
     failover = Optional.of(controllers);
 
     ActionConsumer orders =
@@ -161,13 +158,6 @@ public final class MeshSpawnService extends VerticleBase {
     }
   }
 
-  /** A mesh that is restored to the registry names a node that no longer exists. */
-  private void onListed(MeshRecord mesh) {
-    if (!Registry.of(vertx).membership().isPresent(mesh.node())) {
-      failover.ifPresent(Failover::sweep);
-    }
-  }
-
   private void reopen(ActionConsumer orders) {
     orders
         .reopen()
@@ -176,7 +166,6 @@ public final class MeshSpawnService extends VerticleBase {
 
   @Override
   public Future<?> stop() {
-    restores.ifPresent(Registration::close);
     membership.ifPresent(Registration::close);
     failover.ifPresent(Failover::stop);
     return Future.join(consumers.stream().map(ActionConsumer::close).toList());

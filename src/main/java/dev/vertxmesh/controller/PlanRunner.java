@@ -189,6 +189,11 @@ final class PlanRunner {
     return save(new Intent(desired, versions));
   }
 
+  /** The state with which every successor stops the mesh. */
+  Saved save(Stop stop, boolean byOwner) {
+    return save(new Intent(desired.terminate(stop, byOwner), versions));
+  }
+
   private Saved save(Intent intent) {
     return new Saved(intent.versions(), intent.desired(), assignments, reserved, now());
   }
@@ -197,9 +202,6 @@ final class PlanRunner {
 
   void start() {
     started = true;
-    if (scope.term().takeovers() > 0) {
-      hold(store());
-    }
     run();
   }
 
@@ -241,10 +243,10 @@ final class PlanRunner {
             });
   }
 
-  /** Stops the mesh, whether or not that can be stored. */
+  /** Stops the mesh, whether or not that can be stored. A request has stored it before. */
   void terminate(Stop stop, boolean byOwner) {
     desired = desired.terminate(stop, byOwner);
-    mesh.succession.write();
+    mesh.succession.onTerminating();
     run();
   }
 

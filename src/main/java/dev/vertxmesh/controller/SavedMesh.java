@@ -22,7 +22,7 @@ record SavedMesh(State state, List<Subscriber> subscribers, EventLog.Saved event
   /**
    * The state of a mesh without its events.
    *
-   * @param revision rises with each change that must reach the disks of a persistent mesh
+   * @param revision rises with each write
    */
   record State(
       long revision,

@@ -6,10 +6,14 @@ import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.reconciler.Stop;
+import dev.vertxmesh.registry.ControllerRecord;
+import dev.vertxmesh.registry.ControllerStore.Durability;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -18,12 +22,19 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What a controller has from the one before it, and leaves to the next. If there can be a next one,
- * the registry keeps what that needs; changes that follow each other closely are one write.
+ * a majority of the hosts stores what that needs; changes that follow each other closely are one
+ * write.
+ *
+ * <p>A write that fails may have reached some hosts, where a successor would find it. So a refused
+ * change is overwritten, and the end of the mesh is written, until a majority has confirmed that.
  */
 final class Succession {
 
   private static final Logger LOG = LoggerFactory.getLogger(Succession.class);
   private static final Duration TOGETHER = Duration.ofMillis(100);
+  private static final Duration FIRST_RETRY = Duration.ofMillis(500);
+  private static final Duration LONGEST_RETRY = Duration.ofSeconds(8);
+  private static final String UNCHANGED = ". Nothing has changed";
   private static final long NONE = -1;
   private static final int MOST_EVENTS = 100;
 
@@ -33,32 +44,41 @@ final class Succession {
   private final ControlledMesh mesh;
   private final ControllerContext scope;
   private long timer = NONE;
+  private long retryTimer = NONE;
+  private Duration retry = FIRST_RETRY;
   private Promise<Void> known = Promise.promise();
   private boolean closed;
+  private boolean failing;
   private Future<?> lastWrite = Future.succeededFuture();
-  private Future<Void> removal = Future.succeededFuture();
 
   /** The next write, while it waits for the one before it. */
   private Optional<Future<Void>> queued = Optional.empty();
 
-  /** The revision that is durable, and the highest that a write may have left somewhere. */
-  private long stored;
+  /** The highest revision that a write may have left somewhere. */
+  private long revision;
 
-  private long used;
+  /** Whether some hosts may have a change that was refused. */
+  private boolean unsettled;
+
+  /** Whether a majority has stored that the mesh terminates, so that it cannot return. */
+  private boolean stopStored;
+
+  /** Whether the mesh has ended, and only its deletion is left to write. */
+  private boolean ended;
 
   Succession(ControlledMesh mesh, long revision) {
     this.mesh = mesh;
     this.scope = mesh.scope;
-    this.stored = revision;
-    this.used = revision;
+    this.revision = revision;
   }
 
-  private SavedMesh save(PlanRunner.Saved plan, long revision) {
+  private ControllerRecord nextRecord(PlanRunner.Saved plan) {
     return new SavedMesh(
-        new SavedMesh.State(
-            revision, plan, mesh.strategy.save(), mesh.gate.baselines(), mesh.isExhausted()),
-        List.copyOf(mesh.publisher.subscribers().all()),
-        mesh.publisher.log().save(MOST_EVENTS, scope.now()));
+            new SavedMesh.State(
+                ++revision, plan, mesh.strategy.save(), mesh.gate.baselines(), mesh.isExhausted()),
+            List.copyOf(mesh.publisher.subscribers().all()),
+            mesh.publisher.log().save(MOST_EVENTS, scope.now()))
+        .toRecord(scope.term());
   }
 
   /** Continues the events of the controller before this one. */
@@ -68,7 +88,7 @@ final class Succession {
 
   /** A mesh that is still being spawned does not fail over. */
   private boolean isStored() {
-    return scope.resident() && mesh.isUp() && !closed;
+    return scope.resident() && mesh.isUp() && !closed && !ended;
   }
 
   /** Something has changed that a successor should know; completes once it would. */
@@ -84,7 +104,7 @@ final class Succession {
               TOGETHER,
               () -> {
                 timer = NONE;
-                inTurn(() -> put(mesh.runner.save(), stored))
+                inTurn(() -> withQuorum(() -> put(mesh.runner.save(), Durability.MEMORY)))
                     .onFailure(this::warn)
                     .onComplete(done -> next.tryComplete());
               });
@@ -92,10 +112,7 @@ final class Succession {
     return known.future();
   }
 
-  /**
-   * Writes the state as it is when its turn comes. If the disks of a persistent mesh fail, the
-   * registry alone has to do, so that its ranks are still restarted.
-   */
+  /** Writes the state as it is when its turn comes. */
   Future<Void> write() {
     if (!isStored()) {
       return Future.succeededFuture();
@@ -108,29 +125,34 @@ final class Succession {
         inTurn(
                 () -> {
                   queued = Optional.empty();
-                  return put(mesh.runner.save(), ++used)
-                      .recover(
-                          failure -> {
-                            if (!mesh.runner.policy().persistent()) {
-                              return Future.failedFuture(failure);
-                            }
-                            warn(failure);
-                            return put(mesh.runner.save(), stored);
-                          });
+                  return withQuorum(() -> putAnyhow(mesh.runner::save));
                 })
             .onFailure(this::warn);
     queued = Optional.of(written).filter(any -> waits);
     return written;
   }
 
-  /** Writes a state durably, and runs {@code apply} before anything else is written. */
+  /** If the disks of a persistent mesh fail, memory has to do: ranks must still be restarted. */
+  private Future<Void> putAnyhow(Supplier<PlanRunner.Saved> state) {
+    return put(state.get(), Durability.DISK)
+        .recover(
+            failure -> {
+              if (!mesh.runner.policy().persistent() || isFinal(failure)) {
+                return Future.failedFuture(failure);
+              }
+              warn(failure);
+              return put(state.get(), Durability.MEMORY);
+            });
+  }
+
+  /**
+   * Writes a state durably, and runs {@code apply} before anything else is written. If that fails,
+   * the change is withdrawn.
+   */
   Future<Void> commit(Supplier<PlanRunner.Saved> state, Runnable apply) {
     return inTurn(
         () ->
-            (isStored()
-                    ? put(state.get(), ++used).compose(done -> scope.quorum().confirm())
-                    : Future.<Void>succeededFuture())
-                .recover(failure -> Future.failedFuture(notStored(failure)))
+            (isStored() ? propose(state.get()) : Future.<Void>succeededFuture())
                 .map(
                     written -> {
                       apply.run();
@@ -138,14 +160,69 @@ final class Succession {
                     }));
   }
 
-  private Throwable notStored(Throwable failure) {
-    return ErrorCode.of(failure).equals(Optional.of(ErrorCode.STALE_EPOCH))
-        ? failure
-        : ErrorCode.of(failure)
+  private Future<Void> propose(PlanRunner.Saved state) {
+    return scope
+        .quorum()
+        .require()
+        .recover(failure -> notStored(failure, UNCHANGED))
+        .compose(holds -> put(state, Durability.DISK).recover(this::withdraw));
+  }
+
+  /** Even without quorum the first attempt helps: it overwrites the hosts that are in reach. */
+  private Future<Void> withdraw(Throwable failure) {
+    if (isFinal(failure)) {
+      return Future.failedFuture(failure);
+    }
+    unsettled = true;
+    return putAnyhow(mesh.runner::save)
+        .transform(
+            done -> {
+              settleLater();
+              return notStored(
+                  failure,
+                  unsettled
+                      ? ". The change is being withdrawn; if the controller fails over first, it"
+                          + " can still take effect: check with `mesh describe`"
+                      : UNCHANGED);
+            });
+  }
+
+  private Future<Void> notStored(Throwable failure, String outcome) {
+    return Future.failedFuture(
+        ErrorCode.of(failure)
             .orElse(ErrorCode.UNAVAILABLE)
             .because(
-                "mesh '%s' cannot be stored: %s"
-                    .formatted(scope.mesh(), EventBusClient.describe(failure)));
+                "mesh '%s' cannot be stored: %s%s"
+                    .formatted(scope.mesh(), EventBusClient.describe(failure), outcome)));
+  }
+
+  /** Whether this controller can never write again: it was superseded, or its mesh was deleted. */
+  private static boolean isFinal(Throwable failure) {
+    return ErrorCode.of(failure)
+        .filter(code -> code == ErrorCode.STALE_EPOCH || code == ErrorCode.NOT_FOUND)
+        .isPresent();
+  }
+
+  private void settleLater() {
+    if (closed || retryTimer != NONE || !(unsettled || ended)) {
+      return;
+    }
+    retryTimer =
+        scope.after(
+            retry,
+            () -> {
+              retryTimer = NONE;
+              if (ended) {
+                inTurn(this::delete);
+              } else if (unsettled) {
+                write().onComplete(done -> settleLater());
+              }
+            });
+    retry = Collections.min(List.of(retry.multipliedBy(2), LONGEST_RETRY));
+  }
+
+  private Future<Void> withQuorum(Supplier<Future<Void>> write) {
+    return scope.quorum().require().compose(holds -> write.get());
   }
 
   private Future<Void> inTurn(Supplier<Future<Void>> write) {
@@ -163,59 +240,131 @@ final class Succession {
     return done.future();
   }
 
-  private Future<Void> put(PlanRunner.Saved plan, long revision) {
+  private Future<Void> put(PlanRunner.Saved plan, Durability durability) {
+    if (scope.quorum().isForeign()) {
+      return scope.quorum().require();
+    }
     return scope
         .registry()
-        .save(scope.term(), save(plan, revision))
-        .map(
+        .controllers()
+        .put(mesh.registration.latest(), nextRecord(plan), durability)
+        .onFailure(this::onRefused)
+        .compose(
             ours -> {
               if (!ours) {
-                mesh.onSuperseded("the registry has the state of a later controller");
+                mesh.onSuperseded("other hosts have the state of a later controller");
                 throw ErrorCode.STALE_EPOCH.because("another host takes over mesh " + scope.mesh());
               }
-              stored = revision;
-              return null;
+              return scope.quorum().require();
+            })
+        .onSuccess(
+            confirmed -> {
+              if (durability == Durability.DISK) {
+                onDurable(plan);
+              }
             });
   }
 
+  private void onDurable(PlanRunner.Saved plan) {
+    if (unsettled) {
+      LOG.info("mesh {}: the refused change is withdrawn for good", scope.mesh());
+    }
+    unsettled = false;
+    failing = false;
+    retry = FIRST_RETRY;
+    stopStored |= plan.desired().terminating();
+  }
+
+  private void onRefused(Throwable failure) {
+    if (ErrorCode.of(failure).equals(Optional.of(ErrorCode.NOT_FOUND)) && !stopStored) {
+      stopStored = true;
+      close();
+      mesh.stop("it was stopped while some hosts were unreachable", mesh.strategy.stopDeadline());
+    }
+  }
+
+  /** Logs once, until a write has succeeded again. */
   private void warn(Throwable failure) {
-    LOG.warn("mesh {}: its state was not stored: {}", scope.mesh(), failure.getMessage());
+    if (!failing) {
+      LOG.warn("mesh {}: its state was not stored: {}", scope.mesh(), failure.getMessage());
+    }
+    failing = true;
+  }
+
+  /** Stores that the mesh terminates, and then stops it. Completes once it has ended. */
+  Future<Void> stop(Stop stop, boolean byOwner) {
+    Promise<Void> stopped = Promise.promise();
+    Runnable apply = () -> mesh.stop(stop, byOwner).onComplete(stopped);
+    if (stopStored || !isStored()) {
+      apply.run();
+      return stopped.future().compose(over -> requireStopStored());
+    }
+    return commit(() -> mesh.runner.save(stop, byOwner), apply)
+        .recover(
+            failure ->
+                stopStored
+                    ? mesh.stop(stop, byOwner).onComplete(stopped)
+                    : Future.failedFuture(failure))
+        .compose(stored -> stopped.future())
+        .compose(over -> requireStopStored());
+  }
+
+  /** A mesh that has ended by itself may return until that is stored. */
+  private Future<Void> requireStopStored() {
+    return stopStored || !scope.resident() || !mesh.isUp()
+        ? Future.succeededFuture()
+        : Future.failedFuture(
+            ErrorCode.UNAVAILABLE.because(
+                "mesh '%s' has stopped here, but other hosts may keep it: check with `mesh describe`"
+                    .formatted(scope.mesh())));
+  }
+
+  /** The desired state now terminates the mesh. */
+  void onTerminating() {
+    if (!stopStored) {
+      write();
+    }
   }
 
   /** The mesh has ended: nobody is to take it over. */
   Future<?> remove() {
     if (isStored()) {
-      close();
-      removal =
-          inTurn(
-              () ->
-                  scope
-                      .registry()
-                      .delete(scope.term(), save(mesh.runner.save(), stored))
-                      .mapEmpty());
+      ended = true;
+      cancelChanged();
+      inTurn(this::delete);
     }
     return lastWrite;
   }
 
-  /** Fails if a mesh that has ended may return: from a disk, or from behind a partition. */
-  Future<Void> requireRemoved() {
-    if (!scope.resident()) {
-      return Future.succeededFuture();
-    }
-    return (mesh.runner.policy().persistent() ? removal : Future.<Void>succeededFuture())
-        .compose(done -> scope.quorum().confirm())
-        .recover(
-            failure ->
-                Future.failedFuture(
-                    ErrorCode.UNAVAILABLE.because(
-                        "mesh '%s' has stopped here, but other hosts may keep it: %s"
-                            .formatted(scope.mesh(), EventBusClient.describe(failure)))));
+  /** A tombstone outranks every term, so it may only follow a stop that a majority has stored. */
+  private Future<Void> delete() {
+    Stop stop = new Stop("it has ended", mesh.strategy.stopDeadline().toMillis(), false, false);
+    Supplier<PlanRunner.Saved> last = () -> mesh.runner.save(stop, true);
+    return (stopStored ? Future.<Void>succeededFuture() : putAnyhow(last))
+        .compose(
+            written ->
+                stopStored
+                    ? scope.registry().controllers().remove(nextRecord(last.get()))
+                    : Future.failedFuture("the disks of a majority do not have its end"))
+        .onFailure(
+            failure -> {
+              warn(failure);
+              if (!isFinal(failure)) {
+                settleLater();
+              }
+            })
+        .mapEmpty();
+  }
+
+  private void cancelChanged() {
+    scope.scheduler().cancel(timer);
+    known.tryComplete();
   }
 
   void close() {
     closed = true;
-    scope.scheduler().cancel(timer);
-    known.tryComplete();
+    cancelChanged();
+    scope.scheduler().cancel(retryTimer);
   }
 
   /** The node that can go on with the mesh when this one ends; none if the mesh ends as well. */

@@ -5,9 +5,9 @@ import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.agent.LocalHub;
 import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.protocol.EventBusClient;
-import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.quorum.NodeQuorum;
+import dev.vertxmesh.registry.ControllerStore;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.MeshRecord;
@@ -97,21 +97,8 @@ record VertxNode(Vertx vertx, Scheduler scheduler, MeshRegistry registry)
     }
 
     @Override
-    public Future<Boolean> save(Term term, SavedMesh mesh) {
-      return registry.controllers().put(mesh.toRecord(term));
-    }
-
-    @Override
-    public Future<Optional<SavedMesh>> load(MeshRecord mesh) {
-      return registry
-          .controllers()
-          .get(mesh.name())
-          .map(found -> found.filter(stored -> stored.epoch() == mesh.epoch()).map(SavedMesh::of));
-    }
-
-    @Override
-    public Future<Boolean> delete(Term term, SavedMesh mesh) {
-      return registry.controllers().remove(mesh.toRecord(term));
+    public ControllerStore controllers() {
+      return registry.controllers();
     }
 
     @Override

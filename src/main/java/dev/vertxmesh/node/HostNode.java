@@ -17,7 +17,7 @@ import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
-import dev.vertxmesh.storage.MeshStore;
+import dev.vertxmesh.storage.StoreVerticle;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -181,6 +181,7 @@ public final class HostNode {
   static Future<String> deploy(Vertx vertx, HostAgent agent, Settings settings, NodeApi api) {
     HazelcastConfigs.warnings(vertx).forEach(LOG::warn);
     api.install(vertx);
+    NodeQuorum.of(vertx).expectReplica();
     return vertx
         .deployVerticle(new RegistryCleaner(vertx, settings))
         .compose(cleaner -> vertx.deployVerticle(agent))
@@ -188,7 +189,7 @@ public final class HostNode {
             deployed ->
                 vertx
                     .deployVerticle(
-                        new MeshStore(
+                        new StoreVerticle(
                             vertx, settings, agent.name(), NodeQuorum.of(vertx), agent.jars()))
                     .compose(
                         store -> vertx.deployVerticle(new MeshSpawnService(settings, agent.name())))

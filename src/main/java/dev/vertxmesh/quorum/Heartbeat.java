@@ -14,6 +14,8 @@ import java.util.Optional;
  * @param settles whether the sender's votes for all hosts that the newest list removes have expired
  * @param unreachable if the sender is no voter, the nodes of the voters that do not answer it
  * @param unsynced the nodes that may have later records than the sender's registry
+ * @param behind whether the sender has yet to catch up for a change of the voter list
+ * @param diskFails whether the sender cannot store meshes
  */
 record Heartbeat(
     Voter from,
@@ -22,12 +24,16 @@ record Heartbeat(
     boolean quorum,
     boolean settles,
     List<String> unreachable,
-    List<String> unsynced) {
+    List<String> unsynced,
+    Boolean behind,
+    Boolean diskFails) {
 
   Heartbeat {
     Objects.requireNonNull(from, "from");
     unreachable = List.copyOf(Objects.requireNonNullElse(unreachable, List.of()));
     unsynced = List.copyOf(Objects.requireNonNullElse(unsynced, List.of()));
+    behind = Objects.requireNonNullElse(behind, false);
+    diskFails = Objects.requireNonNullElse(diskFails, false);
     digest = Objects.requireNonNullElse(digest, "");
     roster = Objects.requireNonNullElse(roster, Optional.empty());
   }

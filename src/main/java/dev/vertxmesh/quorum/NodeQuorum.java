@@ -21,6 +21,7 @@ import io.vertx.core.shareddata.Shareable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,6 +47,7 @@ public final class NodeQuorum implements Quorum, Shareable {
   private final Scheduler scheduler;
   private final Map<Runnable, Context> listeners = new ConcurrentHashMap<>();
   private volatile Optional<Vote> vote = Optional.empty();
+  private volatile boolean hasReplica;
 
   private NodeQuorum(Vertx vertx) {
     this.vertx = vertx;
@@ -59,6 +61,11 @@ public final class NodeQuorum implements Quorum, Shareable {
         .sharedData()
         .<String, NodeQuorum>getLocalMap(NodeQuorum.class.getName())
         .computeIfAbsent("", absent -> new NodeQuorum(vertx));
+  }
+
+  /** Announces, before {@link #join}, that this host will have a replica of the meshes. */
+  public void expectReplica() {
+    hasReplica = true;
   }
 
   /**
@@ -161,6 +168,36 @@ public final class NodeQuorum implements Quorum, Shareable {
   }
 
   @Override
+  public List<String> replicas() {
+    return rule().replicas();
+  }
+
+  @Override
+  public Optional<String> roster() {
+    return rule().roster();
+  }
+
+  @Override
+  public boolean isMajority(Collection<String> nodes) {
+    return rule().isMajority(nodes);
+  }
+
+  @Override
+  public boolean awaitsCatchUp() {
+    return rule().awaitsCatchUp();
+  }
+
+  @Override
+  public void onCaughtUp(String roster) {
+    rule().onCaughtUp(roster);
+  }
+
+  @Override
+  public void onDiskState(boolean failing) {
+    rule().onDiskState(failing);
+  }
+
+  @Override
   public boolean isDead(String node) {
     return rule().isDead(node);
   }
@@ -245,6 +282,7 @@ public final class NodeQuorum implements Quorum, Shareable {
     }
 
     Future<Void> start() {
+      voting.useReplica(hasReplica);
       voting.onExtended(this::onExtended);
       watches.add(voting.watch(NodeQuorum.this::notifyListeners));
       watches.add(registry.membership().watch(this::onMembership));
@@ -291,6 +329,7 @@ public final class NodeQuorum implements Quorum, Shareable {
     }
 
     private void onVerdict(Verdict verdict) {
+      voting.useReplica(hasReplica && !verdict.hasOlderHosts());
       if (verdict.hasOlderHosts()) {
         followOlderRule(verdict);
       } else {

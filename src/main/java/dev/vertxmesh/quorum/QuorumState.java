@@ -23,6 +23,8 @@ import java.util.stream.Stream;
  *       heartbeats that a majority answered with its own roster.
  *   <li>A list that removes a host is settled only by a majority whose votes for that host have
  *       expired. So a host that is in no list has no quorum, and has fenced itself.
+ *   <li>A list is settled only once a majority of it has caught up from a majority of the earlier
+ *       ones. So every majority has a host with each confirmed revision of a mesh.
  *   <li>The first reachable voter adds new hosts and removes lost ones. Safety does not depend on
  *       there being only one such host.
  *   <li>A host that changes to another cluster gets no quorum there until a majority of its old one
@@ -50,6 +52,11 @@ final class QuorumState {
   private Duration now;
   private Duration deadline;
   private boolean leaving;
+  private boolean hasReplica;
+  private boolean diskFails;
+
+  /** The digest under which the replica of this host has last caught up. */
+  private String caughtUp = "";
 
   /**
    * Creates a host without quorum.
@@ -115,6 +122,19 @@ final class QuorumState {
   void absorb(List<String> clusterIds) {
     toAbsorb.addAll(clusterIds);
     roster.ifPresent(this::adopt);
+  }
+
+  /** Sets whether changes of the voter list wait for {@link #onCaughtUp}. */
+  void useReplica(boolean present) {
+    hasReplica = present;
+  }
+
+  void onCaughtUp(String under) {
+    caughtUp = under;
+  }
+
+  void onDiskState(boolean failing) {
+    diskFails = failing;
   }
 
   void leave() {
@@ -214,7 +234,16 @@ final class QuorumState {
         news.isPresent() && holds(),
         roster.filter(this::settles).isPresent(),
         isVoter(self.node()) ? List.of() : unanswering(),
-        unsynced());
+        unsynced(),
+        isBehind(),
+        diskFails);
+  }
+
+  boolean isBehind() {
+    return hasReplica
+        && isVoter(self.node())
+        && roster.orElseThrow().lists().size() > 1
+        && !caughtUp.equals(digest);
   }
 
   private List<String> unanswering() {
@@ -265,7 +294,9 @@ final class QuorumState {
 
   private void advance(Roster current) {
     Optional<Duration> confirmed = confirm();
-    if (current.lists().size() > 1 && current.isMajority(settlers(current))) {
+    if (current.lists().size() > 1
+        && current.isMajority(settlers(current))
+        && current.newest().isMajority(upToDate(), current::isExcused)) {
       adopt(current.settle());
     } else if (!leaving && confirmed.filter(time -> time.compareTo(recently()) >= 0).isPresent()) {
       nextVoters(current).ifPresent(voters -> adopt(current.propose(self.node(), voters)));
@@ -325,6 +356,16 @@ final class QuorumState {
         .toList();
   }
 
+  private List<Voter> upToDate() {
+    return Stream.concat(
+            Stream.of(self).filter(own -> isVoter(own.node()) && !isBehind()),
+            agreeing()
+                .flatMap(peer -> peer.reply.stream())
+                .filter(reply -> isVoter(reply.from().node()) && !reply.behind())
+                .map(Heartbeat::from))
+        .toList();
+  }
+
   private boolean settles(Roster current) {
     return current.lists().size() == 1
         || current.listed().stream()
@@ -352,13 +393,18 @@ final class QuorumState {
         voters.stream()
             .filter(voter -> !seats.contains(voter.seat()) && !current.isDead(voter.node()))
             .filter(voter -> !(removes && peer(voter.node()).isUnseenFor(voter.timeout(), now)));
-    List<Voter> next =
-        Stream.of(seats.stream().map(reachable::get), reachable.values().stream(), awaited)
-            .flatMap(some -> some)
-            .distinct()
-            .toList();
+    Stream<Voter> present =
+        Stream.concat(seats.stream().map(reachable::get), reachable.values().stream())
+            .sorted(Comparator.comparing(this::hasFailingDisk));
+    List<Voter> next = Stream.concat(present, awaited).distinct().toList();
     boolean isSame = next.size() == voters.size() && next.stream().allMatch(v -> isVoter(v.node()));
     return isSame ? Optional.empty() : Optional.of(next);
+  }
+
+  private boolean hasFailingDisk(Voter host) {
+    return isSelf(host.node())
+        ? diskFails
+        : peer(host.node()).reply.filter(Heartbeat::diskFails).isPresent();
   }
 
   /** A removed host stays out during a partial partition, so that its ranks can be replaced. */
@@ -409,6 +455,27 @@ final class QuorumState {
     peers.values().forEach(peer -> peer.reply.map(Heartbeat::from).ifPresent(present::add));
     present.removeIf(voter -> !isMember(voter.node()));
     return roster.get().isMajority(present);
+  }
+
+  /** Whether the hosts on these nodes are a majority. One that has restarted keeps its seat. */
+  boolean isMajority(Collection<String> nodes) {
+    List<Voter> hosts = new ArrayList<>(listed(nodes::contains));
+    for (String node : nodes) {
+      if (isSelf(node)) {
+        hosts.add(self);
+      } else {
+        peer(node).reply.map(Heartbeat::from).ifPresent(hosts::add);
+      }
+    }
+    return roster.filter(current -> current.isMajority(hosts)).isPresent();
+  }
+
+  /** The reachable hosts of this cluster, including those that are joining or leaving the list. */
+  List<String> replicas() {
+    return otherMembers().stream()
+        .filter(node -> peer(node).hasVoted || roster.filter(r -> r.isListed(node)).isPresent())
+        .filter(this::isReachable)
+        .toList();
   }
 
   /** Whether the other hosts no longer need the vote of this one. */

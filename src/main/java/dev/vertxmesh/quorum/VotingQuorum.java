@@ -21,6 +21,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -46,6 +47,7 @@ public final class VotingQuorum implements Quorum {
   private final Voter self;
   private final Scheduler scheduler;
   private final Transport transport;
+  private final Executor loop;
   private final Supplier<List<String>> hosts;
   private final VoterStore store;
   private final Duration patience;
@@ -90,6 +92,7 @@ public final class VotingQuorum implements Quorum {
     this.self = self;
     this.scheduler = scheduler;
     this.transport = transport;
+    this.loop = scheduler.here();
     this.hosts = hosts;
     this.store = store;
     this.patience = self.timeout().dividedBy(3);
@@ -149,6 +152,35 @@ public final class VotingQuorum implements Quorum {
       endpoint.reopen().onFailure(failure -> LOG.warn("cannot receive heartbeats", failure));
     }
     tick();
+  }
+
+  /** Sets whether changes of the voter list wait for this host's replica of the meshes. */
+  public synchronized void useReplica(boolean present) {
+    state.useReplica(present);
+  }
+
+  @Override
+  public synchronized boolean awaitsCatchUp() {
+    return ticks.isRunning() && state().isBehind();
+  }
+
+  @Override
+  public void onCaughtUp(String roster) {
+    loop.execute(() -> caughtUp(roster));
+  }
+
+  /** Asks at once, so that the host that catches up last settles the list without a pause. */
+  private synchronized void caughtUp(String roster) {
+    state().onCaughtUp(roster);
+    advance();
+    if (ticks.isRunning() && isStored()) {
+      state.otherMembers().forEach(this::ask);
+    }
+  }
+
+  @Override
+  public synchronized void onDiskState(boolean failing) {
+    state.onDiskState(failing);
   }
 
   /** Sets what is called each time there is a longer {@link #lease}. */
@@ -469,6 +501,21 @@ public final class VotingQuorum implements Quorum {
   @Override
   public synchronized List<String> voters() {
     return state().reachableVoters().stream().map(Voter::node).toList();
+  }
+
+  @Override
+  public synchronized List<String> replicas() {
+    return state().replicas();
+  }
+
+  @Override
+  public synchronized Optional<String> roster() {
+    return Optional.of(isStored() ? storedDigest : "");
+  }
+
+  @Override
+  public synchronized boolean isMajority(Collection<String> nodes) {
+    return state().isMajority(nodes);
   }
 
   @Override

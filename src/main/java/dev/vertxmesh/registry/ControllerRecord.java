@@ -12,7 +12,7 @@ import java.util.Objects;
  * @param takeovers as in the {@link MeshRecord}
  * @param order what the mesh is spawned by
  * @param state as its controller writes it
- * @param generation rises with every change that must be durable; 0 in records of older versions
+ * @param generation rises with every write; 0 in records of the second release
  */
 public record ControllerRecord(
     String mesh, long epoch, long takeovers, SpawnMesh order, JsonObject state, Long generation) {
@@ -34,7 +34,7 @@ public record ControllerRecord(
     return order.persistent().orElse(false);
   }
 
-  Term term() {
+  public Term term() {
     return new Term(epoch, takeovers);
   }
 }

@@ -7,19 +7,46 @@ import java.util.Optional;
 /** Holds what a failover needs, by mesh name. */
 public interface ControllerStore {
 
-  /** Stores the record; false if the mesh was deleted, or has a later controller. */
-  Future<Boolean> put(ControllerRecord record);
+  /** Where a majority of the hosts has a write when it succeeds. */
+  enum Durability {
+    MEMORY,
+    /** The same as {@link #MEMORY} for a mesh that is not persistent. */
+    DISK
+  }
 
+  /** The last record of a mesh, and the number of takeovers with which the caller continues it. */
+  record Fenced(long takeovers, ControllerRecord record) {}
+
+  /**
+   * Stores the record. After a failure some hosts may have it, until a later write succeeds.
+   *
+   * @param listing the registry entry of the mesh, which is restored if the registry loses it
+   * @return false if the mesh has a later controller; failed with {@link ErrorCode#NOT_FOUND} if it
+   *     was deleted
+   */
+  Future<Boolean> put(MeshRecord listing, ControllerRecord record, Durability durability);
+
+  /** The record as this node knows it. It may be outdated or missing, as after a restart. */
   Future<Optional<ControllerRecord>> get(String mesh);
 
-  /** Deletes the mesh for good, unless it has a later controller; returns whether it did. */
+  /**
+   * The record as a majority knows it, for callers that act on whether a name exists. A mesh that
+   * is found is also in {@link Registry#meshes()} afterwards. Waits briefly for quorum, and fails
+   * without it.
+   */
+  Future<Optional<ControllerRecord>> find(String mesh);
+
+  /** Has a majority refuse the earlier controllers of {@code lost}, and then reads its record. */
+  Future<Fenced> fence(MeshRecord lost);
+
+  /** Deletes a mesh for good. A record that terminates it must have been stored before. */
   Future<Boolean> remove(ControllerRecord record);
 
-  /** The store of a node that is not a host, and so has no state directory. */
+  /** The store of a node that is not a host, and so has no replica: the hosts copy its records. */
   record InMemory(Records<ControllerRecord> records) implements ControllerStore {
 
     @Override
-    public Future<Boolean> put(ControllerRecord record) {
+    public Future<Boolean> put(MeshRecord listing, ControllerRecord record, Durability durability) {
       return record.isPersistent()
           ? Future.failedFuture(
               ErrorCode.BAD_REQUEST.because(
@@ -30,6 +57,25 @@ public interface ControllerStore {
     @Override
     public Future<Optional<ControllerRecord>> get(String mesh) {
       return records.get(mesh);
+    }
+
+    @Override
+    public Future<Optional<ControllerRecord>> find(String mesh) {
+      return records.get(mesh);
+    }
+
+    @Override
+    public Future<Fenced> fence(MeshRecord lost) {
+      return get(lost.name())
+          .map(
+              found ->
+                  found
+                      .filter(record -> record.epoch() == lost.epoch())
+                      .map(record -> new Fenced(lost.term().takeovers() + 1, record))
+                      .orElseThrow(
+                          () ->
+                              ErrorCode.NOT_FOUND.because(
+                                  "mesh '" + lost.name() + "' has no stored state")));
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.vertxmesh.registry;
 import dev.vertxmesh.registry.Membership.Registration;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,6 +26,37 @@ public interface Quorum {
 
   /** The nodes of the voting hosts that are reachable. */
   List<String> voters();
+
+  /** The nodes of the reachable hosts that can be part of a majority. */
+  default List<String> replicas() {
+    return voters();
+  }
+
+  /**
+   * Identifies the voter lists that this host has stored; "" while it is storing them. Absent while
+   * the cluster follows the rule of the first two releases, whose hosts have no replica.
+   */
+  default Optional<String> roster() {
+    return Optional.empty();
+  }
+
+  /** Whether these nodes are a majority of every voter list in force. */
+  default boolean isMajority(Collection<String> nodes) {
+    List<String> voters = voters();
+    return voters.stream().filter(nodes::contains).count()
+        >= Math.min(voters.size(), (voters.size() + unreachableHosts().size()) / 2 + 1);
+  }
+
+  /** Whether a change of the voter list waits for {@link #onCaughtUp}. */
+  default boolean awaitsCatchUp() {
+    return false;
+  }
+
+  /** Reports that this host has stored all that a majority knew under that {@link #roster}. */
+  default void onCaughtUp(String roster) {}
+
+  /** Reports whether this host's disk fails. Such a host is not chosen to break ties. */
+  default void onDiskState(boolean failing) {}
 
   /** The names of the voting hosts that are unreachable, as far as this node knows them. */
   default List<String> unreachableHosts() {

@@ -132,7 +132,10 @@ public final class RecordMap<R> implements Records<R> {
             ControllerRecord.class,
             ControllerRecord::mesh,
             (stored, own) -> stored.term().equals(own.term()),
-            (stored, own) -> stored.term().compareTo(own.term()) <= 0);
+            (stored, own) ->
+                stored.term().equals(own.term())
+                    ? stored.generation() <= own.generation()
+                    : stored.term().compareTo(own.term()) < 0);
   }
 
   /** A map that this node reaches itself, or through its host if there is no instance. */
@@ -219,10 +222,7 @@ public final class RecordMap<R> implements Records<R> {
     return listening.orElseThrow();
   }
 
-  /**
-   * Reports each write and removal by any node, on the caller's context. An entry that is lost with
-   * its members does not count as removed.
-   */
+  @Override
   public Registration watch(Consumer<R> onWritten, Consumer<R> onRemoved) {
     Watcher<R> watcher = new Watcher<>(registry.context(), onWritten, onRemoved);
     watchers.add(watcher);
@@ -250,16 +250,6 @@ public final class RecordMap<R> implements Records<R> {
                 }
               });
     }
-  }
-
-  /** Writes the record if the stored one is missing or outdated, and returns whether it did. */
-  public Future<Boolean> restore(R record, Predicate<R> isOutdated) {
-    String key = kind.key().apply(record);
-    return registry.blocking(
-        "restore " + key + " in " + kind.map(),
-        () ->
-            decoded(valuesOf(List.of(key))).stream().allMatch(isOutdated)
-                && write(record, isOutdated.negate()));
   }
 
   private Optional<R> recordIn(Supplier<Object> value) {

@@ -1,9 +1,11 @@
 package dev.vertxmesh.registry;
 
+import dev.vertxmesh.registry.Membership.Registration;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** Records of one type that all nodes of the cluster share, by name. */
 public interface Records<R> {
@@ -24,4 +26,10 @@ public interface Records<R> {
 
   /** Removes the record unless another owner has replaced it, and returns whether it did. */
   Future<Boolean> remove(R record);
+
+  /**
+   * Reports each write and removal by any node, on the caller's context. An entry that is lost with
+   * its members does not count as removed.
+   */
+  Registration watch(Consumer<R> onWritten, Consumer<R> onRemoved);
 }

@@ -3,25 +3,22 @@ package dev.vertxmesh.storage;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.Json;
-import dev.vertxmesh.storage.StoredMesh.Revision;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +37,7 @@ final class MeshFiles {
   private static final Pattern LAYOUT =
       Pattern.compile("\\{\"format\":1,\"crc32c\":\"(\\w+)\",\"mesh\":(.*)}\\s*", Pattern.DOTALL);
 
+  private final Disk disk;
   private final Path meshes;
   private final Path jars;
   private final Map<String, StoredMesh> written = new HashMap<>();
@@ -49,14 +47,15 @@ final class MeshFiles {
 
   private boolean foundDamage;
 
-  MeshFiles(Path directory) {
+  MeshFiles(Disk disk, Path directory) {
+    this.disk = disk;
     this.meshes = directory.resolve("meshes");
     this.jars = directory.resolve("jars");
   }
 
   /** Reads all meshes and tombstones. Files that cannot be used are logged and kept. */
   synchronized List<StoredMesh> load() throws IOException {
-    for (String file : list(meshes)) {
+    for (String file : disk.list(meshes)) {
       if (file.endsWith(SUFFIX)) {
         load(file.substring(0, file.length() - SUFFIX.length()));
       }
@@ -77,14 +76,14 @@ final class MeshFiles {
 
   private void read(String name) throws IOException {
     try {
-      written.put(name, decode(name, Buffer.buffer(Files.readAllBytes(file(name))).toString()));
+      written.put(name, decode(name, Buffer.buffer(disk.read(file(name))).toString()));
     } catch (DecodeException | RequestRejectedException damage) {
       // The message of a parser may quote a password.
       foundDamage = true;
       LOG.error(
           "{} is damaged, and is kept as {}. The other hosts restore mesh {}; if there are none, restore the file from a backup",
           file(name),
-          AtomicFiles.setAside(file(name)).getFileName(),
+          disk.setAside(file(name)).getFileName(),
           name);
     }
   }
@@ -130,7 +129,9 @@ final class MeshFiles {
   synchronized void save(StoredMesh mesh, Map<String, Path> sources) throws IOException {
     if (mesh.persistent()) {
       for (Map.Entry<String, Path> source : sources.entrySet()) {
-        copy(source.getValue(), jar(source.getKey()));
+        if (!disk.exists(jar(source.getKey()))) {
+          disk.copy(source.getValue(), jar(source.getKey()));
+        }
       }
       write(mesh);
     } else if (written.containsKey(mesh.name()) && !written.get(mesh.name()).isTombstone()) {
@@ -138,29 +139,18 @@ final class MeshFiles {
     }
   }
 
-  private static void copy(Path source, Path target) throws IOException {
-    if (!Files.exists(target)) {
-      try (InputStream content = Files.newInputStream(source)) {
-        AtomicFiles.write(target, content);
-      }
-      Files.setLastModifiedTime(target, Files.getLastModifiedTime(source));
-    }
-  }
-
   private void write(StoredMesh mesh) throws IOException {
     Path file = file(mesh.name());
-    boolean exists = Files.exists(file);
+    boolean exists = disk.exists(file);
     if (exists && protectedFiles.containsKey(mesh.name())) {
       throw new IOException(protectedFiles.get(mesh.name()));
     }
     protectedFiles.remove(mesh.name());
-    Revision onDisk =
-        exists && written.containsKey(mesh.name())
-            ? written.get(mesh.name()).revision()
-            : Revision.NONE;
-    if (mesh.revision().isAfter(onDisk)) {
-      AtomicFiles.write(file, encode(mesh));
-      written.put(mesh.name(), mesh);
+    Optional<StoredMesh> onDisk = Optional.ofNullable(exists ? written.get(mesh.name()) : null);
+    if (onDisk.isEmpty() || mesh.addsTo(onDisk.get())) {
+      StoredMesh merged = onDisk.map(known -> known.merge(mesh)).orElse(mesh);
+      disk.write(file, encode(merged));
+      written.put(mesh.name(), merged);
       deleteUnusedJars();
     }
   }
@@ -171,11 +161,11 @@ final class MeshFiles {
       return;
     }
     try {
-      Set<String> unused = new HashSet<>(list(jars));
+      Set<String> unused = new HashSet<>(disk.list(jars));
       unused.removeIf(file -> !InternalNames.isUploadedJar(file));
       written.values().forEach(mesh -> unused.removeAll(mesh.jars()));
       for (String name : unused) {
-        Files.deleteIfExists(jar(name));
+        disk.delete(jar(name));
       }
     } catch (IOException failure) {
       LOG.warn("cannot delete unused jars in {}: {}", jars, describe(failure));
@@ -188,15 +178,6 @@ final class MeshFiles {
 
   private Path file(String mesh) {
     return meshes.resolve(mesh + SUFFIX);
-  }
-
-  private static List<String> list(Path directory) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      return List.of();
-    }
-    try (Stream<Path> files = Files.list(directory)) {
-      return files.map(file -> file.getFileName().toString()).toList();
-    }
   }
 
   /** Some exceptions have only a path as their message. */

@@ -1,93 +1,99 @@
 package dev.vertxmesh.storage;
 
-import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.ControllerStore;
+import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Quorum;
-import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.registry.Records;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
-import dev.vertxmesh.storage.StoredMesh.Revision;
-import io.vertx.core.Context;
+import dev.vertxmesh.storage.StoredMesh.Claim;
 import io.vertx.core.Future;
-import io.vertx.core.VerticleBase;
-import io.vertx.core.Vertx;
+import io.vertx.core.Promise;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The controller records as a host reads and writes them. A record survives as long as one host
- * does, whatever Hazelcast's backup count is. That of a persistent mesh is on the disks of a
- * majority before a write succeeds, and is restored after a restart of all hosts.
+ * The controller records as a host reads and writes them. A write succeeds once a majority of the
+ * hosts has it: in memory, and for a persistent mesh on disk. Safe from any thread.
  */
-public final class MeshStore extends VerticleBase implements ControllerStore {
+public final class MeshStore implements ControllerStore {
 
   private static final Logger LOG = LoggerFactory.getLogger(MeshStore.class);
-  private static final Duration FIRST_RETRY = Duration.ofMillis(250);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
-  private final Registry registry;
+  /** A host that has just started gets its quorum within this time. */
+  private static final Duration QUORUM_PATIENCE = Duration.ofSeconds(10);
+
+  private static final Duration QUORUM_INTERVAL = Duration.ofMillis(100);
+
+  /** How many terms the hosts in {@link Quorum#unsyncedNodes} are assumed to have used at most. */
+  private static final long UNSEEN_TERMS = 10;
+
+  private final Ports ports;
   private final Quorum quorum;
   private final Replica replica;
   private final Replication replication;
-  private final RegistryMirror mirror;
+  private final RegistryView registry;
   private final Endpoint endpoint;
-  private final Scheduler scheduler;
-  private final Duration interval;
+  private final Sweeps catchUps;
+  private final Sweeps repairs;
   private final List<Registration> watches = new ArrayList<>();
-
-  /** Outlives this verticle, because controllers still write while their host shuts down. */
-  private final Context loop;
-
-  /** What this host has written to a majority, by mesh. */
-  private final Map<String, Revision> committed = new HashMap<>();
-
-  private Future<?> sweeping = Future.succeededFuture();
-  private boolean sweepAgain;
-  private Duration delay = FIRST_RETRY;
-  private long timer = Scheduler.NO_TIMER;
+  private boolean stopping;
 
   /** Until a majority has answered, what was on the local disk may be outdated. */
   private boolean caughtUp;
 
-  /** Whether the other hosts may have changed meshes while this one had no quorum. */
-  private volatile boolean wasCutOff;
+  /**
+   * What the store uses of its host.
+   *
+   * @param loop the context on which the store runs
+   * @param reserveEpoch makes all later epochs exceed the given one
+   */
+  public record Ports(
+      Executor loop,
+      Scheduler scheduler,
+      Transport transport,
+      Quorum quorum,
+      Members members,
+      Records<MeshRecord> listings,
+      Records<ControllerRecord> controllers,
+      LongFunction<Future<?>> reserveEpoch,
+      Disk disk,
+      JarCache jars) {}
 
-  private List<String> unsyncedBefore = List.of();
-
-  /** Creates the store of {@code host}, to be deployed on {@code node}. */
-  public MeshStore(Vertx node, Settings settings, String host, Quorum quorum, JarCache jars) {
-    this.registry = Registry.of(node);
-    this.quorum = quorum;
-    Transport transport = new EventBusClient(node);
-    Path directory = StateDirectory.of(settings, registry.membership().clusterName(), host);
-    this.replica = new Replica(node, host, directory, jars);
-    this.replication =
-        new Replication(replica, transport, quorum, registry.membership().localNode());
-    this.mirror = new RegistryMirror(registry, replica, transport, quorum);
+  /** Creates the store of {@code host}, with this state directory. */
+  public MeshStore(Ports ports, Settings settings, String host, Path directory) {
+    Scheduler scheduler = ports.scheduler();
+    Duration interval = settings.get(MeshSettings.REGISTRY_RECONCILE_INTERVAL);
+    Round.Hosts hosts =
+        new Round.Hosts(scheduler, ports.quorum(), ports.members().localNode(), () -> stopping);
+    this.ports = ports;
+    this.quorum = ports.quorum();
+    this.replica = new Replica(scheduler, ports.disk(), host, directory, ports.jars());
+    this.replication = new Replication(replica, ports.transport(), hosts);
+    this.registry = new RegistryView(ports, replica);
     this.endpoint = replication.endpoint();
-    this.scheduler = Scheduler.of(node);
-    this.interval = settings.get(MeshSettings.REGISTRY_RECONCILE_INTERVAL);
-    this.loop = Contexts.detached(node);
+    this.repairs = new Sweeps(scheduler, interval, this::repair);
+    this.catchUps = new Sweeps(scheduler, interval, this::catchUp);
   }
 
-  @Override
+  /** Reads the disk, serves the other hosts, and restores what the registry lacks. */
   public Future<?> start() {
     return onLoop(
         () ->
@@ -99,124 +105,169 @@ public final class MeshStore extends VerticleBase implements ControllerStore {
                 .compose(open -> follow()));
   }
 
-  /** A host with stored meshes restores them before it accepts spawns of the same names. */
   private Future<?> follow() {
-    registry.useControllerStore(this);
-    watches.addAll(mirror.watch());
-    watches.add(registry.membership().watch(this::onMembership));
+    boolean hasMeshes = !replica.all().isEmpty();
+    watches.addAll(registry.watch());
+    watches.add(ports.members().watch(this::onMembership));
     watches.add(quorum.watch(this::onClusterChanged));
-    sweep();
-    return replica.all().isEmpty() ? Future.succeededFuture() : sweeping.otherwiseEmpty();
+    Future<?> restored = catchUps.start().transform(read -> repairs.start()).otherwiseEmpty();
+    return hasMeshes ? restored : Future.succeededFuture();
   }
 
-  @Override
+  /** Stops serving the other hosts. The controllers of this one can still write. */
   public Future<?> stop() {
     return onLoop(
         () -> {
+          stopping = true;
           watches.forEach(Registration::close);
-          watches.clear();
-          scheduler.cancel(timer);
-          Future<?> idle = sweeping.transform(done -> replica.idle());
+          Future<?> idle =
+              Future.join(catchUps.stop(), repairs.stop()).transform(done -> replica.idle());
           return endpoint
               .close()
-              .transform(closed -> scheduler.within(STOP_TIMEOUT, "the last writes", idle))
+              .transform(closed -> ports.scheduler().within(STOP_TIMEOUT, "the last writes", idle))
               .otherwiseEmpty();
         });
   }
 
   @Override
-  public Future<Boolean> put(ControllerRecord record) {
-    return afterOutage(() -> putUnlessSuperseded(record));
+  public Future<Boolean> put(MeshRecord listing, ControllerRecord record, Durability durability) {
+    StoredMesh mesh = StoredMesh.of(listing, record);
+    return onLoop(
+        () -> {
+          if (!isReplicated(mesh)) {
+            return replica.isSuperseded(record)
+                ? Future.succeededFuture(false)
+                : ports.controllers().put(record);
+          }
+          return requireFreeName(mesh)
+              .compose(free -> replication.write(mesh, durability))
+              .onSuccess(confirmed -> replica.learn(mesh))
+              .compose(confirmed -> registry.publish(record))
+              .recover(
+                  failure ->
+                      is(ErrorCode.STALE_EPOCH, failure)
+                          ? Future.succeededFuture(false)
+                          : Future.failedFuture(failure));
+        });
   }
 
-  /** After a time without quorum, first learns what the other hosts have written or deleted. */
-  private <T> Future<T> afterOutage(Supplier<Future<T>> access) {
-    if (!wasCutOff || !quorum.holds()) {
-      return access.get();
-    }
-    return onLoop(() -> replication.catchUp().andThen(read -> wasCutOff = !quorum.holds()))
-        .transform(read -> access.get());
+  /** Hosts of the first two releases have no replica, and take over from the registry. */
+  private boolean isReplicated(StoredMesh mesh) {
+    return mesh.persistent() || quorum.roster().isPresent();
   }
 
-  private Future<Boolean> putUnlessSuperseded(ControllerRecord record) {
-    if (replica.isSuperseded(record)) {
-      return Future.succeededFuture(false);
-    }
-    return record.isPersistent()
-        ? onLoop(() -> commit(record)).compose(durable -> registry.controllerMap().put(record))
-        : registry.controllerMap().put(record);
-  }
-
-  private Future<Void> commit(ControllerRecord record) {
-    if (Revision.of(record).equals(committed.get(record.mesh()))) {
+  /** The first write of a mesh outranks all earlier epochs, even if it fails. */
+  private Future<?> requireFreeName(StoredMesh mesh) {
+    if (replica.revision(mesh.name()).epoch() >= mesh.epoch()) {
       return Future.succeededFuture();
     }
-    return mirror
-        .withListing(record)
-        .map(
-            mesh ->
-                mesh.orElseThrow(
-                    () ->
-                        ErrorCode.UNAVAILABLE.because(
-                            "mesh '"
-                                + record.mesh()
-                                + "' was not stored: the registry does not list it")))
-        .compose(replication::write)
-        .onSuccess(written -> committed.put(record.mesh(), Revision.of(record)));
+    return replication
+        .catchUp()
+        .map(read -> replica.get(mesh.name()).flatMap(StoredMesh::listing))
+        .compose(
+            holder ->
+                holder.filter(one -> one.epoch() != mesh.epoch() && !one.hasEnded()).isPresent()
+                    ? Future.failedFuture(
+                        ErrorCode.CONFLICT.because("the mesh name '" + mesh.name() + "' is taken"))
+                    : Future.succeededFuture());
   }
 
   @Override
   public Future<Boolean> remove(ControllerRecord record) {
-    if (!record.isPersistent() || replica.isSuperseded(record)) {
-      return registry.controllerMap().remove(record);
-    }
+    StoredMesh tombstone = StoredMesh.tombstone(record);
     return onLoop(
-            () -> {
-              committed.remove(record.mesh());
-              return replication.write(StoredMesh.tombstone(record));
-            })
-        .compose(durable -> registry.controllerMap().remove(record))
-        .map(true);
+        () -> {
+          if (!isReplicated(tombstone)) {
+            return ports.controllers().remove(record);
+          }
+          return replication
+              .write(tombstone, Durability.DISK)
+              .andThen(written -> replica.learn(tombstone))
+              .eventually(() -> registry.retract(record))
+              .map(true);
+        });
   }
 
   @Override
   public Future<Optional<ControllerRecord>> get(String mesh) {
-    return afterOutage(() -> latest(mesh))
-        .compose(
-            found ->
-                found.filter(this::needsMajority).isPresent()
-                    ? onLoop(
-                            () ->
-                                replication
-                                    .catchUp()
-                                    .compose(
-                                        read ->
-                                            mirror.restore(stored -> stored.name().equals(mesh))))
-                        .compose(restored -> latest(mesh))
-                    : Future.succeededFuture(found));
+    return onLoop(() -> registry.latest(mesh));
   }
 
-  /** A failover must not resume a persistent mesh from a registry that has missed a write. */
-  private boolean needsMajority(ControllerRecord record) {
-    return record.isPersistent()
-        && quorum.holds()
-        && replica
-            .get(record.mesh())
-            .flatMap(StoredMesh::listing)
-            .filter(listing -> registry.membership().isPresent(listing.node()))
-            .isEmpty();
+  @Override
+  public Future<Optional<ControllerRecord>> find(String mesh) {
+    return onLoop(
+        () ->
+            awaitMajority(ports.scheduler().now().plus(QUORUM_PATIENCE))
+                .compose(read -> registry.restore(mesh))
+                .compose(restored -> registry.latest(mesh)));
   }
 
-  private Future<Optional<ControllerRecord>> latest(String mesh) {
-    return registry
-        .controllerMap()
-        .get(mesh)
-        .map(
-            stored ->
-                replica.revision(mesh).isAfter(stored.map(Revision::of).orElse(Revision.NONE))
-                    ? replica.get(mesh).flatMap(StoredMesh::controller)
-                    : stored);
+  private Future<?> awaitMajority(Duration deadline) {
+    return replication
+        .catchUp()
+        .<Void>mapEmpty()
+        .recover(
+            failure -> {
+              if (quorum.roster().isEmpty() && quorum.holds()) {
+                // Most hosts may be too old to have a replica.
+                return Future.succeededFuture();
+              }
+              if (stopping || ports.scheduler().now().compareTo(deadline) >= 0) {
+                return Future.failedFuture(failure);
+              }
+              Promise<Void> later = Promise.promise();
+              ports.scheduler().after(QUORUM_INTERVAL, later::complete);
+              return later.future().compose(due -> awaitMajority(deadline).mapEmpty());
+            });
   }
+
+  @Override
+  public Future<Fenced> fence(MeshRecord lost) {
+    return onLoop(
+        () ->
+            Future.join(awaitMajority(ports.scheduler().now()), registry.copy(lost.name()))
+                .compose(read -> registry.restore(lost.name()))
+                .compose(restored -> claim(lost)));
+  }
+
+  private Future<Fenced> claim(MeshRecord lost) {
+    StoredMesh known = require(lost);
+    long listed = lost.term().takeovers();
+    if (known.revision().takeovers() > listed) {
+      throw ErrorCode.STALE_EPOCH.because("mesh '" + lost.name() + "' has a later controller");
+    }
+    long unseen = quorum.unsyncedNodes().isEmpty() ? 0 : UNSEEN_TERMS;
+    long takeovers = Math.max(listed, known.takeovers()) + unseen + 1;
+    StoredMesh claimed = known.with(Optional.of(new Claim(takeovers, ports.members().localNode())));
+    Future<?> fenced = isReplicated(known) ? fence(claimed) : Future.succeededFuture();
+    return fenced.map(done -> new Fenced(takeovers, require(lost).controller().orElseThrow()));
+  }
+
+  /** If the disks fail, memory has to do: ranks must still be restarted. */
+  private Future<?> fence(StoredMesh claimed) {
+    return replication
+        .fence(claimed, Durability.DISK)
+        .<Void>mapEmpty()
+        .recover(
+            failure ->
+                is(ErrorCode.FAILED, failure)
+                    ? replication.fence(claimed, Durability.MEMORY).mapEmpty()
+                    : Future.failedFuture(failure));
+  }
+
+  private StoredMesh require(MeshRecord listing) {
+    return replica
+        .get(listing.name())
+        .filter(mesh -> mesh.epoch() == listing.epoch() && !mesh.isTombstone())
+        .orElseThrow(
+            () -> ErrorCode.NOT_FOUND.because("mesh '" + listing.name() + "' has no stored state"));
+  }
+
+  private static boolean is(ErrorCode code, Throwable failure) {
+    return ErrorCode.of(failure).equals(Optional.of(code));
+  }
+
+  // In the background
 
   private void onMembership(MembershipChange change) {
     if (change.addressesForgotten()) {
@@ -226,46 +277,58 @@ public final class MeshStore extends VerticleBase implements ControllerStore {
     }
     if (change.data() || change.entriesForgotten()) {
       onClusterChanged();
+      repairs.hurry();
     }
   }
 
   private void onClusterChanged() {
-    List<String> unsynced = quorum.unsyncedNodes();
-    if (!quorum.holds() || !unsynced.containsAll(unsyncedBefore)) {
-      wasCutOff = true;
-    }
-    unsyncedBefore = unsynced;
-    delay = FIRST_RETRY;
-    sweep();
+    quorum.onDiskState(replica.isFailing());
+    catchUps.hurry();
   }
 
-  /** Synchronizes the replica with the other hosts, the disk and the registry. */
-  private void sweep() {
-    sweepAgain = !sweeping.isComplete();
-    if (sweepAgain || watches.isEmpty()) {
-      return;
-    }
-    scheduler.cancel(timer);
-    sweeping =
-        Future.succeededFuture()
-            .compose(begin -> replication.catchUp())
-            .onSuccess(read -> caughtUp = true)
-            .transform(read -> mirror.review())
-            .compose(reviewed -> mirror.restore(mesh -> caughtUp || !mesh.persistent()))
-            .onFailure(failure -> LOG.debug("the registry was not repaired", failure));
-    sweeping.onComplete(done -> afterSweep());
+  /** Never waits for the registry, which stalls while the voter list has to change. */
+  private Future<?> catchUp() {
+    return replication
+        .catchUp()
+        .transform(
+            read -> {
+              if (read.succeeded() && !caughtUp) {
+                caughtUp = true;
+                repairs.hurry();
+              }
+              return replica
+                  .saveAll()
+                  .onSuccess(complete -> onSaved(read.succeeded() && complete, read.result()));
+            });
   }
 
-  /** Sweeps are frequent after a change, while hosts start and Hazelcast migrates its data. */
-  private void afterSweep() {
-    if (!watches.isEmpty()) {
-      replica.saveAll();
-      timer = scheduler.after(sweepAgain ? Duration.ofMillis(1) : delay, this::sweep);
-      delay = Collections.min(List.of(delay.multipliedBy(2), interval));
+  private void onSaved(boolean complete, Optional<String> roster) {
+    quorum.onDiskState(replica.isFailing());
+    if (quorum.awaitsCatchUp()) {
+      if (complete) {
+        roster.ifPresent(quorum::onCaughtUp);
+      }
+      catchUps.soon();
     }
   }
 
-  private <T> Future<T> onLoop(Supplier<? extends Future<? extends T>> task) {
-    return Contexts.here(vertx, Contexts.on(loop, task));
+  private Future<?> repair() {
+    return registry
+        .repair(mesh -> caughtUp || !mesh.persistent())
+        .onFailure(failure -> LOG.debug("the registry was not repaired", failure));
+  }
+
+  /** Runs {@code task} on the context of the store, and completes on the caller's. */
+  private <T> Future<T> onLoop(Supplier<Future<T>> task) {
+    Executor caller = ports.scheduler().here();
+    Promise<T> result = Promise.promise();
+    ports
+        .loop()
+        .execute(
+            () ->
+                Future.succeededFuture()
+                    .compose(begun -> task.get())
+                    .onComplete(done -> caller.execute(() -> result.handle(done))));
+    return result.future();
   }
 }

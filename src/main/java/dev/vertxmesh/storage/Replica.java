@@ -1,13 +1,14 @@
 package dev.vertxmesh.storage;
 
-import dev.vertxmesh.agent.Contexts;
+import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.registry.ControllerRecord;
+import dev.vertxmesh.registry.ControllerStore.Durability;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.storage.StoredMesh.Revision;
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
+import io.vertx.core.Promise;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,15 +18,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The latest revision of each resident mesh that this host knows, with its jars. Queries are safe
- * from any thread; changes belong to one context.
+ * The latest revision of each resident mesh that this host knows, with its jars. It need not be
+ * confirmed. Belongs to the context of the store.
  */
 final class Replica {
 
@@ -34,20 +37,27 @@ final class Replica {
   /** Tombstones of persistent meshes do not count: an old disk may return at any time. */
   static final int MAX_TOMBSTONES = 1000;
 
-  private final Vertx vertx;
+  private final Scheduler scheduler;
+  private final Disk disk;
   private final String host;
   private final Path directory;
   private final MeshFiles files;
   private final JarCache jars;
-  private final Map<String, StoredMesh> meshes = new ConcurrentHashMap<>();
+  private final Map<String, StoredMesh> meshes = new TreeMap<>();
   private final Set<String> tombstones = new LinkedHashSet<>();
+
+  /** The meshes that a write in the background has not brought to the disk yet. */
+  private final Set<String> unsaved = new HashSet<>();
+
+  /** The meshes whose last write to the disk has failed. */
   private final Set<String> failing = new HashSet<>();
 
-  Replica(Vertx vertx, String host, Path directory, JarCache jars) {
-    this.vertx = vertx;
+  Replica(Scheduler scheduler, Disk disk, String host, Path directory, JarCache jars) {
+    this.scheduler = scheduler;
+    this.disk = disk;
     this.host = host;
     this.directory = directory;
-    this.files = new MeshFiles(directory);
+    this.files = new MeshFiles(disk, directory);
     this.jars = jars;
   }
 
@@ -82,21 +92,90 @@ final class Replica {
 
   /** Whether the mesh was deleted, or has a later controller than the author of the record. */
   boolean isSuperseded(ControllerRecord record) {
-    return revision(record.mesh())
-        .isAfter(new Revision(record.epoch(), record.takeovers(), Long.MAX_VALUE));
+    return get(record.mesh())
+        .filter(
+            known ->
+                known.epoch() > record.epoch()
+                    || (known.epoch() == record.epoch() && known.takeovers() > record.takeovers()))
+        .isPresent();
   }
 
-  /** Stores a proposed revision and the jars that it adds. A failure changes nothing. */
-  Future<Void> store(StoredMesh mesh) {
+  /**
+   * Stores a proposed revision, unless its author is superseded. On the disk it needs the jars that
+   * it adds.
+   */
+  Future<Void> store(StoredMesh mesh, Durability durability) {
+    Optional<RuntimeException> refusal = refusal(mesh);
+    if (refusal.isPresent()) {
+      return Future.failedFuture(refusal.get());
+    }
     Set<String> added = new HashSet<>(mesh.targetJars());
     get(mesh.name()).ifPresent(known -> added.removeAll(known.jars()));
-    return save(mesh, added).onSuccess(saved -> remember(mesh));
+    if (!mesh.persistent() || durability == Durability.MEMORY) {
+      boolean isFirst = revision(mesh.name()).epoch() != mesh.epoch();
+      remember(mesh);
+      if (isFirst || mesh.isTombstone() || !added.isEmpty()) {
+        saveOrLog(mesh);
+      }
+      return Future.succeededFuture();
+    }
+    return save(mesh, added)
+        .compose(
+            saved -> {
+              // A successor that was granted its claim meanwhile has not read this revision.
+              Optional<RuntimeException> late = refusal(mesh);
+              remember(mesh);
+              return late.isPresent() ? Future.failedFuture(late.get()) : Future.succeededFuture();
+            });
   }
 
-  /** Accepts a revision that is already in effect elsewhere, and saves it in the background. */
+  private Optional<RuntimeException> refusal(StoredMesh mesh) {
+    if (mesh.isTombstone()) {
+      return Optional.empty();
+    }
+    return isSuperseded(mesh.controller().orElseThrow()) || hasRival(mesh)
+        ? Optional.of(outdated(mesh))
+        : Optional.empty();
+  }
+
+  /** Hosts that have lost their memory can grant a term twice. The writer that lags gives up. */
+  private boolean hasRival(StoredMesh mesh) {
+    MeshRecord author = mesh.listing().orElseThrow();
+    return get(mesh.name())
+        .filter(known -> !mesh.addsTo(known))
+        .flatMap(StoredMesh::listing)
+        .filter(known -> known.term().equals(author.term()) && !known.node().equals(author.node()))
+        .isPresent();
+  }
+
+  private RuntimeException outdated(StoredMesh mesh) {
+    StoredMesh known = meshes.get(mesh.name());
+    return known.isTombstone() && known.epoch() == mesh.epoch()
+        ? ErrorCode.NOT_FOUND.because("mesh '" + mesh.name() + "' was stopped")
+        : ErrorCode.STALE_EPOCH.because("mesh '" + mesh.name() + "' has a later controller");
+  }
+
+  /** Refuses terms below the claim of {@code mesh} from now on. Each term is granted once. */
+  Future<Void> grant(StoredMesh mesh, Durability durability) {
+    boolean isTaken =
+        get(mesh.name())
+            .filter(known -> known.epoch() >= mesh.epoch())
+            .filter(known -> known.epoch() > mesh.epoch() || known.takeovers() >= mesh.takeovers())
+            .filter(known -> known.epoch() > mesh.epoch() || !known.claim().equals(mesh.claim()))
+            .isPresent();
+    if (isTaken) {
+      return Future.failedFuture(outdated(mesh));
+    }
+    remember(mesh);
+    return mesh.persistent() && durability == Durability.DISK
+        ? save(meshes.get(mesh.name()), Set.of())
+        : Future.succeededFuture();
+  }
+
+  /** Accepts what another replica has, and saves it in the background. */
   void learn(StoredMesh mesh) {
     if (remember(mesh)) {
-      saveOrLog(mesh);
+      saveOrLog(get(mesh.name()).orElse(mesh));
     }
   }
 
@@ -105,33 +184,36 @@ final class Replica {
     meshes.remove(name);
   }
 
-  /** Repeats failed writes, and fetches missing jars. */
-  Future<?> saveAll() {
-    return Future.join(
+  /** Brings the disk up to date, and fetches missing jars. Returns whether the disk has it all. */
+  Future<Boolean> saveAll() {
+    List<Future<Boolean>> saves =
         all().stream()
-            .filter(mesh -> !mesh.isTombstone() || failing.contains(mesh.name()))
+            .filter(mesh -> !mesh.isTombstone() || unsaved.contains(mesh.name()))
             .map(this::saveOrLog)
-            .toList());
+            .toList();
+    return Future.join(saves).map(done -> saves.stream().allMatch(Future::result));
+  }
+
+  /** Whether the last write of a mesh to the disk has failed. */
+  boolean isFailing() {
+    return !failing.isEmpty();
   }
 
   /** Completes after the writes that are queued. */
   Future<?> idle() {
-    return vertx.executeBlocking(() -> null);
+    return disk.submit(() -> null);
   }
 
-  /** Returns whether the revision is new. An equal one replaces the known one in memory. */
+  /** Returns whether anything is new. An equal revision replaces the known one in memory. */
   private boolean remember(StoredMesh mesh) {
-    Revision known = revision(mesh.name());
-    if (known.isAfter(mesh.revision())) {
-      return false;
-    }
-    Set<String> jarsBefore = get(mesh.name()).map(StoredMesh::jars).orElse(Set.of());
-    meshes.put(mesh.name(), mesh);
-    if (!mesh.jars().equals(jarsBefore)) {
+    Optional<StoredMesh> known = get(mesh.name());
+    StoredMesh merged = known.map(before -> before.merge(mesh)).orElse(mesh);
+    meshes.put(mesh.name(), merged);
+    if (!merged.jars().equals(known.map(StoredMesh::jars).orElse(Set.of()))) {
       jars.retain(all().stream().flatMap(each -> each.jars().stream()).collect(Collectors.toSet()));
     }
-    limitTombstones(mesh);
-    return mesh.revision().isAfter(known);
+    limitTombstones(merged);
+    return known.map(mesh::addsTo).orElse(true);
   }
 
   private void limitTombstones(StoredMesh latest) {
@@ -146,16 +228,17 @@ final class Replica {
     }
   }
 
-  private Future<Void> saveOrLog(StoredMesh mesh) {
+  private Future<Boolean> saveOrLog(StoredMesh mesh) {
+    unsaved.add(mesh.name());
     return save(mesh, Set.of())
-        .onSuccess(saved -> failing.remove(mesh.name()))
-        .onFailure(
-            failure -> {
-              if (failing.add(mesh.name())) {
-                LOG.error("mesh {}: {}", mesh.name(), failure.getMessage());
+        .onSuccess(
+            saved -> {
+              if (!revision(mesh.name()).isAfter(mesh.revision())) {
+                unsaved.remove(mesh.name());
               }
             })
-        .otherwiseEmpty();
+        .map(true)
+        .otherwise(false);
   }
 
   /** Only a missing {@code required} jar is a failure: a lost one must not prevent a stop. */
@@ -166,19 +249,32 @@ final class Replica {
       Future<?> copy = jars.obtain(jar, files.jar(jar)).map(file -> sources.put(jar, file));
       copies.add(required.contains(jar) ? copy : copy.otherwiseEmpty());
     }
-    return Contexts.here(vertx, Future.join(copies))
-        .compose(
-            obtained ->
-                onDisk(
-                    "write to",
-                    () -> {
-                      files.save(mesh, sources);
-                      return null;
-                    }));
+    Promise<Void> obtained = Promise.promise();
+    Executor here = scheduler.here();
+    Future.join(copies)
+        .<Void>mapEmpty()
+        .onComplete(all -> here.execute(() -> obtained.handle(all)));
+    return obtained.future().compose(all -> write(mesh, sources));
+  }
+
+  private Future<Void> write(StoredMesh mesh, Map<String, Path> sources) {
+    Callable<Void> write =
+        () -> {
+          files.save(mesh, sources);
+          return null;
+        };
+    return onDisk("write to", write)
+        .onSuccess(written -> failing.remove(mesh.name()))
+        .onFailure(
+            failure -> {
+              if (failing.add(mesh.name())) {
+                LOG.error("mesh {}: {}", mesh.name(), failure.getMessage());
+              }
+            });
   }
 
   private <T> Future<T> onDisk(String verb, Callable<T> task) {
-    return vertx.executeBlocking(
+    return disk.submit(
         () -> {
           try {
             return task.call();

@@ -1,147 +1,178 @@
 package dev.vertxmesh.storage;
 
 import dev.vertxmesh.protocol.Action;
-import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.Endpoint;
-import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.Transport;
-import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.registry.ControllerRecord;
+import dev.vertxmesh.registry.ControllerStore.Durability;
+import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.storage.Round.Answer;
 import dev.vertxmesh.storage.StoredMesh.Revision;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Writes to and reads from the replicas of a majority of the hosts. The highest revision wins: each
- * term of a mesh has one writer, so there is nothing to agree on.
+ * The requests between replicas. Each term of a mesh has one writer, who has read the last state of
+ * the earlier terms, so the highest revision contains everything that was confirmed.
  */
 final class Replication {
 
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(20);
-  private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
+
+  /** Reads wait beyond a majority, because a host that has restarted has lost its memory. */
+  private static final Duration READ_GRACE = Duration.ofSeconds(3);
 
   private final Replica replica;
   private final Transport transport;
-  private final Quorum quorum;
-  private final String localNode;
+  private final Round.Hosts hosts;
+  private Future<?> reading = Future.succeededFuture();
+  private Optional<Promise<Optional<String>>> nextRead = Optional.empty();
 
-  /** Asks for everything that is newer than these revisions. */
-  record Known(Map<String, Revision> revisions) {}
+  /** A {@link StoredMesh} to store; on the disk unless {@code durability} says otherwise. */
+  record Write(
+      String name,
+      long epoch,
+      boolean persistent,
+      Optional<MeshRecord> listing,
+      Optional<ControllerRecord> controller,
+      Durability durability) {
 
-  record Newer(List<StoredMesh> meshes) {}
+    Write {
+      durability = Objects.requireNonNullElse(durability, Durability.DISK);
+    }
 
-  Replication(Replica replica, Transport transport, Quorum quorum, String localNode) {
+    static Write of(StoredMesh mesh, Durability durability) {
+      return new Write(
+          mesh.name(),
+          mesh.epoch(),
+          mesh.persistent(),
+          mesh.listing(),
+          mesh.controller(),
+          durability);
+    }
+
+    StoredMesh mesh() {
+      return new StoredMesh(name, epoch, persistent, listing, controller, Optional.empty());
+    }
+  }
+
+  /**
+   * Asks for everything that is newer than these revisions.
+   *
+   * @param fence a mesh with a claim, which the replica stores before it answers
+   */
+  record Read(Map<String, Revision> revisions, Optional<StoredMesh> fence, Durability durability) {
+
+    Read {
+      fence = Objects.requireNonNullElse(fence, Optional.empty());
+      durability = Objects.requireNonNullElse(durability, Durability.DISK);
+    }
+  }
+
+  Replication(Replica replica, Transport transport, Round.Hosts hosts) {
     this.replica = replica;
     this.transport = transport;
-    this.quorum = quorum;
-    this.localNode = localNode;
+    this.hosts = hosts;
   }
 
   /** Creates the endpoint that serves the other hosts. */
   Endpoint endpoint() {
     return transport
-        .endpoint(Addresses.store(localNode), Long.MAX_VALUE)
-        .on(Action.STORE_MESH, StoredMesh.class, mesh -> replica.store(mesh).map(Ack.YES))
-        .on(Action.SYNC_MESHES, Known.class, known -> Future.succeededFuture(newerThan(known)));
+        .endpoint(Addresses.store(hosts.localNode()), Long.MAX_VALUE)
+        .on(Action.STORE_MESH, Write.class, this::onWrite)
+        .on(Action.SYNC_MESHES, Read.class, this::onRead);
   }
 
-  private Newer newerThan(Known known) {
-    return new Newer(
-        replica.all().stream()
-            .filter(
-                mesh ->
-                    mesh.revision()
-                        .isAfter(known.revisions().getOrDefault(mesh.name(), Revision.NONE)))
-            .toList());
+  private Future<Answer> onWrite(Write write) {
+    return replica
+        .store(write.mesh(), write.durability())
+        .map(stored -> new Answer(hosts.quorum().roster(), List.of()));
   }
 
-  /** Succeeds as soon as a majority has the mesh on disk. */
-  Future<Void> write(StoredMesh mesh) {
-    String failure = "mesh '" + mesh.name() + "' was not stored";
-    return quorum.holds()
-        ? majority(failure, voters().stream().map(node -> write(mesh, node)).toList())
-        : noQuorum(failure);
+  private Future<Answer> onRead(Read read) {
+    return read.fence()
+        .map(claimed -> replica.grant(claimed, read.durability()))
+        .orElseGet(Future::succeededFuture)
+        .map(granted -> new Answer(hosts.quorum().roster(), newerThan(read.revisions())));
   }
 
-  private Future<Void> write(StoredMesh mesh, String node) {
-    return node.equals(localNode)
-        ? replica.store(mesh).timeout(WRITE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        : transport.tell(Addresses.store(node), Action.STORE_MESH, mesh, WRITE_TIMEOUT);
+  private List<StoredMesh> newerThan(Map<String, Revision> known) {
+    return replica.all().stream()
+        .filter(
+            mesh ->
+                mesh.claim().isPresent()
+                    || mesh.revision().isAfter(known.getOrDefault(mesh.name(), Revision.NONE)))
+        .toList();
+  }
+
+  /** Succeeds as soon as a majority has the mesh. */
+  Future<?> write(StoredMesh mesh, Durability durability) {
+    Write write = Write.of(mesh, durability);
+    return Round.run(
+        hosts,
+        new Round.Request(
+            "mesh '" + mesh.name() + "' was not stored",
+            WRITE_TIMEOUT,
+            Duration.ZERO,
+            node ->
+                node.equals(hosts.localNode())
+                    ? onWrite(write)
+                    : ask(node, Action.STORE_MESH, write, WRITE_TIMEOUT)));
+  }
+
+  /** Has a majority grant the claim of {@code mesh}, and learns what they had stored until then. */
+  Future<?> fence(StoredMesh mesh, Durability durability) {
+    String failure = "the earlier controller of mesh '" + mesh.name() + "' was not fenced";
+    return read(failure, Optional.of(mesh), durability);
   }
 
   /**
-   * Learns what the other hosts know, and fails unless a majority has answered. Waits for all that
-   * are reachable, because some may have lost their disks.
+   * Learns all that was confirmed before this call, and returns the roster under which a majority
+   * has answered. Callers share the next round that begins.
    */
-  Future<Void> catchUp() {
-    String failure = "the stored meshes were not read";
-    boolean hadQuorum = quorum.holds();
-    Known known =
-        new Known(
-            replica.all().stream()
-                .collect(Collectors.toMap(StoredMesh::name, StoredMesh::revision)));
-    List<Future<Void>> reads = voters().stream().map(node -> read(known, node)).toList();
-    return Future.join(reads)
-        .transform(done -> hadQuorum ? majority(failure, reads) : noQuorum(failure));
+  Future<Optional<String>> catchUp() {
+    if (nextRead.isPresent()) {
+      return nextRead.get().future();
+    }
+    Promise<Optional<String>> next = Promise.promise();
+    nextRead = Optional.of(next);
+    reading.onComplete(
+        previous -> {
+          nextRead = Optional.empty();
+          reading = next.future();
+          read("the stored meshes were not read", Optional.empty(), Durability.MEMORY)
+              .onComplete(next);
+        });
+    return next.future();
   }
 
-  private Future<Void> read(Known known, String node) {
-    return node.equals(localNode)
-        ? Future.succeededFuture()
-        : transport
-            .ask(Addresses.store(node), Action.SYNC_MESHES, known, Newer.class, READ_TIMEOUT)
-            .onSuccess(newer -> newer.meshes().forEach(replica::learn))
-            .mapEmpty();
+  private Future<Optional<String>> read(
+      String failure, Optional<StoredMesh> fence, Durability durability) {
+    Map<String, Revision> known =
+        replica.all().stream().collect(Collectors.toMap(StoredMesh::name, StoredMesh::revision));
+    Read read = new Read(known, fence, durability);
+    return Round.run(
+        hosts,
+        new Round.Request(
+            failure,
+            READ_TIMEOUT,
+            READ_GRACE,
+            node ->
+                node.equals(hosts.localNode())
+                    ? onRead(read)
+                    : ask(node, Action.SYNC_MESHES, read, READ_TIMEOUT)
+                        .onSuccess(answer -> answer.meshes().forEach(replica::learn))));
   }
 
-  /** The last host gives up its vote before its controllers write for the last time. */
-  private List<String> voters() {
-    List<String> voters = quorum.voters();
-    return voters.isEmpty() ? List.of(localNode) : voters;
-  }
-
-  /** A quorum can be smaller than a majority, as in a tie; then all of it must succeed. */
-  private Future<Void> majority(String failure, List<Future<Void>> requests) {
-    int needed =
-        Math.min(requests.size(), (requests.size() + quorum.unreachableHosts().size()) / 2 + 1);
-    Promise<Void> result = Promise.promise();
-    Runnable count =
-        () -> {
-          long succeeded = requests.stream().filter(Future::succeeded).count();
-          if (succeeded >= needed) {
-            result.tryComplete();
-          } else if (requests.stream().allMatch(Future::isComplete)) {
-            result.tryFail(
-                ErrorCode.FAILED.because(
-                    "%s: %s of %s required hosts succeeded; %s"
-                        .formatted(failure, succeeded, needed, causes(requests))));
-          }
-        };
-    requests.forEach(request -> request.onComplete(done -> count.run()));
-    return result.future();
-  }
-
-  private static String causes(List<Future<Void>> requests) {
-    return requests.stream()
-        .filter(Future::failed)
-        .map(Future::cause)
-        .map(
-            cause ->
-                EventBusClient.isNobodyThere(cause)
-                    ? "a host is starting, or runs a version without persistence and needs an upgrade"
-                    : EventBusClient.describe(cause))
-        .distinct()
-        .collect(Collectors.joining("; "));
-  }
-
-  private Future<Void> noQuorum(String failure) {
-    return Future.failedFuture(
-        ErrorCode.UNAVAILABLE.because(failure + ": no quorum, " + quorum.reason()));
+  private Future<Answer> ask(String node, Action action, Record request, Duration timeout) {
+    return transport.ask(Addresses.store(node), action, request, Answer.class, timeout);
   }
 }

@@ -5,8 +5,11 @@ import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.MeshRecord;
+import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.MatchResult;
@@ -20,13 +23,15 @@ import java.util.stream.Stream;
  * @param persistent whether it belongs on the disk
  * @param listing absent in a tombstone
  * @param controller absent in a tombstone
+ * @param claim the term of a successor that has not written yet; earlier terms are refused
  */
 record StoredMesh(
     String name,
     long epoch,
     boolean persistent,
     Optional<MeshRecord> listing,
-    Optional<ControllerRecord> controller) {
+    Optional<ControllerRecord> controller,
+    Optional<Claim> claim) {
 
   private static final Pattern WORD = Pattern.compile("[\\w.@-]+");
 
@@ -49,7 +54,11 @@ record StoredMesh(
     }
   }
 
+  /** The number of takeovers with which {@code node} is about to continue a mesh. */
+  record Claim(long takeovers, String node) {}
+
   StoredMesh {
+    claim = Objects.requireNonNullElse(claim, Optional.empty());
     NameRules.require("name", name);
     if (listing.isPresent() != controller.isPresent()) {
       throw new IllegalArgumentException("'listing' and 'controller' must be given together");
@@ -62,11 +71,13 @@ record StoredMesh(
         controller.epoch(),
         controller.isPersistent(),
         Optional.of(listing),
-        Optional.of(controller));
+        Optional.of(controller),
+        Optional.empty());
   }
 
   static StoredMesh tombstone(String name, long epoch, boolean persistent) {
-    return new StoredMesh(name, epoch, persistent, Optional.empty(), Optional.empty());
+    return new StoredMesh(
+        name, epoch, persistent, Optional.empty(), Optional.empty(), Optional.empty());
   }
 
   static StoredMesh tombstone(ControllerRecord deleted) {
@@ -82,6 +93,32 @@ record StoredMesh(
     return controller.map(Revision::of).orElse(new Revision(epoch, Long.MAX_VALUE, Long.MAX_VALUE));
   }
 
+  /** The highest number of takeovers that was written or claimed. */
+  long takeovers() {
+    return claim.map(Claim::takeovers).orElseGet(() -> revision().takeovers());
+  }
+
+  StoredMesh with(Optional<Claim> other) {
+    return new StoredMesh(name, epoch, persistent, listing, controller, other);
+  }
+
+  /** The later revision, else {@code other}, with the later claim that is still open, else ours. */
+  StoredMesh merge(StoredMesh other) {
+    StoredMesh latest = revision().isAfter(other.revision()) ? this : other;
+    return latest.with(
+        Stream.of(this, other)
+            .filter(mesh -> mesh.epoch == latest.epoch)
+            .flatMap(mesh -> mesh.claim.stream())
+            .filter(open -> open.takeovers() > latest.revision().takeovers())
+            .reduce((ours, theirs) -> theirs.takeovers() > ours.takeovers() ? theirs : ours));
+  }
+
+  /** Whether this has a later revision than {@code other}, or a later claim. */
+  boolean addsTo(StoredMesh other) {
+    return revision().isAfter(other.revision())
+        || (epoch == other.epoch && takeovers() > other.takeovers());
+  }
+
   /** The uploaded jars of the target version. */
   List<String> targetJars() {
     return controller.stream()
@@ -95,9 +132,23 @@ record StoredMesh(
     Stream<String> inState =
         controller.stream()
             .filter(record -> record.order().kind() == MeshKind.PROCS)
-            .flatMap(record -> WORD.matcher(record.state().encode()).results())
+            .flatMap(record -> texts(record.state(), Stream.builder()).build())
+            .flatMap(text -> WORD.matcher(text).results())
             .map(MatchResult::group)
             .filter(InternalNames::isUploadedJar);
     return Stream.concat(targetJars().stream(), inState).collect(Collectors.toSet());
+  }
+
+  private static Stream.Builder<String> texts(Object json, Stream.Builder<String> found) {
+    if (json instanceof String text && text.indexOf('@') >= 0) {
+      found.add(text);
+    } else if (json instanceof JsonObject object) {
+      texts(object.getMap(), found);
+    } else if (json instanceof Map<?, ?> fields) {
+      texts(fields.values(), found);
+    } else if (json instanceof Iterable<?> values) {
+      values.forEach(value -> texts(value, found));
+    }
+    return found;
   }
 }

@@ -1,5 +1,13 @@
 /**
- * What a host stores. Each host has a replica of every resident mesh, from which it repairs the
- * registry; persistent meshes are also in its state directory.
+ * What a host stores. Each host has a replica of every resident mesh; persistent meshes are also in
+ * its state directory. The registry shows what the replicas hold.
+ *
+ * <ol>
+ *   <li>A write succeeds once a majority of the replicas has it.
+ *   <li>A host catches up from a majority before it answers whether a name exists.
+ *   <li>A new voter list is settled once a majority of it has caught up from the old one.
+ *   <li>A controller overwrites a change that it has refused.
+ *   <li>A successor has a majority store its term and refuse lower ones, and reads from these.
+ * </ol>
  */
 package dev.vertxmesh.storage;

@@ -18,6 +18,7 @@ import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.registry.ControllerRecord;
+import dev.vertxmesh.registry.ControllerStore.Fenced;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
@@ -312,7 +313,8 @@ public final class ControllerTestSupport implements BeforeEachCallback, AfterEac
   /** Resumes a controller on {@code successor} from the state that it has stored. */
   public void failOver(Vertx successor, MeshRecord mesh, ControllerRecord stored) {
     VertxNode node = new VertxNode(successor);
-    TestCluster.await(node.deploy(new Controller(node, settings(), mesh, SavedMesh.of(stored))));
+    Fenced fenced = new Fenced(mesh.term().takeovers() + 1, stored);
+    TestCluster.await(node.deploy(new Controller(node, settings(), mesh, fenced)));
   }
 
   /** Begins to spawn. */

@@ -101,6 +101,10 @@ public final class SimulatedHostAgent {
     return endpoint.open();
   }
 
+  public boolean isDrained() {
+    return requests.isDrained();
+  }
+
   public void onLease(QuorumLease lease) {
     launcher.fencer().onLease(lease);
   }

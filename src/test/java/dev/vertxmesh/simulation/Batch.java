@@ -17,27 +17,30 @@ final class Batch {
   private static final int DETAILS = 12;
   private static final int SEEDS_NAMED = 8;
 
+  final Coverage coverage;
   private final long seeds;
   private final List<Failure> failures;
 
   private record Failure(long seed, Invariant invariant, String summary, long time, String story) {}
 
-  private Batch(long seeds, List<Failure> failures) {
+  private Batch(long seeds, List<Failure> failures, Coverage coverage) {
+    this.coverage = coverage;
     this.seeds = seeds;
     this.failures = failures;
   }
 
-  /** Runs the seeds from 1 to {@code count} on all processors, without a log. */
-  static Batch of(long count) {
-    return SimulationLog.muted(
-        () ->
-            new Batch(
-                count,
-                LongStream.rangeClosed(1, count)
+  /** Runs {@code count} seeds on all processors, without a log. */
+  static Batch of(long first, long count) {
+    Coverage coverage = new Coverage();
+    List<Failure> failures =
+        SimulationLog.muted(
+            () ->
+                LongStream.range(first, first + count)
                     .parallel()
-                    .mapToObj(seed -> run(seed, new RandomRun(seed, false)))
+                    .mapToObj(seed -> run(seed, new RandomRun(seed, false), coverage))
                     .flatMap(Optional::stream)
-                    .toList()));
+                    .toList());
+    return new Batch(count, failures, coverage);
   }
 
   /** Runs one seed, and prints all its messages and the log. */
@@ -45,12 +48,15 @@ final class Batch {
     RandomRun run = new RandomRun(seed, true);
     try (SimulationLog log = new SimulationLog(run.world.history)) {
       log.open();
-      return new Batch(1, run(seed, run).stream().toList());
+      Coverage coverage = new Coverage();
+      return new Batch(1, run(seed, run, coverage).stream().toList(), coverage);
     }
   }
 
-  private static Optional<Failure> run(long seed, RandomRun run) {
-    return run.run().map(violation -> failure(seed, run.world, violation));
+  private static Optional<Failure> run(long seed, RandomRun run, Coverage total) {
+    Optional<Violation> found = run.run();
+    total.add(run.world.coverage);
+    return found.map(violation -> failure(seed, run.world, violation));
   }
 
   private static Failure failure(long seed, World world, Violation violation) {

@@ -1,6 +1,7 @@
 package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.simulation.Coverage.Check;
 import dev.vertxmesh.simulation.Violation.Invariant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -50,8 +51,8 @@ final class BudgetCheck {
     } else if (instance.isActor
         && before == Status.RUNNING
         && !world.instances.runs(instance.mesh, instance.rank)
-        && !hasLostItsSuccessor(instance)
-        && !world.faults.hasIsolatedSince(world.timeline.now())) {
+        && !instance.isOrphaned
+        && world.coverage.count(Check.BUDGET, !hasLostItsSuccessor(instance))) {
       absences.add(new Absence(instance, world.timeline.now(), accountOf(instance)));
       absences.removeIf(this::isExempt);
       check(world.intent(instance.mesh));
@@ -107,7 +108,7 @@ final class BudgetCheck {
 
   private boolean isEvacuated(Host host, long since) {
     return !host.isUp()
-        || world.losses.mayIncludeMeshes()
+        || world.intents().stream().anyMatch(world.losses::mayInclude)
         || world.operator.commands().stream()
             .anyMatch(
                 command ->

@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Splits and merges the membership as Hazelcast does. */
+/**
+ * Splits and merges the membership as Hazelcast does. While it is slow to do that, each member sees
+ * those that it hears, so their views disagree.
+ */
 final class Cluster {
 
   private static final long HEARTBEAT_TIMEOUT_MILLIS = 20_000;
@@ -14,6 +17,9 @@ final class Cluster {
 
   /** The probability with which a call of the registry fails. */
   double failureRate;
+
+  /** Until when members drop and add each other without agreeing on it. */
+  long disagreesUntil = Long.MIN_VALUE;
 
   private final Timeline timeline;
   private final Network network;
@@ -52,7 +58,10 @@ final class Cluster {
     review();
     Side side =
         sides.stream()
-            .filter(other -> other.members.stream().anyMatch(peer -> areConnected(member, peer)))
+            .filter(
+                other ->
+                    disagrees()
+                        || other.members.stream().anyMatch(peer -> areConnected(member, peer)))
             .max(Comparator.comparingInt(other -> other.members.size()))
             .orElseGet(Side::new);
     if (side.members.isEmpty()) {
@@ -82,7 +91,8 @@ final class Cluster {
   }
 
   private boolean isLinked(Member one, Member other) {
-    return network.isOpen(one.machine, other.machine) && network.isOpen(other.machine, one.machine);
+    return network.passesMembers(one.machine, other.machine)
+        && network.passesMembers(other.machine, one.machine);
   }
 
   private void round() {
@@ -91,11 +101,48 @@ final class Cluster {
       mergeTwo();
     }
     review();
-    wholeAt = isWhole() ? timeline.now() : wholeAt;
+    if (isWhole()) {
+      wholeAt = timeline.now();
+      sides.forEach(Side::repairBackups);
+    }
     timeline.after(ROUND, this::round);
   }
 
+  private boolean disagrees() {
+    return timeline.now() < disagreesUntil;
+  }
+
+  /** A member that resumes gives the others a new heartbeat timeout. */
+  private void reviewAlone(Member member) {
+    member.updateView(
+        member.side.members.stream()
+            .filter(other -> other == member || hears(member, other))
+            .map(Member::localNode)
+            .toList());
+  }
+
+  private boolean hears(Member one, Member other) {
+    if (other.jvm.isResponsive() && network.passesMembers(other.machine, one.machine)) {
+      one.heardAt.put(other, timeline.now());
+    }
+    if (!one.heardAt.containsKey(other)) {
+      return false;
+    }
+    if (one.isPresent(other.localNode())) {
+      one.heardAt.merge(other, one.jvm.resumesAt(), Math::max);
+    }
+    return !hasLost(one, other);
+  }
+
   private void review() {
+    if (disagrees()) {
+      sides.stream()
+          .flatMap(side -> side.members.stream())
+          .filter(member -> member.jvm.isResponsive())
+          .toList()
+          .forEach(this::reviewAlone);
+      return;
+    }
     for (Side side : List.copyOf(sides)) {
       if (exchangeHeartbeats(side)) {
         split(side);
@@ -104,7 +151,7 @@ final class Cluster {
     for (Side side : sides) {
       for (Member member : side.members) {
         if (!member.isUpToDate() && member.jvm.isResponsive() && !isUnaware(member)) {
-          member.updateView();
+          member.updateView(side.nodes());
         }
       }
     }

@@ -29,6 +29,9 @@ final class Command {
 
   record Stop(Ranks ranks) implements Request {}
 
+  /** A stop of the whole mesh. */
+  record Terminate() implements Request {}
+
   /** A scaling that results in so many ranks. */
   record Scale(int ranks) implements Request {}
 
@@ -70,9 +73,20 @@ final class Command {
     return outcome.filter(AsyncResult::failed).isPresent();
   }
 
-  /** Whether it has reported success. An answer at the deadline only reports the progress. */
+  /** Whether its answer says that it has had no effect. */
+  boolean isRefused() {
+    String reason = hasFailed() ? String.valueOf(outcome.get().cause().getMessage()) : "";
+    return reason.contains("Nothing has changed") || reason.contains("cannot change: no quorum");
+  }
+
+  /** Whether it has reported success, and no documented limit allows that it is lost. */
   boolean hasSucceeded() {
-    if (doubtful || !isAnswered() || hasFailed() || answeredAt - issuedAt >= deadline.toMillis()) {
+    return !doubtful && isConfirmed();
+  }
+
+  /** Whether it has reported success. An answer at the deadline only reports the progress. */
+  boolean isConfirmed() {
+    if (!isAnswered() || hasFailed() || answeredAt - issuedAt >= deadline.toMillis()) {
       return false;
     }
     Object reply = outcome.get().result();
@@ -97,7 +111,8 @@ final class Command {
 
   /** Whether work that it has caused may have been in progress at {@code time} or later. */
   boolean mayBeActiveSince(long time) {
-    return !isAnswered() || answeredAt + (hasSucceeded() ? 0 : 2 * DOUBT_MILLIS) >= time;
+    return !isAnswered()
+        || answeredAt + (hasSucceeded() || isRefused() ? 0 : 2 * DOUBT_MILLIS) >= time;
   }
 
   /** Whether it may have taken effect after {@code other} did. */
@@ -116,6 +131,6 @@ final class Command {
         outcome
             .map(done -> hasFailed() ? "failed: " + done.cause().getMessage() : "is incomplete")
             .orElse("is unanswered");
-    return request + " " + (hasSucceeded() ? "succeeded" : result);
+    return request + " " + (isConfirmed() ? "succeeded" : result);
   }
 }

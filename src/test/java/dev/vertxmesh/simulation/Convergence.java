@@ -83,7 +83,10 @@ final class Convergence {
     }
     AsyncResult<MeshState> state = world.await(world.operator.state(intent.mesh));
     boolean gone = world.instances.live(intent.mesh).isEmpty();
-    if (gone && world.losses.mayIncludeMeshes()) {
+    if (gone && state.failed() && intent.mayBeTerminated()) {
+      return Optional.empty();
+    }
+    if (gone && mayBeLost(intent)) {
       return Optional.empty();
     }
     if (state.succeeded()) {
@@ -92,6 +95,11 @@ final class Convergence {
     return gone && !intent.hasRestartPolicy()
         ? Optional.empty()
         : problem("a mesh has no controller", intent.mesh);
+  }
+
+  private boolean mayBeLost(Intent intent) {
+    return world.losses.mayInclude(intent)
+        || intent.spec.on().map(world::intent).filter(world.losses::mayInclude).isPresent();
   }
 
   private static Optional<Violation> problem(String summary, String detail) {

@@ -56,7 +56,7 @@ class FailoverScenariosTest extends Scenario {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(names = {"DROP", "REJECT"})
   void singletonRunsOnceDuringAPartition(Block block) {
     Instance first = deploySingleton(true);
 

@@ -3,44 +3,41 @@ package dev.vertxmesh.simulation;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.simulation.Network.Block;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
-/** Injects faults, and remembers when there were any: some guarantees depend on that. */
+/** Injects faults, and remembers what they have hit and when: some guarantees depend on that. */
 final class Faults {
 
-  /** How long the consequences of a fault may last: a lease, a failover and a margin. */
-  private static final long AFTERMATH_MILLIS = 150_000;
+  /** The wait for a lost host: a heartbeat timeout, the longest lease and its margin. */
+  private static final long AFTERMATH_MILLIS = 120_000;
 
   private final World world;
   private final Network network;
-  private long disturbedUntil = Long.MIN_VALUE;
-  private long isolatedUntil = Long.MIN_VALUE;
+
+  /** Until when controllers may have been unable to reach a machine, or a JVM. */
+  private final Map<Object, Long> isolatedUntil = new HashMap<>();
+
+  private long faultsUntil;
   private long lastHeal;
 
   Faults(World world) {
     this.world = world;
     this.network = world.network;
-    world.instances.watch(
-        (instance, before) -> {
-          if (instance.status().isFailure()) {
-            disturb(Duration.ZERO);
-          }
-        });
   }
 
-  /** Whether no fault, failure or change of the hosts can have had an effect since {@code time}. */
-  boolean isCalmSince(long time) {
-    return disturbedUntil < time - AFTERMATH_MILLIS;
-  }
-
-  /** Whether controllers may have been unable to reach a live instance since {@code time}. */
-  boolean hasIsolatedSince(long time) {
-    return isolatedUntil >= time - AFTERMATH_MILLIS;
+  /** Whether a controller may have counted {@code instance} as lost at {@code time} or later. */
+  boolean hasIsolated(Instance instance, long time) {
+    long since = Math.max(instance.proc.instance.startedAt, time - AFTERMATH_MILLIS);
+    return Stream.of(instance.machine(), instance.proc.jvm, instance.proc.host.jvm)
+        .anyMatch(target -> isolatedUntil.getOrDefault(target, Long.MIN_VALUE) >= since);
   }
 
   /** The time until the last fault that has a duration is over. */
   Duration remaining() {
-    return Duration.ofMillis(Math.max(world.timeline.now(), isolatedUntil) - world.timeline.now());
+    return Duration.ofMillis(Math.max(world.timeline.now(), faultsUntil) - world.timeline.now());
   }
 
   void kill(Proc proc) {
@@ -55,28 +52,27 @@ final class Faults {
 
   void shutDown(Host host) {
     world.history.step("shut down host " + host);
-    disturb(Duration.ZERO);
     host.shutDown();
   }
 
   void crash(Host host) {
-    isolate("crash host " + host, Duration.ZERO);
+    isolate("crash host " + host, Duration.ZERO, List.of(host.jvm));
     host.crash();
   }
 
   void powerOff(Host host) {
-    isolate("power off " + host, Duration.ZERO);
+    isolate("power off " + host, Duration.ZERO, List.of(host.jvm));
     host.powerOff();
   }
 
   void freezeMachine(Host host, Duration time) {
-    isolate("freeze machine " + host, time);
+    isolate("freeze machine " + host, time, List.of(host.machine));
     host.jvm.freeze(time);
     host.procs().forEach(proc -> proc.jvm.freeze(time));
   }
 
   void freeze(Jvm jvm, Duration time) {
-    isolate("freeze JVM " + jvm, time);
+    isolate("freeze JVM " + jvm, time, List.of(jvm));
     jvm.freeze(time);
   }
 
@@ -87,7 +83,7 @@ final class Faults {
 
   /** Separates the machines of {@code side} from all others, in both directions. */
   void partition(List<Machine> side, Block block, Duration time) {
-    isolate("partition " + side + " (" + block + ")", time);
+    isolate("partition " + side + " (" + block + ")", time, minority(side));
     for (Machine machine : side) {
       for (Machine other : others(machine)) {
         if (!side.contains(other)) {
@@ -107,7 +103,8 @@ final class Faults {
 
   /** Drops what {@code machine} sends, or else what it would receive. */
   void partitionOneWay(Machine machine, boolean outgoing, Duration time) {
-    isolate("drop packets " + (outgoing ? "from " : "to ") + machine, time);
+    isolate(
+        "drop packets " + (outgoing ? "from " : "to ") + machine, time, minority(List.of(machine)));
     for (Machine other : others(machine)) {
       network.block(outgoing ? machine : other, outgoing ? other : machine, Block.DROP);
     }
@@ -116,32 +113,55 @@ final class Faults {
 
   /** Separates two machines, which both still reach the others. */
   void cutLink(Machine one, Machine other, Duration time) {
-    isolate("cut the link between " + one + " and " + other, time);
+    isolate("cut the link between " + one + " and " + other, time, List.of(one, other));
     network.block(one, other, Block.DROP);
     network.block(other, one, Block.DROP);
     healAfter(time);
   }
 
   void addNoise(Network.Noise noise, Duration time) {
-    isolate("messages suffer " + noise, time);
+    isolate(
+        "messages suffer " + noise,
+        time,
+        noise.loss() + noise.delay() > 0 ? world.machines() : List.of());
     network.noise = noise;
     world.timeline.after(time, () -> network.noise = Network.Noise.NONE);
   }
 
   void loseNext(Action action) {
-    isolate("lose the next " + action.text(), Duration.ZERO);
+    isolate("lose the next " + action.text(), Duration.ZERO, List.of());
     network.loseNext(action);
   }
 
   void repeat(Action action, Duration delay) {
-    isolate("repeat each " + action.text() + " after " + delay.toSeconds() + " s", Duration.ZERO);
+    isolate(
+        "repeat each " + action.text() + " after " + delay.toSeconds() + " s",
+        Duration.ZERO,
+        List.of());
     network.repeat(action, delay);
   }
 
   void failRegistryCalls(double rate, Duration time) {
-    isolate("calls of the registry fail at a rate of " + rate, time);
+    isolate("calls of the registry fail at a rate of " + rate, time, List.of());
     world.cluster.failureRate = rate;
     world.timeline.after(time, () -> world.cluster.failureRate = 0);
+  }
+
+  void failDisk(Machine machine, SimulatedDisk.Fault fault, Duration time) {
+    isolate("the disk of " + machine + " is " + fault, time, List.of());
+    machine.disk.fail(fault, time);
+  }
+
+  /** Lets the members disagree about who is in the cluster. */
+  void delayAgreement(Duration time) {
+    isolate("the members agree on nothing", time, List.of());
+    world.cluster.disagreesUntil =
+        Math.max(world.cluster.disagreesUntil, world.timeline.now() + time.toMillis());
+  }
+
+  void loseDisk(Machine machine) {
+    world.losses.onDiskLost(machine);
+    machine.disk.erase();
   }
 
   List<Machine> others(Machine machine) {
@@ -161,13 +181,16 @@ final class Faults {
         });
   }
 
-  private void isolate(String fault, Duration time) {
-    world.history.step(time.isZero() ? fault : fault + " for " + time.toSeconds() + " s");
-    isolatedUntil = Math.max(isolatedUntil, world.timeline.now() + time.toMillis());
-    disturb(time);
+  /** Those on the side of a partition that has no quorum; all machines if that is not certain. */
+  private List<Machine> minority(List<Machine> side) {
+    long inside = world.hostsUp().stream().filter(host -> side.contains(host.machine)).count();
+    return 2 * inside < world.hostsUp().size() ? side : world.machines();
   }
 
-  private void disturb(Duration time) {
-    disturbedUntil = Math.max(disturbedUntil, world.timeline.now() + time.toMillis());
+  private void isolate(String fault, Duration time, List<?> targets) {
+    long until = world.timeline.now() + time.toMillis();
+    world.history.step(time.isZero() ? fault : fault + " for " + time.toSeconds() + " s");
+    faultsUntil = Math.max(faultsUntil, until);
+    targets.forEach(target -> isolatedUntil.merge(target, until, Math::max));
   }
 }

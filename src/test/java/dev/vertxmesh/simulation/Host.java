@@ -7,23 +7,27 @@ import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.QuorumLease;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.quorum.Voter;
 import dev.vertxmesh.quorum.VotingQuorum;
+import dev.vertxmesh.registry.ControllerStore;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
-import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.storage.MeshStore;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
-/** One run of a host: the shipped agent, quorum, failover and controllers on a simulated JVM. */
+/** One run of a host: the shipped agent, quorum, store and controllers on a simulated JVM. */
 final class Host implements SimulatedControllers.Environment, SimulatedHostAgent.Environment {
 
   private static final Duration LEAVE_LIMIT = Duration.ofSeconds(30);
@@ -32,10 +36,17 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
   final Jvm jvm;
   final Member member;
 
+  /** How often it has gained quorum; its procs with fast failover were killed in between. */
+  int quorumTerms;
+
+  Duration quorumSince = Duration.ZERO;
+  Duration quorumUntil = Duration.ZERO;
+
   private final World world;
   private final RegistryClient registry;
   private final HostRecord record;
   private final VotingQuorum quorum;
+  private final MeshStore store;
   private final SimulatedHostAgent agent;
   private final SimulatedControllers controllers;
   private final List<Proc> procs = new ArrayList<>();
@@ -50,15 +61,29 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
     this.machine = machine;
     this.jvm = new Jvm(world.timeline, node);
     this.member = new Member(node, machine, jvm);
-    this.registry = new RegistryClient(world.timeline, world.cluster, member);
+    this.registry = new RegistryClient(world.timeline, world.cluster, member, this::store);
     this.record = new HostRecord(name, node, Addresses.host(name), 0, now, name, machine.capacity);
-    String seat = machine.disk.map(stored -> stored.host().seat()).orElse(node);
+    String seat = machine.disk.voters().map(stored -> stored.host().seat()).orElse(node);
     Duration timeout = settings.get(MeshSettings.QUORUM_TIMEOUT);
     Voter voter = new Voter(seat, name, node, name, "", timeout.toMillis(), now);
     Scheduler heartbeats = new QuorumScheduler(world, jvm, Voter.heartbeatInterval(timeout));
-    this.quorum =
-        new VotingQuorum(
-            voter, heartbeats, transport(0), member::nodes, machine.voterStore(jvm), settings);
+    SimulatedDisk.Mount disk =
+        machine.disk.mount(
+            jvm, other -> Optional.ofNullable(world.oneMachine ? world.host(other) : null));
+    this.quorum = new VotingQuorum(voter, heartbeats, transport(0), member::nodes, disk, settings);
+    MeshStore.Ports ports =
+        new MeshStore.Ports(
+            jvm.main::execute,
+            jvm,
+            transport(0),
+            quorum,
+            member,
+            registry.meshes(),
+            registry.controllerMap(),
+            registry::reserveEpoch,
+            disk,
+            disk);
+    this.store = new MeshStore(ports, settings, name, Path.of("/state", name));
     this.agent = new SimulatedHostAgent(this, record, settings);
     this.controllers = new SimulatedControllers(this, settings);
   }
@@ -67,18 +92,33 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
     world.cluster.join(member);
     member.side.hosts.removeIf(earlier -> earlier.name().equals(machine.name));
     member.side.hosts.put(record);
-    quorum.onExtended(() -> agent.onLease(quorum.lease(this::meshesThatMayFailOver)));
+    quorum.onExtended(this::onExtended);
     member.watch(
         change -> {
           if (change.data()) {
             quorum.onMembership(change.addressesForgotten());
           }
         });
+    quorum.useReplica(true);
     jvm.main
         .call(
             () ->
-                agent.open().compose(open -> quorum.start()).compose(voting -> controllers.start()))
+                agent
+                    .open()
+                    .compose(open -> quorum.start())
+                    .compose(voting -> store.start())
+                    .compose(restored -> controllers.start()))
         .onSuccess(done -> started = true);
+  }
+
+  private void onExtended() {
+    QuorumLease lease = quorum.lease(this::meshesThatMayFailOver);
+    if (quorumUntil.compareTo(jvm.now()) <= 0 && lease.deadline().compareTo(jvm.now()) > 0) {
+      quorumSince = jvm.now();
+      quorumTerms++;
+    }
+    quorumUntil = lease.deadline();
+    agent.onLease(lease);
   }
 
   /** Members that miss heartbeats because of the {@link QuorumScheduler} are not suspects. */
@@ -91,6 +131,14 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
   /** Whether it has started, and neither is shutting down nor has exited. */
   boolean isUp() {
     return started && !leaving && jvm.isAlive();
+  }
+
+  boolean isLeaving() {
+    return leaving;
+  }
+
+  boolean isDrained() {
+    return agent.isDrained();
   }
 
   List<Proc> procs() {
@@ -120,7 +168,7 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
         && quorum.unreachableHosts().isEmpty()) {
       world.losses.onShutdownWithoutSuccessor();
     }
-    return jvm.within(LEAVE_LIMIT, "leaving", controllers.stop());
+    return jvm.within(LEAVE_LIMIT, "leaving", Future.join(store.stop(), controllers.stop()));
   }
 
   /** Kills the JVM of the host. Its procs notice that, and exit. */
@@ -131,6 +179,7 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
   }
 
   void powerOff() {
+    machine.disk.losePower();
     exit();
     procs().forEach(Proc::kill);
   }
@@ -162,6 +211,10 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
         () -> foreignClusters().forEach(id -> quorum.forgetCluster(id, member.side.meshes.list())));
   }
 
+  ControllerStore store() {
+    return store;
+  }
+
   @Override
   public Scheduler scheduler() {
     return jvm;
@@ -178,7 +231,7 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
   }
 
   @Override
-  public Quorum quorum() {
+  public VotingQuorum quorum() {
     return quorum;
   }
 

@@ -35,6 +35,9 @@ final class Instance {
   /** The class of an actor, or the class path entry of a proc. */
   final String type;
 
+  /** Whether it stops because its lease has expired, or its host is gone. */
+  boolean isOrphaned;
+
   private Status status = Status.NOT_EXIST;
   private long readyAt = NEVER;
   private long endedAt = NEVER;

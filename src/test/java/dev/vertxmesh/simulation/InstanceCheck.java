@@ -6,6 +6,7 @@ import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.simulation.Coverage.Check;
 import dev.vertxmesh.simulation.Violation.Invariant;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -14,7 +15,7 @@ import java.util.IdentityHashMap;
 import java.util.Set;
 import java.util.function.IntPredicate;
 
-/** Checks invariants 1 to 3 whenever an instance starts. */
+/** Checks invariants 1 to 3 and 8 whenever an instance starts. */
 final class InstanceCheck {
 
   /** How long an actor whose lease has lapsed takes to stop. */
@@ -71,6 +72,9 @@ final class InstanceCheck {
     Start start =
         agent.resumesAt() > sent.sentAt() ? sent : start(instance.mesh, Ranks.of(instance.rank));
     checkToken(instance, start.sentAt());
+    if (world.intent(instance.mesh).isRefused(instance.version)) {
+      world.fail(Invariant.SETTLED, "a refused version runs", instance);
+    }
     if (start.unwanted().contains(instance.rank)) {
       world.fail(Invariant.STAYS_STOPPED, "a stopped or removed rank starts", instance);
     }
@@ -105,6 +109,9 @@ final class InstanceCheck {
   }
 
   private void checkToken(Instance instance, long time) {
+    world.coverage.count(
+        Check.TOKENS,
+        world.instances.of(instance.mesh, instance.rank).noneMatch(world.losses::mayInclude));
     world
         .instances
         .of(instance.mesh, instance.rank)

@@ -9,6 +9,7 @@ import dev.vertxmesh.simulation.Command.Restart;
 import dev.vertxmesh.simulation.Command.Roll;
 import dev.vertxmesh.simulation.Command.Scale;
 import dev.vertxmesh.simulation.Command.Stop;
+import dev.vertxmesh.simulation.Command.Terminate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,10 +26,13 @@ final class Intent {
   final SpawnMesh spec;
   final String mesh;
   final List<Command> commands = new ArrayList<>();
+  private final Optional<Intent> base;
   private Optional<Extent> spawned = Optional.empty();
   private long epoch;
 
-  Intent(SpawnMesh spec) {
+  /** {@code base} is the intent of the mesh that this one runs on. */
+  Intent(SpawnMesh spec, Optional<Intent> base) {
+    this.base = base;
     this.spec = spec;
     this.mesh = spec.mesh();
   }
@@ -59,6 +63,10 @@ final class Intent {
     return spec.kind() == MeshKind.ACTORS;
   }
 
+  boolean isPersistent() {
+    return spec.persistent().orElse(false);
+  }
+
   boolean hasRestartPolicy() {
     return spec.restart().filter(policy -> policy.isEnabled()).isPresent();
   }
@@ -70,14 +78,8 @@ final class Intent {
 
   <R extends Request> Stream<Command> commands(Class<R> kind, Predicate<R> test) {
     return commands.stream()
-        .filter(command -> kind.isInstance(command.request))
+        .filter(command -> kind.isInstance(command.request) && !command.isRefused())
         .filter(command -> test.test(kind.cast(command.request)));
-  }
-
-  /** Whether no other command of its kind can have taken effect after {@code command}. */
-  boolean isLast(Command command) {
-    return commands(command.request.getClass(), any -> true)
-        .noneMatch(other -> other.mayFollow(command));
   }
 
   /** The requests of a kind that may be in force: the last success, and what may follow it. */
@@ -105,11 +107,31 @@ final class Intent {
     return possibleSizes().anyMatch(size -> rank >= size);
   }
 
-  /** The version that all ranks must have; empty if that is uncertain. */
-  Optional<Version> certainVersion() {
+  /** Whether a rank may have {@code version} for good: no confirmed roll has replaced it. */
+  boolean mayHave(Version version) {
     Version initial = Version.named(isActors() ? spec.type() : spec.classPath().get(0));
-    List<Roll> rolls = inForce(Roll.class, new Roll(Optional.of(initial), 1)).toList();
-    return rolls.size() == 1 ? rolls.get(0).version() : Optional.empty();
+    return inForce(Roll.class, new Roll(Optional.of(initial), 1))
+        .anyMatch(roll -> roll.version().map(version::equals).orElse(true));
+  }
+
+  boolean isRefused(Version version) {
+    return commands.stream()
+        .filter(Command::isRefused)
+        .anyMatch(
+            one -> one.request instanceof Roll roll && roll.version().equals(Optional.of(version)));
+  }
+
+  /** Whether a stop of the whole mesh has succeeded, and no restart can have spawned it again. */
+  boolean isTerminated() {
+    return commands(Terminate.class, any -> true)
+        .filter(Command::hasSucceeded)
+        .anyMatch(
+            stop -> commands(Restart.class, any -> true).noneMatch(one -> one.mayFollow(stop)));
+  }
+
+  boolean mayBeTerminated() {
+    return commands(Terminate.class, any -> true).findAny().isPresent()
+        || base.filter(Intent::mayBeTerminated).isPresent();
   }
 
   /** How many ranks a rolling update may take away at once. */
@@ -122,17 +144,19 @@ final class Intent {
 
   /** Whether a stop of {@code rank} has succeeded, and no command can have undone that. */
   boolean isStopped(int rank) {
-    return stops(rank)
-        .filter(Command::hasSucceeded)
-        .anyMatch(stop -> revivals(rank).noneMatch(revival -> revival.mayFollow(stop)));
+    return isTerminated()
+        || stops(rank)
+            .filter(Command::hasSucceeded)
+            .anyMatch(stop -> revivals(rank).noneMatch(revival -> revival.mayFollow(stop)));
   }
 
   boolean mayBeStopped(int rank) {
-    return stops(rank)
-        .anyMatch(
-            stop ->
-                restarts(rank)
-                    .noneMatch(restart -> restart.hasSucceeded() && !stop.mayFollow(restart)));
+    return mayBeTerminated()
+        || stops(rank)
+            .anyMatch(
+                stop ->
+                    restarts(rank)
+                        .noneMatch(restart -> restart.hasSucceeded() && !stop.mayFollow(restart)));
   }
 
   /** Whether a restart of {@code rank} may have been in progress at {@code time} or later. */

@@ -1,16 +1,21 @@
 package dev.vertxmesh.simulation;
 
+import dev.vertxmesh.quorum.Rosters;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
- * What hosts may have taken with them. The simulated meshes are not persistent, so their records
- * exist only in the memory of the hosts that the controller could reach.
+ * What hosts may have taken with them: the records of resident meshes with their memory, and those
+ * of persistent ones only with a majority of the disks.
  */
 final class Losses {
 
   private final World world;
-  private boolean meshes;
+  private final Set<String> erasedSeats = new HashSet<>();
+  private boolean residentMeshes;
+  private long disksLostAt = Long.MIN_VALUE;
 
   /** The partitions during which a host of the majority has exited, by their beginning. */
   private final Set<Long> partitions = new HashSet<>();
@@ -19,32 +24,56 @@ final class Losses {
     this.world = world;
   }
 
-  /** The last host that shuts down stops the meshes that it controls. */
+  /** The last host that shuts down stops the resident meshes that it controls. */
   void onShutdownWithoutSuccessor() {
-    meshes = true;
+    residentMeshes = true;
   }
 
   /** After its restart, a host of the majority can form a quorum with one that was cut off. */
   void onExit(Host host) {
-    meshes |=
+    residentMeshes |=
         world.hosts().stream()
             .noneMatch(
                 other ->
                     other != host
-                        && other.jvm.isAlive()
-                        && other.member.side.meshes.get(Spec.POOL).isPresent());
+                        && other.isUp()
+                        && other.member.side.controllers.get(Spec.POOL).isPresent());
+    long since = world.cluster.wholeAt();
     if (world.cluster.isSplit() && host.quorum().holds()) {
-      partitions.add(world.cluster.wholeAt());
-      world.operator.commands().forEach(command -> command.doubtSince(world.cluster.wholeAt()));
+      partitions.add(since);
+      commands(false).forEach(command -> command.doubtSince(since));
     }
   }
 
-  boolean mayIncludeMeshes() {
-    return meshes;
+  /** Precedes the loss of a disk. */
+  void onDiskLost(Machine machine) {
+    machine.disk.voters().ifPresent(stored -> erasedSeats.add(stored.host().seat()));
+    List<List<String>> lists =
+        Rosters.listsInForce(
+            world.machines().stream().flatMap(one -> one.disk.voters().stream()).toList());
+    if (lists.stream()
+        .anyMatch(
+            seats -> 2 * seats.stream().filter(erasedSeats::contains).count() >= seats.size())) {
+      world.history.step("no majority of the disks is left");
+      disksLostAt = world.timeline.now();
+      commands(true).forEach(command -> command.doubtSince(0));
+    }
+  }
+
+  private Stream<Command> commands(boolean persistent) {
+    return world.intents().stream()
+        .filter(intent -> intent.isPersistent() == persistent)
+        .flatMap(intent -> intent.commands.stream());
+  }
+
+  boolean mayInclude(Intent intent) {
+    return intent.isPersistent() ? disksLostAt >= 0 : residentMeshes;
   }
 
   /** Whether a later controller may lack the record of {@code instance}. */
   boolean mayInclude(Instance instance) {
-    return partitions.contains(instance.partition);
+    return world.intent(instance.mesh).isPersistent()
+        ? instance.startedAt <= disksLostAt
+        : partitions.contains(instance.partition);
   }
 }

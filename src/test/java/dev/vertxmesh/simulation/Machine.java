@@ -1,12 +1,6 @@
 package dev.vertxmesh.simulation;
 
-import dev.vertxmesh.quorum.Voter;
-import dev.vertxmesh.quorum.VoterStore;
-import io.vertx.core.Future;
-import io.vertx.core.Promise;
-import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 
 /** What outlasts a run of a host: its configuration and its disk. */
 final class Machine {
@@ -19,10 +13,11 @@ final class Machine {
   /** Whether it has what the actors with {@link Defect#NEEDS_VARIABLE} need. */
   boolean hasVariable = true;
 
-  Optional<VoterStore.Stored> disk = Optional.empty();
+  final SimulatedDisk disk;
   private List<String> classPathEntries = Version.NAMES;
 
-  Machine(String name) {
+  Machine(Timeline timeline, String name) {
+    this.disk = new SimulatedDisk(timeline);
     this.name = name;
   }
 
@@ -40,28 +35,6 @@ final class Machine {
     return capacity < AMPLE_CAPACITY
         || !hasVariable
         || classPathEntries.size() < Version.NAMES.size();
-  }
-
-  /** The voter file, as a host on {@code jvm} uses it. */
-  VoterStore voterStore(Jvm jvm) {
-    return new VoterStore() {
-      @Override
-      public Optional<Stored> restored() {
-        return disk;
-      }
-
-      @Override
-      public Future<Void> save(Stored stored) {
-        Promise<Void> written = Promise.promise();
-        jvm.after(Duration.ofMillis(5), written::complete);
-        return written.future().onSuccess(synced -> disk = Optional.of(stored));
-      }
-
-      @Override
-      public Future<Boolean> hasReleasedLock(Voter other) {
-        return Future.succeededFuture(false);
-      }
-    };
   }
 
   @Override

@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /** One run of a host in the cluster, and its view of the other members. */
 final class Member implements Members {
@@ -23,6 +24,9 @@ final class Member implements Members {
 
   /** When it last exchanged a heartbeat with each other member. */
   final Map<Member, Long> heardAt = new HashMap<>();
+
+  /** They get each record that is written to the registry, or removed from it. */
+  final List<BiConsumer<Object, Boolean>> entryListeners = new ArrayList<>();
 
   Side side;
 
@@ -46,10 +50,10 @@ final class Member implements Members {
     return view.equals(side.nodes());
   }
 
-  /** Adopts the members of its side, and reports the differences. */
-  void updateView() {
+  /** Adopts a view, and reports the differences. */
+  void updateView(List<String> nodes) {
     List<String> before = view;
-    view = side.nodes();
+    view = nodes;
     before.stream()
         .filter(other -> !view.contains(other))
         .forEach(other -> report(MembershipChange.Kind.LEFT, other));

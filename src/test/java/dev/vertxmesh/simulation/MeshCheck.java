@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Compares the state that a controller reports with the ground truth, for invariant 6. */
+/** Compares the state that a controller reports with the ground truth, for invariants 6 and 7. */
 final class MeshCheck {
 
   private final World world;
@@ -31,7 +31,7 @@ final class MeshCheck {
   Optional<Violation> problem() {
     int size = state.extent().ranks();
     if (intent.possibleSizes().noneMatch(possible -> possible == size)) {
-      return problem("nobody has asked for this extent", mesh + " has " + state.extent());
+      return lost("nobody has asked for this extent", mesh + " has " + state.extent());
     }
     return world.instances.live(mesh).stream()
         .filter(live -> live.rank >= size || intent.isStopped(live.rank))
@@ -124,7 +124,7 @@ final class MeshCheck {
   /** A reason to wait is only believed if there is something that could block a rank. */
   private boolean mayBeBlocked() {
     return world.machines().stream().anyMatch(Machine::isLimited)
-        || world.operator.commands().stream().anyMatch(one -> one.request instanceof Command.Drain)
+        || world.hostsUp().stream().allMatch(Host::isDrained)
         || world.intents().stream()
             .anyMatch(
                 one ->
@@ -141,9 +141,8 @@ final class MeshCheck {
     if (state.roll().isEmpty() && versions(running.stream()).size() > 1) {
       return problem("ranks have different versions, without a roll", running);
     }
-    Optional<Version> certain = intent.certainVersion();
-    if (running.stream().anyMatch(one -> !one.version.equals(certain.orElse(one.version)))) {
-      return problem("a rank lacks the version of the last roll", running);
+    if (running.stream().anyMatch(one -> !intent.mayHave(one.version))) {
+      return lost("a rank lacks the version of the last roll", running);
     }
     return state.desired().stream()
         .flatMap(desired -> desired.versions().stream())
@@ -163,6 +162,12 @@ final class MeshCheck {
 
   private static Set<Version> versions(Stream<Instance> instances) {
     return instances.map(instance -> instance.version).collect(Collectors.toSet());
+  }
+
+  private Optional<Violation> lost(String summary, Object detail) {
+    return Optional.of(
+        new Violation(
+            intent.isPersistent() ? Invariant.DURABLE : Invariant.CONVERGENCE, summary, detail));
   }
 
   private static Optional<Violation> problem(String summary, Object detail) {

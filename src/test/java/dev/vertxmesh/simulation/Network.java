@@ -22,7 +22,11 @@ final class Network {
   /** What a firewall does to the packets in one direction. */
   enum Block {
     DROP,
-    REJECT
+    REJECT,
+    /** Drops those of Hazelcast, and lets the event bus through. */
+    DROP_MEMBERS,
+    /** Drops those of the event bus, and lets Hazelcast through. */
+    DROP_EVENT_BUS
   }
 
   /** The probabilities with which a message is lost, late or duplicated. */
@@ -35,6 +39,9 @@ final class Network {
   final Timeline timeline;
   final History history;
   Noise noise = Noise.NONE;
+
+  /** The longest time that a message normally takes. */
+  int latencyMillis = 4;
 
   /** Gets the body of each request, and its answer. */
   BiConsumer<Object, Future<?>> onSent = (body, answer) -> {};
@@ -62,8 +69,12 @@ final class Network {
     blocks.clear();
   }
 
-  boolean isOpen(Machine from, Machine to) {
-    return blocks.isEmpty() || !blocks.containsKey(new Link(from, to));
+  boolean passesMembers(Machine from, Machine to) {
+    return passes(from, to, Block.DROP_EVENT_BUS);
+  }
+
+  private boolean passes(Machine from, Machine to, Block harmless) {
+    return blocks.isEmpty() || blocks.getOrDefault(new Link(from, to), harmless) == harmless;
   }
 
   boolean rejects(Machine from, Machine to) {
@@ -91,12 +102,13 @@ final class Network {
 
   /** Runs {@code arrival} on {@code receiver} once, or under faults late, twice or never. */
   void carry(SimulatedTransport from, Machine to, Context receiver, Runnable arrival) {
-    if (!isOpen(from.machine(), to) || timeline.chance(noise.loss())) {
+    if (!passes(from.machine(), to, Block.DROP_MEMBERS) || timeline.chance(noise.loss())) {
       return;
     }
     Jvm sender = from.jvm();
     long now = timeline.now();
-    sender.lastArrival = Math.max(sender.lastArrival, now + 1 + timeline.random.nextInt(4));
+    sender.lastArrival =
+        Math.max(sender.lastArrival, now + 1 + timeline.random.nextInt(latencyMillis));
     long delay = timeline.chance(noise.delay()) ? lateness() : sender.lastArrival - now;
     timeline.schedule(receiver, delay, arrival);
     if (from.mayDuplicate() && timeline.chance(noise.duplication())) {

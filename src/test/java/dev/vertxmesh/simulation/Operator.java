@@ -33,6 +33,7 @@ final class Operator {
   private final World world;
   private final Jvm jvm;
   private final List<Command> commands = new ArrayList<>();
+  private Optional<Host> chosen = Optional.empty();
 
   Operator(World world) {
     this.world = world;
@@ -41,6 +42,12 @@ final class Operator {
 
   List<Command> commands() {
     return commands;
+  }
+
+  /** Sends the next request through this host. */
+  Operator through(Host host) {
+    chosen = Optional.of(host);
+    return this;
   }
 
   Command roll(String mesh, Version version) {
@@ -88,6 +95,17 @@ final class Operator {
 
   Command stop(String mesh, int... ranks) {
     return send(mesh, new Command.Stop(Ranks.of(ranks)), Action.STOP, naming(ranks));
+  }
+
+  Command terminate(String mesh) {
+    return send(mesh, new Command.Terminate(), Action.STOP, new JsonObject());
+  }
+
+  /** Spawns a mesh a second time, as a script would that does not know whether it exists. */
+  Future<MeshState> spawnAgain(Host host, String mesh) {
+    Intent intent = world.intent(mesh);
+    world.history.step(mesh + ": spawn again on " + host);
+    return host.spawn(intent.spec).onSuccess(state -> world.outcomes.checkSecondSpawn(intent));
   }
 
   private static JsonObject naming(int... ranks) {
@@ -163,7 +181,8 @@ final class Operator {
   /** Asks through any host, and again while no controller listens. */
   private Future<MeshState> ask(
       String mesh, Action action, Object body, Duration timeout, int retries) {
-    List<Host> hosts = world.hostsUp();
+    List<Host> hosts = chosen.map(List::of).orElseGet(world::hostsUp);
+    chosen = Optional.empty();
     if (hosts.isEmpty()) {
       return Future.failedFuture("no host is up");
     }

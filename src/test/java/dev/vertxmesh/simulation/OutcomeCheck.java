@@ -1,11 +1,14 @@
 package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.simulation.Command.Restart;
 import dev.vertxmesh.simulation.Command.Roll;
 import dev.vertxmesh.simulation.Command.Scale;
 import dev.vertxmesh.simulation.Command.Stop;
+import dev.vertxmesh.simulation.Command.Terminate;
+import dev.vertxmesh.simulation.Coverage.Check;
 import dev.vertxmesh.simulation.Violation.Invariant;
 import java.util.List;
 import java.util.Map;
@@ -13,16 +16,19 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * Checks invariant 4 when a command reports success. What the answer says about ranks is always
- * checked. That nothing else has suffered is checked if the command ran undisturbed: otherwise a
- * fault or another command may be the cause.
+ * Checks invariant 4 when a command reports success: what the answer says about its ranks, and that
+ * the other ranks still run, except those that a fault or another command may have taken down.
  */
 final class OutcomeCheck {
 
   private final World world;
   private final Instances instances;
+
+  /** Whether the check of the present answer has left out a rank. */
+  private boolean exempted;
 
   OutcomeCheck(World world) {
     this.world = world;
@@ -30,9 +36,10 @@ final class OutcomeCheck {
   }
 
   void check(Command command, Intent intent) {
-    if (!command.hasSucceeded()) {
+    if (!command.isConfirmed()) {
       return;
     }
+    exempted = false;
     if (command.request instanceof Roll roll) {
       checkRoll(command, roll, intent);
     } else if (command.request instanceof Restart restart) {
@@ -41,11 +48,28 @@ final class OutcomeCheck {
       checkStop(command, stop, intent);
     } else if (command.request instanceof Scale scale) {
       checkScale(command, scale, intent);
+    } else if (command.request instanceof Terminate && intent.isTerminated()) {
+      requireGone(command, instances.live(intent.mesh).stream(), "a stop leaves an instance");
+    }
+    world.coverage.count(Check.ANSWER, !exempted);
+  }
+
+  /** A mesh that has not ended keeps its name, also while all hosts restart. */
+  void checkSecondSpawn(Intent intent) {
+    boolean mayHaveEnded =
+        intent.mayBeTerminated()
+            || world.losses.mayInclude(intent)
+            || world.network.events(intent.mesh).stream()
+                .anyMatch(event -> event.kind() == MeshEvent.Kind.GAVE_UP);
+    if (mayHaveEnded) {
+      intent.commands.forEach(command -> command.doubtSince(0));
+    } else {
+      world.fail(Invariant.DURABLE, "a second spawn replaces a mesh", intent.mesh);
     }
   }
 
   private void checkRoll(Command command, Roll roll, Intent intent) {
-    if (roll.version().isPresent() && intent.isLast(command)) {
+    if (roll.version().isPresent()) {
       Version version = roll.version().get();
       for (int rank : command.state().running().stream().toArray()) {
         require(
@@ -56,8 +80,8 @@ final class OutcomeCheck {
             intent.mesh + "/" + rank);
       }
     }
+    requireStillRunning(command, "a roll", any -> true);
     if (isUndisturbed(command)) {
-      requireStillRunning(command, "a roll", any -> true);
       List<Instance> serving = serving(intent.mesh);
       Optional<Version> version =
           roll.version().or(() -> serving.stream().map(one -> one.version).findAny());
@@ -90,34 +114,40 @@ final class OutcomeCheck {
           "a restart leaves a rank as it was",
           intent.mesh + "/" + rank);
     }
-    if (isUndisturbed(command)) {
-      requireStillRunning(command, "a restart", one -> one == intent || one.hasRestartPolicy());
-    }
+    requireStillRunning(command, "a restart", one -> one == intent || one.hasRestartPolicy());
   }
 
   private void checkStop(Command command, Stop stop, Intent intent) {
-    if (!world.faults.hasIsolatedSince(command.issuedAt)) {
-      stop.ranks().stream()
-          .filter(intent::isStopped)
-          .boxed()
-          .flatMap(rank -> instances.live(intent.mesh, rank).stream())
-          .forEach(live -> require(isDraining(live), "a stop leaves an instance", live));
-    }
+    requireGone(
+        command,
+        stop.ranks().stream()
+            .filter(rank -> judges(intent.isStopped(rank)))
+            .boxed()
+            .flatMap(rank -> instances.live(intent.mesh, rank).stream()),
+        "a stop leaves an instance");
+  }
+
+  /** A controller does not wait for an instance on a host that it has lost. */
+  private void requireGone(Command command, Stream<Instance> live, String summary) {
+    live.filter(one -> judges(!world.faults.hasIsolated(one, command.issuedAt)))
+        .forEach(one -> require(isDraining(one), summary, one));
+  }
+
+  private boolean judges(boolean judged) {
+    exempted |= !judged;
+    return judged;
   }
 
   private void checkScale(Command command, Scale scale, Intent intent) {
-    if (!intent.isLast(command)) {
-      return;
-    }
     Extent extent = command.state().extent();
     require(extent.ranks() == scale.ranks(), "a scaling reports another extent", extent);
-    if (!world.faults.hasIsolatedSince(command.issuedAt)) {
-      instances.live(intent.mesh).stream()
-          .filter(live -> live.rank >= scale.ranks())
-          .forEach(live -> require(isDraining(live), "a scaling leaves a surplus instance", live));
-    }
+    requireGone(
+        command,
+        instances.live(intent.mesh).stream()
+            .filter(live -> live.rank >= scale.ranks() && judges(intent.isOutside(live.rank))),
+        "a scaling leaves a surplus instance");
+    requireStillRunning(command, "a scaling", any -> true);
     if (isUndisturbed(command)) {
-      requireStillRunning(command, "a scaling", any -> true);
       IntStream.range(0, scale.ranks())
           .filter(rank -> instances.latest(intent.mesh, rank).isEmpty())
           .filter(rank -> !intent.mayBeStopped(rank))
@@ -132,7 +162,7 @@ final class OutcomeCheck {
     for (Instance before : command.runningBefore) {
       require(before.proc.host != host || !before.isLive(), "a drain leaves an instance", before);
     }
-    if (isUndisturbed(command) && world.hostsUp().size() > 1) {
+    if (world.hostsUp().size() > 1) {
       requireStillRunning(command, "a drain", Intent::hasRestartPolicy);
     }
   }
@@ -153,22 +183,58 @@ final class OutcomeCheck {
   }
 
   private boolean isUndisturbed(Command command) {
-    return world.faults.isCalmSince(command.issuedAt)
-        && world.operator.commands().stream()
-            .noneMatch(other -> other != command && other.mayBeActiveSince(command.issuedAt));
+    return isAlone(command) && command.runningBefore.stream().noneMatch(one -> isHit(one, command));
+  }
+
+  private boolean isAlone(Command command) {
+    return world.operator.commands().stream()
+        .noneMatch(other -> other != command && other.mayBeActiveSince(command.issuedAt));
+  }
+
+  /** Whether a failure, a fault or a shutdown has met this rank or its proc during the command. */
+  private boolean isHit(Instance before, Command command) {
+    return Stream.of(before, before.proc.instance)
+        .flatMap(one -> instances.of(one.mesh, one.rank))
+        .filter(one -> one.wasLiveSince(command.issuedAt))
+        .anyMatch(
+            one ->
+                one.status().isFailure()
+                    || one.isOrphaned
+                    || one.proc.host.isLeaving()
+                    || world.faults.hasIsolated(one, command.issuedAt));
+  }
+
+  /** Whether another command may be replacing this rank or its proc right now. */
+  private boolean isChangedByOthers(Instance before, Command command) {
+    Intent own = world.intent(before.mesh);
+    Intent procs = world.intent(before.proc.instance.mesh);
+    return world.operator.commands().stream()
+        .filter(other -> other != command && other.mayBeActiveSince(command.issuedAt))
+        .anyMatch(
+            other ->
+                other.request instanceof Command.Drain
+                    || own.commands.contains(other)
+                    || procs.commands.contains(other));
   }
 
   /** Requires that the ranks that ran before the command run now, unless it has removed them. */
   private void requireStillRunning(Command command, String kind, Predicate<Intent> concerned) {
+    boolean judged = true;
     for (Instance before : command.runningBefore) {
-      Intent intent = world.intent(before.mesh);
-      if (concerned.test(intent) && isWanted(before) && isWanted(before.proc.instance)) {
+      if (concerned.test(world.intent(before.mesh))
+          && isWanted(before)
+          && isWanted(before.proc.instance)
+          && !instances.runs(before.mesh, before.rank)) {
+        judged = false;
         require(
-            instances.runs(before.mesh, before.rank) || isMigrating(before.proc.instance),
+            isMigrating(before.proc.instance)
+                || isHit(before, command)
+                || isChangedByOthers(before, command),
             kind + " leaves " + (before.isActor ? "an actor" : "a proc") + " down",
             before.mesh + "/" + before.rank);
       }
     }
+    world.coverage.count(Check.BYSTANDERS, judged);
   }
 
   private boolean isWanted(Instance instance) {

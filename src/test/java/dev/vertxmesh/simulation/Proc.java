@@ -132,7 +132,7 @@ final class Proc implements SimulatedHostAgent.Child {
 
   private void announce(MembershipChange.Kind change) {
     host.member.side.members.stream()
-        .filter(member -> world.network.isOpen(host.machine, member.machine))
+        .filter(member -> world.network.passesMembers(host.machine, member.machine))
         .forEach(member -> member.report(change, record.node()));
   }
 

@@ -24,18 +24,25 @@ final class RandomCommands {
   }
 
   Command issue() {
-    Intent intent = timeline.pick(List.copyOf(world.intents()));
+    List<Intent> live = world.intents().stream().filter(one -> !one.mayBeTerminated()).toList();
+    if (live.isEmpty()) {
+      return drain();
+    }
+    Intent intent = timeline.pick(live);
     String mesh = intent.mesh;
     int ranks = intent.possibleSizes().max().orElseThrow();
     if (timeline.chance(0.1)) {
       openSlowRequest();
+    }
+    if (timeline.chance(0.025)) {
+      return operator.terminate(mesh);
     }
     return switch (timeline.random.nextInt(11)) {
       case 0, 1, 2 -> roll(intent);
       case 3 -> operator.rollBack(mesh);
       case 4 -> operator.restart(mesh);
       case 5 -> operator.restart(mesh, timeline.random.nextInt(ranks));
-      // Rank 0 is spared, because a stop of all ranks deletes the mesh.
+      // Rank 0 is spared, because a stop of all ranks terminates the mesh.
       case 6 -> operator.stop(mesh, timeline.random.nextInt(1, Math.max(2, ranks)));
       case 7, 8 -> operator.scale(mesh, timeline.random.nextInt(1, LARGEST_SIZE + 1));
       default -> drain();

@@ -2,8 +2,8 @@ package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.simulation.Network.Block;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -36,7 +36,10 @@ final class RandomFaults {
   void injectSevere() {
     Machine machine = timeline.pick(world.machines());
     Duration time = duration();
-    switch (timeline.random.nextInt(15)) {
+    if (timeline.chance(0.1)) {
+      faults.delayAgreement(timeline.between(20_000, 50_000));
+    }
+    switch (timeline.random.nextInt(world.intent(Spec.POOL).isPersistent() ? 22 : 16)) {
       case 0, 1 -> remove(faults::crash);
       case 2, 3 -> remove(faults::powerOff);
       case 4 -> any(world.hostsUp(), host -> faults.freezeMachine(host, time));
@@ -48,8 +51,50 @@ final class RandomFaults {
       case 10, 11 -> faults.addNoise(new Network.Noise(rate(), rate(), rate()), time);
       case 12 -> faults.partition(someMachines(), timeline.pick(List.of(Block.values())), time);
       case 13 -> startHostsInAPartition(time.plusSeconds(30));
-      default -> faults.failRegistryCalls(timeline.pick(List.of(0.1, 0.5)), time);
+      case 14 -> faults.failRegistryCalls(timeline.pick(List.of(0.1, 0.5)), time);
+      case 15 -> partitionInSteps(machine, time);
+      case 16, 17 -> restartAll();
+      default ->
+          faults.failDisk(machine, timeline.pick(List.of(SimulatedDisk.Fault.values())), time);
     }
+  }
+
+  /** Hazelcast's connections break a little earlier than those of the event bus. */
+  private void partitionInSteps(Machine machine, Duration time) {
+    faults.partition(machine, Block.DROP_MEMBERS, time);
+    timeline.after(timeline.between(0, 900), () -> faults.partition(machine, Block.DROP, time));
+  }
+
+  /** Takes all hosts down and starts them again, in any order. A script spawns meanwhile. */
+  void restartAll() {
+    Consumer<Host> method =
+        timeline.pick(List.<Consumer<Host>>of(faults::shutDown, faults::crash, faults::powerOff));
+    int gap = timeline.pick(List.of(1, 2_000, 15_000));
+    for (Host host : shuffled(world.hostsUp())) {
+      if (host.isUp()) {
+        method.accept(host);
+        timeline.runUntil(() -> !host.jvm.isAlive(), timeline.between(0, 4L * gap));
+      }
+    }
+    world.await(
+        "the exits", () -> world.hosts().stream().allMatch(h -> h.isUp() || !h.jvm.isAlive()));
+    for (Host host : shuffled(world.hosts())) {
+      restart(host, 0.05);
+      world.run(timeline.between(0, gap));
+      Host again = world.host(host.machine.name);
+      if (again.isUp()
+          && !world.losses.mayInclude(world.intent(Spec.POOL))
+          && !world.intent(Spec.POOL).mayBeTerminated()
+          && timeline.chance(0.5)) {
+        world.operator.spawnAgain(again, Spec.POOL);
+      }
+    }
+  }
+
+  private List<Host> shuffled(List<Host> hosts) {
+    List<Host> order = new ArrayList<>();
+    hosts.forEach(host -> order.add(timeline.random.nextInt(order.size() + 1), host));
+    return order;
   }
 
   private List<Machine> someMachines() {
@@ -117,10 +162,14 @@ final class RandomFaults {
   }
 
   /** Starts {@code host} again, with or without its disk, if it has exited. */
-  void restart(Host host) {
+  private void restart(Host host) {
+    restart(host, 0.2);
+  }
+
+  void restart(Host host, double diskLoss) {
     if (!host.jvm.isAlive() && world.host(host.machine.name) == host) {
-      if (timeline.chance(0.25)) {
-        host.machine.disk = Optional.empty();
+      if (timeline.chance(diskLoss)) {
+        faults.loseDisk(host.machine);
       }
       world.launch(host.machine.name);
     }

@@ -1,5 +1,7 @@
 package dev.vertxmesh.simulation;
 
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.simulation.Coverage.Check;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,8 +29,9 @@ final class RandomRun {
     try {
       new RandomSetup(world).apply();
       mixCommandsAndFaults();
-      recover();
+      recover(0.1);
       Convergence.await(world);
+      settle();
       return Optional.empty();
     } catch (Violation violation) {
       return Optional.of(violation);
@@ -59,12 +62,12 @@ final class RandomRun {
   }
 
   /** Lets the faults cease, restarts the hosts, and restores the quorum if that takes a command. */
-  private void recover() {
+  private void recover(double diskLoss) {
     world.run(world.faults.remaining());
     world.await(
         "hosts to start or exit",
         () -> world.hosts().stream().allMatch(host -> host.isUp() || !host.jvm.isAlive()));
-    world.hosts().forEach(faults::restart);
+    world.hosts().forEach(host -> faults.restart(host, diskLoss));
     world.await("a merge", world.cluster::isWhole);
     if (!timeline.runUntil(this::hasQuorum, QUORUM_PATIENCE)) {
       world.history.step("forget the lost hosts");
@@ -77,6 +80,46 @@ final class RandomRun {
     }
     world.history.step("the faults have ceased");
     world.becomeReliable();
+  }
+
+  /** A failover shows what the hosts have stored. It is forced after every failed command. */
+  private void settle() {
+    List<Command> commands =
+        world.intents().stream().flatMap(intent -> intent.commands.stream()).toList();
+    commands.stream()
+        .filter(Command::isConfirmed)
+        .forEach(command -> world.coverage.count(Check.SURVIVAL, command.hasSucceeded()));
+    if (commands.stream().anyMatch(Command::hasFailed) || timeline.chance(0.1)) {
+      Settlement.check(world, this::failOver);
+    }
+    for (Intent intent : world.intents()) {
+      intent.commands.stream()
+          .filter(Command::hasFailed)
+          .forEach(
+              command -> world.coverage.count(Check.REFUSAL, !world.losses.mayInclude(intent)));
+    }
+  }
+
+  private void failOver() {
+    world.expectFaults();
+    if (world.intent(Spec.POOL).isPersistent()) {
+      world.hostsUp().forEach(world.faults::powerOff);
+      recover(0);
+      return;
+    }
+    world.intents().stream()
+        .flatMap(intent -> world.network.listeners(Addresses.controller(intent.mesh)).stream())
+        .map(member -> world.host(member.machine.name))
+        .distinct()
+        .toList()
+        .forEach(this::crashAndRecover);
+  }
+
+  private void crashAndRecover(Host host) {
+    world.expectFaults();
+    world.faults.crash(host);
+    recover(0);
+    world.run(Duration.ofSeconds(5));
   }
 
   private boolean isOneCluster() {

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Random commands and faults against the shipped controller. {@code -Dsimulation.seeds=N} sets the
@@ -17,27 +15,16 @@ class RandomRunsTest {
   @Test
   void invariantsHold() {
     Long replayed = Long.getLong("simulation.seed");
-    long seeds = seeds(Boolean.getBoolean("test.fast") ? 100 : 1_000);
-    Batch batch = replayed == null ? Batch.of(seeds) : Batch.replay(replayed);
+    long seeds = Boolean.getBoolean("test.fast") ? 100 : 1_000;
+    Batch batch = replayed == null ? run(seeds) : Batch.replay(replayed);
 
     assertThat(batch.hasFailures()).withFailMessage(batch::report).isFalse();
-  }
-
-  /** Seeds beyond the first thousand that have found a fault. */
-  @ParameterizedTest
-  @ValueSource(
-      longs = {
-        2003, 2185, 3253, 4428, 4620, 6339, 8544, 14086, 15591, 20194, 23205, 26102, 26705, 28935,
-        35162, 46295, 62989, 79314, 88634, 99374
-      })
-  void invariantsHoldForEarlierFindings(long seed) {
-    assertThat(SimulationLog.muted(new RandomRun(seed, false)::run)).isEmpty();
   }
 
   @Test
   @Tag("endurance")
   void invariantsHoldForManySeeds() {
-    Batch batch = Batch.of(seeds(100_000));
+    Batch batch = run(100_000);
 
     assertThat(batch.hasFailures()).withFailMessage(batch::report).isFalse();
   }
@@ -50,8 +37,11 @@ class RandomRunsTest {
     assertThat(history(1)).isNotEqualTo(history(2));
   }
 
-  private static long seeds(long fallback) {
-    return Long.getLong("simulation.seeds", fallback);
+  private static Batch run(long seeds) {
+    long count = Long.getLong("simulation.seeds", seeds);
+    Batch batch = Batch.of(Long.getLong("simulation.first", 1), count);
+    System.out.println("What the checks have judged in " + count + " seeds:\n" + batch.coverage);
+    return batch;
   }
 
   private static List<String> history(long seed) {

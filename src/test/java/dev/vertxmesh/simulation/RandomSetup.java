@@ -13,10 +13,12 @@ final class RandomSetup {
   private final World world;
   private final Timeline timeline;
   private final long leaseMillis;
+  private final boolean persistent;
 
   RandomSetup(World world) {
     this.world = world;
     this.timeline = world.timeline;
+    this.persistent = timeline.chance(0.5);
     this.leaseMillis = timeline.chance(0.1) ? 60_000 : timeline.pick(List.of(20_000, 30_000));
   }
 
@@ -73,6 +75,8 @@ final class RandomSetup {
   }
 
   private void spawn(Spec spec) {
-    world.spawn(timeline.pick(HOSTS), spec.with("lease-ms", leaseMillis));
+    world.spawn(
+        timeline.pick(HOSTS),
+        (persistent ? spec.persistent() : spec).with("lease-ms", leaseMillis));
   }
 }

@@ -1,9 +1,10 @@
 package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.controller.SimulatedControllers;
-import dev.vertxmesh.controller.SimulatedControllers.Saved;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.registry.ControllerRecord;
+import dev.vertxmesh.registry.ControllerStore;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Membership.Registration;
@@ -19,23 +20,32 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
  * The registry as one member calls it. A call takes time and can fail, before or after it takes
- * effect. It waits while a member that it needs is unreachable but not yet removed.
+ * effect. It waits while a member that it needs is unreachable but not yet removed. A write needs
+ * only the owner of its key: it succeeds late if the backup does not answer.
  */
 final class RegistryClient implements SimulatedControllers.Storage {
 
   private static final long RETRY_MILLIS = 250;
 
+  private static final long BACKUP_TIMEOUT_MILLIS = 5_000;
+
   private final Timeline timeline;
   private final Cluster cluster;
   private final Member member;
 
-  RegistryClient(Timeline timeline, Cluster cluster, Member member) {
+  private final Supplier<ControllerStore> store;
+
+  RegistryClient(
+      Timeline timeline, Cluster cluster, Member member, Supplier<ControllerStore> store) {
+    this.store = store;
     this.timeline = timeline;
     this.cluster = cluster;
     this.member = member;
@@ -58,27 +68,31 @@ final class RegistryClient implements SimulatedControllers.Storage {
 
   @Override
   public Records<HostRecord> hosts() {
-    return new RemoteTable<>(side -> side.hosts, (side, removed) -> {});
+    return new RemoteTable<>(HostRecord.class, side -> side.hosts);
   }
 
   @Override
   public Records<ProcRecord> procs() {
-    return new RemoteTable<>(side -> side.procs, (side, removed) -> {});
+    return new RemoteTable<>(ProcRecord.class, side -> side.procs);
   }
 
   @Override
   public Records<MeshRecord> meshes() {
-    return new RemoteTable<>(side -> side.meshes, (side, removed) -> {});
+    return new RemoteTable<>(MeshRecord.class, side -> side.meshes);
   }
 
   @Override
-  public Records<Saved> saved() {
-    return new RemoteTable<>(side -> side.saved, Side::bury) {
-      @Override
-      public Future<Boolean> put(Saved record) {
-        return callAll(side -> !side.isBuried(record) && side.saved.put(record));
-      }
-    };
+  public ControllerStore controllers() {
+    return store.get();
+  }
+
+  Records<ControllerRecord> controllerMap() {
+    return new RemoteTable<>(ControllerRecord.class, side -> side.controllers);
+  }
+
+  Future<?> reserveEpoch(long used) {
+    member.side.reserveEpoch(used);
+    return Future.succeededFuture();
   }
 
   @Override
@@ -133,15 +147,13 @@ final class RegistryClient implements SimulatedControllers.Storage {
     return result.future().onComplete(done -> watch.close());
   }
 
-  /** A call that needs every member: a listing, or a write with its backups. */
+  /** A call that needs every member. */
   private <T> Future<T> callAll(Function<Side, T> operation) {
     return call(() -> cluster.reachesItsSide(member), operation);
   }
 
   private boolean reachesOwnerOf(String key) {
-    List<Member> members = member.side.members;
-    Member owner = members.get(Math.floorMod(key.hashCode(), members.size()));
-    return member.isUpToDate() && cluster.areConnected(member, owner);
+    return member.isUpToDate() && cluster.areConnected(member, member.side.ownerOf(key));
   }
 
   private <T> Future<T> call(BooleanSupplier possible, Function<Side, T> operation) {
@@ -183,23 +195,75 @@ final class RegistryClient implements SimulatedControllers.Storage {
     }
   }
 
-  private class RemoteTable<R> implements Records<R> {
+  private final class RemoteTable<R> implements Records<R> {
     private final Function<Side, Table<R>> table;
-    private final BiConsumer<Side, R> onRemoved;
 
-    RemoteTable(Function<Side, Table<R>> table, BiConsumer<Side, R> onRemoved) {
+    private final Class<R> type;
+
+    RemoteTable(Class<R> type, Function<Side, Table<R>> table) {
+      this.type = type;
       this.table = table;
-      this.onRemoved = onRemoved;
     }
 
     @Override
     public Future<Boolean> claim(R record) {
-      return callAll(side -> table.apply(side).claim(record));
+      return write(record, Table::claim, false);
     }
 
     @Override
     public Future<Boolean> put(R record) {
-      return callAll(side -> table.apply(side).put(record));
+      return write(record, Table::put, false);
+    }
+
+    @Override
+    public Future<Boolean> remove(R record) {
+      return write(record, Table::remove, true);
+    }
+
+    private Future<Boolean> write(R record, BiPredicate<Table<R>, R> change, boolean removes) {
+      String key = table.apply(member.side).key.apply(record);
+      boolean[] backedUp = {true};
+      return call(
+              () -> reachesOwnerOf(key),
+              side -> {
+                Member owner = side.ownerOf(key);
+                backedUp[0] = cluster.areConnected(owner, side.backupOf(key));
+                table.apply(side).onWrite(key, backedUp[0]);
+                boolean changed = change.test(table.apply(side), record);
+                side.members.stream()
+                    .filter(other -> changed && cluster.areConnected(owner, other))
+                    .flatMap(other -> other.entryListeners.stream())
+                    .forEach(listener -> listener.accept(record, removes));
+                return changed;
+              })
+          .compose(
+              changed ->
+                  backedUp[0] ? Future.succeededFuture(changed) : afterBackupTimeout(changed));
+    }
+
+    private Future<Boolean> afterBackupTimeout(boolean changed) {
+      Promise<Boolean> late = Promise.promise();
+      timeline.schedule(member.jvm.context(), BACKUP_TIMEOUT_MILLIS, () -> late.complete(changed));
+      return late.future();
+    }
+
+    @Override
+    public Registration watch(Consumer<R> onWritten, Consumer<R> onRemoved) {
+      Context context = member.jvm.context();
+      boolean[] open = {true};
+      BiConsumer<Object, Boolean> listener =
+          (record, removed) -> {
+            if (type.isInstance(record)) {
+              context.execute(
+                  () -> {
+                    if (open[0]) {
+                      (removed ? onRemoved : onWritten).accept(type.cast(record));
+                    }
+                  });
+            }
+          };
+      member.entryListeners.add(listener);
+      return () -> open[0] = false;
     }
 
     @Override
@@ -217,18 +281,6 @@ final class RegistryClient implements SimulatedControllers.Storage {
     @Override
     public Future<List<R>> list() {
       return callAll(side -> table.apply(side).list());
-    }
-
-    @Override
-    public Future<Boolean> remove(R record) {
-      return callAll(
-          side -> {
-            boolean removed = table.apply(side).remove(record);
-            if (removed) {
-              onRemoved.accept(side, record);
-            }
-            return removed;
-          });
     }
   }
 }

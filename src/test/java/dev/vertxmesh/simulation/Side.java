@@ -1,15 +1,14 @@
 package dev.vertxmesh.simulation;
 
-import dev.vertxmesh.controller.SimulatedControllers.Saved;
 import dev.vertxmesh.protocol.AttachMessages;
 import dev.vertxmesh.protocol.Term;
+import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.function.Predicate;
 
 /** The members on one side of a network partition, and their copy of the registry. */
 final class Side {
@@ -17,16 +16,17 @@ final class Side {
   private static final Term NO_TERM = new Term(0, 0);
 
   final List<Member> members = new ArrayList<>();
-  final Table<HostRecord> hosts = new Table<>(HostRecord::name, any -> NO_TERM, HostRecord::node);
-  final Table<ProcRecord> procs = new Table<>(ProcRecord::id, any -> NO_TERM, ProcRecord::node);
+  final Table<HostRecord> hosts =
+      new Table<>(HostRecord::name, any -> NO_TERM, HostRecord::node, any -> 0);
+  final Table<ProcRecord> procs =
+      new Table<>(ProcRecord::id, any -> NO_TERM, ProcRecord::node, any -> 0);
   final Table<MeshRecord> meshes =
-      new Table<>(MeshRecord::name, MeshRecord::term, MeshRecord::node);
-  final Table<Saved> saved = new Table<>(Saved::mesh, Saved::term, any -> "");
-  private final Set<Tombstone> tombstones = new HashSet<>();
+      new Table<>(MeshRecord::name, MeshRecord::term, MeshRecord::node, any -> 0);
+  final Table<ControllerRecord> controllers =
+      new Table<>(
+          ControllerRecord::mesh, ControllerRecord::term, any -> "", ControllerRecord::generation);
   private List<String> nodes = List.of();
   private long epoch;
-
-  private record Tombstone(String mesh, long epoch) {}
 
   List<String> nodes() {
     return nodes;
@@ -43,18 +43,31 @@ final class Side {
     return epoch;
   }
 
-  void bury(Saved deleted) {
-    tombstones.add(new Tombstone(deleted.mesh(), deleted.term().epoch()));
+  void reserveEpoch(long used) {
+    epoch = Math.max(epoch, used);
   }
 
-  boolean isBuried(Saved mesh) {
-    return tombstones.contains(new Tombstone(mesh.mesh(), mesh.term().epoch()));
+  Member ownerOf(String key) {
+    return members.get(Math.floorMod(key.hashCode(), members.size()));
   }
 
-  /** A side with some of the members of this one, and a copy of its registry. */
+  Member backupOf(String key) {
+    return members.get(Math.floorMod(key.hashCode() + 1, members.size()));
+  }
+
+  /**
+   * A side with some of the members of this one. It lacks the meshes of which they hold no copy.
+   * Hosts and procs would enter themselves again, so it keeps those.
+   */
   Side split(List<Member> group) {
     Side part = new Side();
-    part.mergeRegistry(this);
+    Predicate<String> hasOwner = key -> group.contains(ownerOf(key));
+    Predicate<String> hasBackup = key -> group.contains(backupOf(key));
+    part.hosts.merge(hosts);
+    part.procs.merge(procs);
+    part.meshes.inherit(meshes, hasOwner, hasBackup);
+    part.controllers.inherit(controllers, hasOwner, hasBackup);
+    part.epoch = epoch;
     group.forEach(part::add);
     return part;
   }
@@ -62,19 +75,17 @@ final class Side {
   void absorb(Side smaller) {
     smaller.clean();
     clean();
-    mergeRegistry(smaller);
+    hosts.merge(smaller.hosts);
+    procs.merge(smaller.procs);
+    meshes.merge(smaller.meshes);
+    controllers.merge(smaller.controllers);
+    reserveEpoch(smaller.epoch);
     smaller.members.forEach(this::add);
   }
 
-  private void mergeRegistry(Side other) {
-    hosts.merge(other.hosts);
-    procs.merge(other.procs);
-    meshes.merge(other.meshes);
-    saved.merge(other.saved, Saved::generation);
-    epoch = Math.max(epoch, other.epoch);
-    tombstones.addAll(other.tombstones);
-    meshes.removeIf(mesh -> tombstones.contains(new Tombstone(mesh.name(), mesh.epoch())));
-    saved.removeIf(this::isBuried);
+  void repairBackups() {
+    meshes.repairBackups();
+    controllers.repairBackups();
   }
 
   /** Removes the records of hosts and procs whose members have left. */

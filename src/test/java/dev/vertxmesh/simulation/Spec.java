@@ -57,6 +57,10 @@ final class Spec {
     return with("update-order", "start-first");
   }
 
+  Spec persistent() {
+    return with("persistent", true);
+  }
+
   Spec fastFailover() {
     return with("fast-failover", true);
   }

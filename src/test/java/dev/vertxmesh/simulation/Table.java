@@ -9,19 +9,29 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /** One map of the registry, with the rules by which its records are replaced and merged. */
 final class Table<R> {
 
-  private final Function<R, String> key;
+  final Function<R, String> key;
   private final Function<R, Term> term;
   private final Function<R, String> owner;
+  private final Comparator<R> order;
   private final Map<String, R> records = new TreeMap<>();
 
-  Table(Function<R, String> key, Function<R, Term> term, Function<R, String> owner) {
+  /** What the backups hold of the keys whose last write they have missed. */
+  private final Map<String, Optional<R>> staleBackups = new TreeMap<>();
+
+  Table(
+      Function<R, String> key,
+      Function<R, Term> term,
+      Function<R, String> owner,
+      ToLongFunction<R> generation) {
     this.key = key;
     this.term = term;
     this.owner = owner;
+    this.order = Comparator.comparing(term).thenComparingLong(generation);
   }
 
   Optional<R> get(String name) {
@@ -38,7 +48,10 @@ final class Table<R> {
 
   boolean put(R record) {
     R stored = records.get(key.apply(record));
-    boolean accepted = stored == null || isLater(record, stored) || isSameOwner(record, stored);
+    boolean accepted =
+        stored == null
+            || isLater(record, stored)
+            || (isSameOwner(record, stored) && order.compare(record, stored) >= 0);
     if (accepted) {
       records.put(key.apply(record), record);
     }
@@ -57,13 +70,33 @@ final class Table<R> {
     records.values().removeIf(obsolete);
   }
 
-  void merge(Table<R> other) {
-    merge(other, any -> 0);
+  /** Precedes a write of {@code name}. */
+  void onWrite(String name, boolean reachesBackup) {
+    if (reachesBackup) {
+      staleBackups.remove(name);
+    } else {
+      staleBackups.putIfAbsent(name, get(name));
+    }
+  }
+
+  void repairBackups() {
+    staleBackups.clear();
+  }
+
+  /** Takes the entries of {@code whole} whose owner, or else whose backup, is on this side. */
+  void inherit(Table<R> whole, Predicate<String> hasOwner, Predicate<String> hasBackup) {
+    Stream.concat(whole.records.keySet().stream(), whole.staleBackups.keySet().stream())
+        .filter(hasOwner.or(hasBackup))
+        .forEach(
+            name ->
+                (hasOwner.test(name)
+                        ? whole.get(name)
+                        : whole.staleBackups.getOrDefault(name, whole.get(name)))
+                    .ifPresent(record -> records.put(name, record)));
   }
 
   /** The highest term wins, then the highest generation, and then the record of this table. */
-  void merge(Table<R> other, ToLongFunction<R> generation) {
-    Comparator<R> order = Comparator.comparing(term).thenComparingLong(generation);
+  void merge(Table<R> other) {
     other.records.forEach(
         (name, record) ->
             records.merge(

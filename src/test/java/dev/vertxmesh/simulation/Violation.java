@@ -13,6 +13,8 @@ final class Violation extends AssertionError {
     TRUE_SUCCESS("4. What a successful command reports is true"),
     BUDGET("5. Planned work stays within its budget of unavailable ranks"),
     CONVERGENCE("6. The mesh converges, or states what blocks it"),
+    DURABLE("7. A confirmed command survives whatever keeps a majority of the disks"),
+    SETTLED("8. A refused command is soon either in force and shown, or gone for good"),
     NO_EXCEPTION("No exception escapes");
 
     final String text;

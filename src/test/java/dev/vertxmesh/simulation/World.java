@@ -2,6 +2,7 @@ package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.SettingsLayer;
@@ -26,7 +27,7 @@ final class World {
   private static final Map<Map<String, String>, Settings> PROC_SETTINGS = new ConcurrentHashMap<>();
   private static final Duration PATIENCE = Duration.ofMinutes(5);
 
-  final Settings settings = DEFAULTS;
+  final Coverage coverage = new Coverage();
   final Timeline timeline;
   final History history;
   final Network network;
@@ -40,6 +41,13 @@ final class World {
   private final Map<String, Machine> machines = new TreeMap<>();
   private final Map<String, Host> hosts = new TreeMap<>();
   private final Map<String, Intent> intents = new LinkedHashMap<>();
+
+  /** Of the hosts that start from now on. */
+  Settings settings = DEFAULTS;
+
+  /** Whether the hosts share a machine, where they see each other's locks and files. */
+  boolean oneMachine;
+
   private boolean reliable;
   private int runs;
 
@@ -79,7 +87,7 @@ final class World {
   // Hosts
 
   Machine machine(String name) {
-    return machines.computeIfAbsent(name, Machine::new);
+    return machines.computeIfAbsent(name, absent -> new Machine(timeline, name));
   }
 
   List<Machine> machines() {
@@ -102,7 +110,8 @@ final class World {
   /** Starts a host, or starts it again after it has exited, without waiting for it. */
   Host launch(String name) {
     Machine machine = machine(name);
-    history.step("start host " + name + (machine.disk.isEmpty() ? " with an empty disk" : ""));
+    history.step(
+        "start host " + name + (machine.disk.voters().isEmpty() ? " with an empty disk" : ""));
     Optional.ofNullable(hosts.get(name)).ifPresent(Host::powerOff);
     Host host = new Host(this, machine, name + ++runs);
     hosts.put(name, host);
@@ -130,6 +139,10 @@ final class World {
     reliable = true;
   }
 
+  void expectFaults() {
+    reliable = false;
+  }
+
   boolean isReliable() {
     return reliable;
   }
@@ -146,7 +159,8 @@ final class World {
 
   /** Spawns a mesh whose controller runs on {@code host}, and waits until it runs. */
   MeshState spawn(String host, Spec spec) {
-    Intent intent = new Intent(spec.build());
+    SpawnMesh built = spec.build();
+    Intent intent = new Intent(built, built.on().map(intents::get));
     intents.put(intent.mesh, intent);
     history.step("spawn on " + host + ": " + spec);
     AsyncResult<MeshState> spawned = await(host(host).spawn(intent.spec));

@@ -4,6 +4,7 @@ import static dev.vertxmesh.storage.Samples.pool;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.vertxmesh.storage.StoredMesh.Claim;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -12,6 +13,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,11 +31,11 @@ class MeshFilesTest {
   }
 
   private List<StoredMesh> load() throws IOException {
-    return new MeshFiles(directory).load();
+    return Samples.files(directory).load();
   }
 
   private void save(StoredMesh mesh) throws IOException {
-    MeshFiles files = new MeshFiles(directory);
+    MeshFiles files = Samples.files(directory);
     files.load();
     files.save(mesh, Map.of());
   }
@@ -68,6 +70,15 @@ class MeshFilesTest {
     save(StoredMesh.tombstone("pool", Samples.EPOCH, true));
     save(pool(3));
     assertThat(load()).singleElement().matches(StoredMesh::isTombstone);
+  }
+
+  @Test
+  void claimSurvivesLaterRevisionsOfTheEarlierTerm() throws IOException {
+    Optional<Claim> claim = Optional.of(new Claim(1, "successor"));
+    save(pool(1));
+    save(pool(1).with(claim));
+    save(pool(2));
+    assertThat(load()).containsExactly(pool(2).with(claim));
   }
 
   @Test
@@ -121,7 +132,7 @@ class MeshFilesTest {
 
   @Test
   void jarIsKeptWhileTheStateNamesIt(@TempDir Path cache) throws IOException {
-    MeshFiles files = new MeshFiles(directory);
+    MeshFiles files = Samples.files(directory);
     files.save(pool(1, JAR), Map.of(JAR, Files.writeString(cache.resolve("app.jar"), "classes")));
     save(pool(2, JAR));
     assertThat(files.jar(JAR)).hasContent("classes");

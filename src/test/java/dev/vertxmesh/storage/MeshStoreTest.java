@@ -5,6 +5,7 @@ import static dev.vertxmesh.storage.Samples.controller;
 import static dev.vertxmesh.storage.Samples.listing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.vertxmesh.node.TestCluster;
 import dev.vertxmesh.process.UserDirectory;
@@ -13,6 +14,8 @@ import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.ControllerRecord;
+import dev.vertxmesh.registry.ControllerStore.Durability;
+import dev.vertxmesh.registry.ControllerStore.Fenced;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.registry.Registry;
@@ -106,7 +109,8 @@ class MeshStoreTest {
 
     awaitOnDisk(2, Long.MAX_VALUE);
     assertThat(await(registry(2).meshes().get(name))).isEmpty();
-    assertThat(await(registry(2).controllers().put(controller(name, true, 9)))).isFalse();
+    assertThat(catchThrowable(() -> put(2, controller(name, true, 9))))
+        .hasMessageContaining("was stopped");
   }
 
   @Test
@@ -131,11 +135,13 @@ class MeshStoreTest {
     assertThatThrownBy(() -> put(2))
         .hasMessageContainingAll(
             "1 of 2 required hosts", "host-0 cannot write", state(1).toString());
-    put(1);
+    ControllerRecord restart = controller(name, true, 3);
+    assertThat(await(registry(0).controllers().put(listing(name), restart, Durability.MEMORY)))
+        .isTrue();
 
     Files.delete(state(1));
-    put(3);
-    awaitOnDisk(1, 3);
+    put(4);
+    awaitOnDisk(1, 4);
   }
 
   @Test
@@ -162,7 +168,7 @@ class MeshStoreTest {
   @Test
   void lastHostRepairsTheRegistry() {
     ControllerRecord resident = controller(name, false, 1);
-    await(registry(0).controllers().put(resident));
+    put(0, resident);
     awaitReplica(2, 1);
     stop(0);
     stop(1);
@@ -177,7 +183,7 @@ class MeshStoreTest {
   @Test
   void recordsThatMergeBringsBackAreRemoved() {
     ControllerRecord resident = controller(name, false, 1);
-    await(registry(0).controllers().put(resident));
+    put(0, resident);
     await(registry(0).controllerMap().remove(resident));
     awaitReplica(1, Long.MAX_VALUE);
 
@@ -203,36 +209,91 @@ class MeshStoreTest {
 
     view.isolated = false;
 
-    assertThat(await(registry(2).controllers().put(controller(name, false, 2)))).isFalse();
+    assertThatThrownBy(() -> put(2, controller(name, false, 2)))
+        .hasMessageContaining("was stopped");
+  }
+
+  @Test
+  void successorReadsWhatWasConfirmedAndItsPredecessorWritesNoMore() {
+    put(6);
+    stop(2);
+    put(7);
+    start(2);
+
+    Fenced fenced = await(registry(2).controllers().fence(listing(name)));
+
+    assertThat(fenced).isEqualTo(new Fenced(1, controller(name, true, 7)));
+    assertThat(put(0, controller(name, true, 8))).isFalse();
+  }
+
+  @Test
+  void fenceSurvivesARestartAndEachTermIsGrantedOnce() {
+    put(1);
+    await(registry(2).controllers().fence(listing(name)));
+    stopAll();
+    start(0, 1);
+
+    assertThat(put(0, controller(name, true, 2))).isFalse();
+    assertThat(await(registry(1).controllers().fence(listing(name))).takeovers()).isEqualTo(2);
+  }
+
+  @Test
+  void nameIsFoundThroughAMajorityWhileTheRegistryLacksIt() {
+    stop(2);
+    put(1);
+    stopAll();
+    start(2);
+    assertThat(await(registry(2).controllers().get(name))).isEmpty();
+
+    Future<Optional<ControllerRecord>> found = registry(2).controllers().find(name);
+    start(1);
+
+    assertThat(await(found)).contains(controller(name, true, 1));
+    assertThat(await(registry(2).meshes().get(name))).contains(listing(name));
+  }
+
+  @Test
+  void newEpochDoesNotReplaceAMeshThatHasNotEnded() {
+    put(1);
+    ControllerRecord old = controller(name, true, 1);
+    ControllerRecord rival =
+        new ControllerRecord(name, old.epoch() + 1, 0, old.order(), old.state(), 1L);
+
+    assertThatThrownBy(() -> put(1, rival)).hasMessageContaining("is taken");
+    assertThat(await(registry(1).controllers().find(name))).contains(old);
   }
 
   @Test
   void epochsExceedStoredOnesAfterTheClockWasSetBack() throws IOException {
     long tomorrow = Instant.now().plus(Duration.ofDays(1)).toEpochMilli();
     stop(0);
-    new MeshFiles(state(0)).save(StoredMesh.tombstone("early", tomorrow, true), Map.of());
+    Samples.files(state(0)).save(StoredMesh.tombstone("early", tomorrow, true), Map.of());
     start(0);
     assertThat(await(registry(1).nextEpoch())).isGreaterThan(tomorrow);
   }
 
   private void put(long generation) {
-    assertThat(await(registry(0).controllers().put(controller(name, true, generation)))).isTrue();
+    assertThat(put(0, controller(name, true, generation))).isTrue();
+  }
+
+  private boolean put(int host, ControllerRecord record) {
+    return await(registry(host).controllers().put(listing(name), record, Durability.DISK));
   }
 
   private void awaitOnDisk(int host, long generation) {
-    Awaitility.await().until(() -> has(new MeshFiles(state(host)).load(), generation));
+    Awaitility.await().until(() -> has(Samples.files(state(host)).load(), generation));
   }
 
   private void awaitReplica(int host, long generation) {
     Transport transport = new EventBusClient(cluster.node(host));
-    Replication.Known nothing = new Replication.Known(Map.of());
-    Supplier<Future<Replication.Newer>> read =
+    Replication.Read nothing = new Replication.Read(Map.of(), Optional.empty(), Durability.MEMORY);
+    Supplier<Future<Round.Answer>> read =
         () ->
             transport.ask(
                 Addresses.store(node(host)),
                 Action.SYNC_MESHES,
                 nothing,
-                Replication.Newer.class,
+                Round.Answer.class,
                 Duration.ofMinutes(1));
     Awaitility.await().until(() -> has(await(read.get()).meshes(), generation));
   }
@@ -268,7 +329,7 @@ class MeshStoreTest {
           host,
           await(
               vertx.deployVerticle(
-                  new MeshStore(
+                  new StoreVerticle(
                       vertx, settings(), "host-" + host, quorums.get(host), new NoJars()))));
     }
   }
@@ -332,6 +393,11 @@ class MeshStoreTest {
     @Override
     public List<String> voters() {
       return isolated ? List.of() : deployments.keySet().stream().map(MeshStoreTest::node).toList();
+    }
+
+    @Override
+    public Optional<String> roster() {
+      return Optional.of("two of three");
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +19,11 @@ final class Samples {
   static final long EPOCH = 7;
 
   private Samples() {}
+
+  /** Files that the test reads and writes on its own thread. */
+  static MeshFiles files(Path directory) {
+    return new MeshFiles(new LocalDisk(null), directory);
+  }
 
   static MeshRecord listing(String name) {
     return new MeshRecord(

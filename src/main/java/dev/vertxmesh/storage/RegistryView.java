@@ -1,0 +1,248 @@
+package dev.vertxmesh.storage;
+
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
+import dev.vertxmesh.registry.ControllerRecord;
+import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.registry.Records;
+import dev.vertxmesh.storage.StoredMesh.Revision;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Derives the registry from the replica. Records also flow the other way, because controllers of
+ * earlier releases, and those outside of hosts, write to the registry alone.
+ */
+final class RegistryView {
+
+  private static final Logger LOG = LoggerFactory.getLogger(RegistryView.class);
+  private static final Duration STOP_DEADLINE = Duration.ofSeconds(10);
+
+  /** A registry that answers at all does so sooner. */
+  private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+  private final MeshStore.Ports ports;
+  private final Records<MeshRecord> listings;
+  private final Records<ControllerRecord> controllers;
+  private final Quorum quorum;
+  private final Replica replica;
+
+  /** The meshes with a write to the registry under way, and the write that waits for it. */
+  private final Map<String, Optional<Runnable>> writing = new HashMap<>();
+
+  RegistryView(MeshStore.Ports ports, Replica replica) {
+    this.ports = ports;
+    this.listings = ports.listings();
+    this.controllers = ports.controllers();
+    this.quorum = ports.quorum();
+    this.replica = replica;
+  }
+
+  // To the registry
+
+  /** Shows a confirmed record; false if a later controller has written to the registry. */
+  Future<Boolean> publish(ControllerRecord record) {
+    return write(record.mesh(), () -> controllers.put(record));
+  }
+
+  Future<Boolean> retract(ControllerRecord record) {
+    return write(record.mesh(), () -> controllers.remove(record));
+  }
+
+  /** A stalled registry holds no controller up, and no more than one worker thread per mesh. */
+  private Future<Boolean> write(String mesh, Supplier<Future<Boolean>> write) {
+    if (writing.containsKey(mesh)) {
+      writing.put(mesh, Optional.of(() -> write(mesh, write)));
+      return Future.succeededFuture(true);
+    }
+    writing.put(mesh, Optional.empty());
+    Future<Boolean> written =
+        write.get().andThen(done -> writing.remove(mesh).ifPresent(Runnable::run));
+    return ports.scheduler().within(PATIENCE, "the registry", written).otherwise(true);
+  }
+
+  /**
+   * Compares the whole registry with the replica, because a merge or an overloaded host may drop
+   * events. Restores hosts first, then procs, then the actors on them.
+   */
+  Future<?> repair(Predicate<StoredMesh> restorable) {
+    return controllers
+        .list()
+        .compose(all -> Future.join(all.stream().map(this::onController).toList()).map(all))
+        .compose(records -> listings.list().compose(all -> repair(restorable, records, all)));
+  }
+
+  private Future<?> repair(
+      Predicate<StoredMesh> restorable, List<ControllerRecord> records, List<MeshRecord> listed) {
+    listed.forEach(this::onListing);
+    Map<String, ControllerRecord> recordOf = new HashMap<>();
+    Map<String, MeshRecord> listingOf = new HashMap<>();
+    records.forEach(record -> recordOf.put(record.mesh(), record));
+    listed.forEach(listing -> listingOf.put(listing.name(), listing));
+    List<String> outdated =
+        replica.all().stream()
+            .filter(mesh -> !mesh.isTombstone() && restorable.test(mesh))
+            .filter(
+                mesh ->
+                    isOutdated(Optional.ofNullable(recordOf.get(mesh.name())), mesh)
+                        || isUnlisted(Optional.ofNullable(listingOf.get(mesh.name())), mesh))
+            .sorted(Comparator.comparing(mesh -> mesh.listing().orElseThrow().kind()))
+            .map(StoredMesh::name)
+            .toList();
+    long epoch = replica.all().stream().mapToLong(StoredMesh::epoch).max().orElse(0);
+    Future<?> done = ports.reserveEpoch().apply(epoch);
+    for (String name : outdated) {
+      done = done.compose(previous -> restore(name));
+    }
+    return done;
+  }
+
+  private static boolean isOutdated(Optional<ControllerRecord> shown, StoredMesh mesh) {
+    return mesh.revision().isAfter(shown.map(Revision::of).orElse(Revision.NONE));
+  }
+
+  private static boolean isUnlisted(Optional<MeshRecord> shown, StoredMesh mesh) {
+    MeshRecord stored = mesh.listing().orElseThrow();
+    return shown.filter(listing -> listing.term().compareTo(stored.term()) >= 0).isEmpty();
+  }
+
+  /** Puts back what the registry lacks of one mesh. */
+  Future<?> restore(String name) {
+    if (live(name).isEmpty()) {
+      return Future.succeededFuture();
+    }
+    return controllers
+        .get(name)
+        .compose(
+            shown ->
+                live(name)
+                    .filter(mesh -> isOutdated(shown, mesh))
+                    .flatMap(StoredMesh::controller)
+                    .map(this::publish)
+                    .orElseGet(Future::succeededFuture))
+        .compose(published -> listings.get(name))
+        .compose(
+            shown ->
+                live(name)
+                    .filter(mesh -> isUnlisted(shown, mesh))
+                    .flatMap(StoredMesh::listing)
+                    .map(
+                        listing ->
+                            shown.isEmpty() ? listings.claim(listing) : listings.put(listing))
+                    .orElse(Future.succeededFuture(false)))
+        .onSuccess(
+            restored -> {
+              if (restored) {
+                LOG.info("restored mesh {} to the registry from this host's replica", name);
+              }
+            });
+  }
+
+  private Optional<StoredMesh> live(String name) {
+    return replica.get(name).filter(mesh -> !mesh.isTombstone());
+  }
+
+  // From the registry
+
+  List<Registration> watch() {
+    return List.of(
+        controllers.watch(this::onController, this::onRemoved),
+        listings.watch(this::onListing, removed -> {}));
+  }
+
+  /** The record in the registry, unless the replica has a later revision. */
+  Future<Optional<ControllerRecord>> latest(String name) {
+    return controllers
+        .get(name)
+        .map(
+            shown ->
+                replica
+                    .get(name)
+                    .filter(mesh -> isOutdated(shown, mesh))
+                    .map(StoredMesh::controller)
+                    .orElse(shown));
+  }
+
+  /** Copies the record of one mesh to the replica, if it is newer. */
+  Future<?> copy(String name) {
+    return controllers
+        .get(name)
+        .compose(
+            shown ->
+                shown.isPresent()
+                    ? onController(shown.get()).<Void>mapEmpty()
+                    : Future.succeededFuture());
+  }
+
+  private Future<?> onController(ControllerRecord record) {
+    if (replica.isDeleted(record.mesh(), record.epoch())) {
+      return controllers.remove(record);
+    }
+    // After a restart, mesh files without a voter list would pass for a restored backup.
+    if (record.isPersistent() && !quorum.holds() && quorum.voters().isEmpty()) {
+      return Future.succeededFuture();
+    }
+    Future<Optional<MeshRecord>> listing =
+        Revision.of(record).isAfter(replica.revision(record.mesh()))
+            ? listings.get(record.mesh())
+            : Future.succeededFuture(replica.get(record.mesh()).flatMap(StoredMesh::listing));
+    return listing.onSuccess(
+        found ->
+            found
+                .filter(one -> one.epoch() == record.epoch())
+                .filter(one -> one.term().takeovers() >= record.takeovers())
+                .ifPresent(one -> replica.learn(StoredMesh.of(one, record))));
+  }
+
+  /** Without quorum a removal proves nothing: the mesh may continue on the other side. */
+  private void onRemoved(ControllerRecord record) {
+    if (replica.isSuperseded(record) || record.isPersistent()) {
+      return;
+    }
+    if (quorum.holds()) {
+      replica.learn(StoredMesh.tombstone(record));
+    } else {
+      replica.forget(record.mesh());
+    }
+  }
+
+  private void onListing(MeshRecord listing) {
+    if (isRevived(listing)) {
+      // The event may be older than the deletion.
+      listings
+          .get(listing.name())
+          .onSuccess(now -> now.filter(this::isRevived).ifPresent(this::stopAgain));
+    }
+  }
+
+  private boolean isRevived(MeshRecord listing) {
+    return listing.takeovers().isPresent()
+        && listing.isRunning()
+        && replica.isDeleted(listing.name(), listing.epoch());
+  }
+
+  private void stopAgain(MeshRecord listing) {
+    String reason = "it was stopped while some hosts were unreachable";
+    LOG.info("mesh {} is removed: {}", listing.name(), reason);
+    StopMesh stop = new StopMesh(listing.name(), Ranks.none(), reason, STOP_DEADLINE, false);
+    String controller = Addresses.controller(listing.name());
+    Future<Void> stopped =
+        ports.members().isPresent(listing.node())
+            ? ports.transport().tell(controller, Action.STOP, stop, STOP_DEADLINE)
+            : Future.succeededFuture();
+    stopped.onComplete(done -> listings.remove(listing));
+  }
+}

@@ -1,0 +1,223 @@
+package dev.vertxmesh.storage;
+
+import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.registry.Quorum;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * One request to all replicas, repeated until a majority has answered it. An answer counts only if
+ * its host has stored the same voter list as this one, so two majorities always overlap.
+ */
+final class Round {
+
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(10);
+  private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
+  private static final Duration RESEND_AFTER = Duration.ofSeconds(2);
+
+  private final Hosts hosts;
+  private final Quorum quorum;
+  private final Request request;
+  private final Duration startedAt;
+  private final Map<String, AsyncResult<Answer>> answers = new LinkedHashMap<>();
+
+  /** When each unanswered request was sent, by node. */
+  private final Map<String, Duration> pending = new HashMap<>();
+
+  private final Promise<Optional<String>> result = Promise.promise();
+  private Duration pause = FIRST_PAUSE;
+  private long timer = Scheduler.NO_TIMER;
+
+  /** What the rounds of one host share; {@code isStopping} ends all repetition. */
+  record Hosts(Scheduler scheduler, Quorum quorum, String localNode, BooleanSupplier isStopping) {}
+
+  /**
+   * What to ask.
+   *
+   * @param failure the beginning of the error message
+   * @param grace how long to wait for the hosts beyond a majority
+   */
+  record Request(
+      String failure, Duration timeout, Duration grace, Function<String, Future<Answer>> ask) {}
+
+  /**
+   * The reply of a replica.
+   *
+   * @param roster its {@link Quorum#roster()}; absent from hosts of the third release
+   * @param meshes those that are newer than the caller's, if it has asked for them
+   */
+  record Answer(Optional<String> roster, List<StoredMesh> meshes) {
+
+    Answer {
+      roster = Objects.requireNonNullElse(roster, Optional.empty());
+      meshes = Objects.requireNonNullElse(meshes, List.of());
+    }
+  }
+
+  private Round(Hosts hosts, Request request) {
+    this.hosts = hosts;
+    this.quorum = hosts.quorum();
+    this.request = request;
+    this.startedAt = hosts.scheduler().now();
+  }
+
+  /** Returns the roster under which a majority has answered. */
+  static Future<Optional<String>> run(Hosts hosts, Request request) {
+    Round round = new Round(hosts, request);
+    round.tick();
+    return round.result.future().andThen(done -> hosts.scheduler().cancel(round.timer));
+  }
+
+  private void tick() {
+    timer = hosts.scheduler().after(pause, this::tick);
+    pause = Collections.min(List.of(pause.multipliedBy(2), LONGEST_PAUSE));
+    Duration now = hosts.scheduler().now();
+    List<String> due = replicas().stream().filter(this::isDue).toList();
+    due.forEach(node -> pending.put(node, now));
+    due.forEach(node -> request.ask().apply(node).onComplete(answer -> onAnswer(node, answer)));
+    evaluate();
+  }
+
+  private List<String> replicas() {
+    return Stream.concat(quorum.replicas().stream(), Stream.of(hosts.localNode()))
+        .distinct()
+        .toList();
+  }
+
+  private boolean isDue(String node) {
+    return pending.containsKey(node)
+        ? !node.equals(hosts.localNode()) && hasPassed(pending.get(node), RESEND_AFTER)
+        : !agrees(node) && refusal(node).isEmpty();
+  }
+
+  private void onAnswer(String node, AsyncResult<Answer> answer) {
+    pending.remove(node);
+    if (answer.succeeded() || !agrees(node)) {
+      answers.put(node, answer);
+    }
+    evaluate();
+  }
+
+  private boolean agrees(String node) {
+    AsyncResult<Answer> answer = answers.get(node);
+    if (answer == null || answer.failed()) {
+      return false;
+    }
+    Optional<String> theirs = answer.result().roster();
+    Optional<String> ours = quorum.roster();
+    return theirs.isEmpty() || ours.isEmpty() || (theirs.equals(ours) && !ours.get().isEmpty());
+  }
+
+  private Optional<Throwable> failure(String node) {
+    return Optional.ofNullable(answers.get(node)).map(AsyncResult::cause);
+  }
+
+  private Optional<ErrorCode> refusal(String node) {
+    return failure(node).flatMap(ErrorCode::of);
+  }
+
+  private void evaluate() {
+    if (result.future().isComplete()) {
+      return;
+    }
+    List<String> replicas = replicas();
+    List<String> agreed = answers.keySet().stream().filter(this::agrees).toList();
+    if (isMajority(agreed)) {
+      if (answers.keySet().containsAll(replicas) || hasPassed(startedAt, request.grace())) {
+        result.complete(quorum.roster());
+      }
+      return;
+    }
+    Optional<Throwable> outdated =
+        answers.keySet().stream().filter(this::hasLaterState).findFirst().flatMap(this::failure);
+    if (outdated.isPresent()) {
+      result.fail(outdated.get());
+    } else if (hasPassed(startedAt, request.timeout()) || isHopeless(replicas)) {
+      result.fail(noMajority(agreed));
+    }
+  }
+
+  /** Half of the voters can have quorum, but they do only once the others are unreachable. */
+  private boolean isMajority(List<String> agreed) {
+    if (agreed.isEmpty() || !quorum.holds() || !quorum.isMajority(agreed)) {
+      return false;
+    }
+    List<String> voters = quorum.voters();
+    return voters.stream().filter(agreed::contains).count() >= required()
+        || voters.stream().allMatch(node -> agreed.contains(node) || hasNoStore(node));
+  }
+
+  private int required() {
+    return (quorum.voters().size() + quorum.unreachableHosts().size()) / 2 + 1;
+  }
+
+  private boolean hasNoStore(String node) {
+    return failure(node).filter(EventBusClient::isNobodyThere).isPresent();
+  }
+
+  private boolean hasLaterState(String node) {
+    return refusal(node)
+        .filter(code -> code == ErrorCode.STALE_EPOCH || code == ErrorCode.NOT_FOUND)
+        .isPresent();
+  }
+
+  private boolean isHopeless(List<String> replicas) {
+    boolean repeats =
+        quorum.holds() && quorum.roster().isPresent() && !hosts.isStopping().getAsBoolean();
+    return repeats
+        ? replicas.stream().allMatch(node -> agrees(node) || refusal(node).isPresent())
+        : answers.keySet().containsAll(replicas);
+  }
+
+  private RuntimeException noMajority(List<String> agreed) {
+    if (!quorum.holds()) {
+      return ErrorCode.UNAVAILABLE.because(request.failure() + ": no quorum, " + quorum.reason());
+    }
+    boolean refused = answers.keySet().stream().anyMatch(node -> refusal(node).isPresent());
+    String causes =
+        replicas().stream()
+            .filter(node -> !agrees(node))
+            .map(this::cause)
+            .distinct()
+            .collect(Collectors.joining("; "));
+    return (refused ? ErrorCode.FAILED : ErrorCode.UNAVAILABLE)
+        .because(
+            "%s: %s of %s required hosts succeeded; %s"
+                .formatted(
+                    request.failure(),
+                    agreed.size(),
+                    Math.max(required(), agreed.size() + 1),
+                    causes.isEmpty() ? quorum.reason() : causes));
+  }
+
+  private String cause(String node) {
+    if (hasNoStore(node)) {
+      return "a host is starting, or runs a version without persistence and needs an upgrade";
+    }
+    if (refusal(node).isPresent()) {
+      return EventBusClient.describe(answers.get(node).cause());
+    }
+    return answers.containsKey(node) && failure(node).isEmpty()
+        ? "the voter list is changing"
+        : "a host did not answer in time";
+  }
+
+  private boolean hasPassed(Duration since, Duration time) {
+    return hosts.scheduler().now().minus(since).compareTo(time) >= 0;
+  }
+}

@@ -1,0 +1,80 @@
+package dev.vertxmesh.storage;
+
+import dev.vertxmesh.agent.Scheduler;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Repeats a task, one run at a time. Runs are frequent after a change, while hosts start and
+ * Hazelcast migrates its data, and then slow down to an interval.
+ */
+final class Sweeps {
+
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
+  private static final Duration SHORT_PAUSE = Duration.ofSeconds(1);
+
+  private final Scheduler scheduler;
+  private final Duration interval;
+  private final Supplier<Future<?>> task;
+  private Future<?> running = Future.succeededFuture();
+  private Duration pause = FIRST_PAUSE;
+  private long timer = Scheduler.NO_TIMER;
+  private boolean started;
+  private boolean stopped;
+  private boolean again;
+
+  Sweeps(Scheduler scheduler, Duration interval, Supplier<Future<?>> task) {
+    this.scheduler = scheduler;
+    this.interval = interval;
+    this.task = task;
+  }
+
+  /** Returns the first run. */
+  Future<?> start() {
+    started = true;
+    hurry();
+    return running;
+  }
+
+  /** Returns the last run. */
+  Future<?> stop() {
+    stopped = true;
+    scheduler.cancel(timer);
+    return running;
+  }
+
+  /** Runs the task now, or as soon as the present run has completed. */
+  void hurry() {
+    pause = FIRST_PAUSE;
+    run();
+  }
+
+  /** Keeps the pause after the present run short. */
+  void soon() {
+    pause = Collections.min(List.of(pause, SHORT_PAUSE));
+  }
+
+  private void run() {
+    again = !running.isComplete();
+    if (again || !started || stopped) {
+      return;
+    }
+    scheduler.cancel(timer);
+    Promise<Void> run = Promise.promise();
+    running = run.future();
+    Future.succeededFuture()
+        .compose(begun -> task.get())
+        .onComplete(
+            done -> {
+              if (!stopped) {
+                timer = scheduler.after(again ? Duration.ZERO : pause, this::run);
+                pause = Collections.min(List.of(pause.multipliedBy(2), interval));
+              }
+              run.complete();
+            });
+  }
+}

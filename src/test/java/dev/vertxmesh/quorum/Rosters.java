@@ -1,0 +1,24 @@
+package dev.vertxmesh.quorum;
+
+import dev.vertxmesh.quorum.VoterStore.Stored;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Reads stored rosters for the simulation. */
+public final class Rosters {
+
+  private Rosters() {}
+
+  /** The seats of each voter list that is in force, in any of the clusters of these hosts. */
+  public static List<List<String>> listsInForce(Collection<Stored> disks) {
+    return disks.stream()
+        .map(Stored::roster)
+        .collect(Collectors.toMap(Roster::founder, roster -> roster, Roster::merge))
+        .values()
+        .stream()
+        .flatMap(roster -> roster.lists().stream())
+        .map(list -> list.voters().stream().map(Voter::seat).toList())
+        .toList();
+  }
+}

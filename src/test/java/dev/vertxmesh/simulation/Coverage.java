@@ -1,0 +1,59 @@
+package dev.vertxmesh.simulation;
+
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Counts how often each check has judged what it concerns, and how often it had to exempt it. */
+final class Coverage {
+
+  enum Check {
+    TOKENS("2. starts compared with all earlier tokens"),
+    ANSWER("4. successful commands for which no instance that was left had to be excused"),
+    BYSTANDERS("4. successful commands for which no rank that was down had to be excused"),
+    BUDGET("5. requested stops of actors that counted against a budget"),
+    SURVIVAL("7. confirmed commands that had to survive"),
+    REFUSAL("8. failed commands that had to be void, or settled");
+
+    final String text;
+
+    Check(String text) {
+      this.text = text;
+    }
+  }
+
+  private final Map<Check, Long> concerned = new EnumMap<>(Check.class);
+  private final Map<Check, Long> judged = new EnumMap<>(Check.class);
+
+  /** Returns {@code isJudged}. */
+  boolean count(Check check, boolean isJudged) {
+    concerned.merge(check, 1L, Long::sum);
+    judged.merge(check, isJudged ? 1L : 0L, Long::sum);
+    return isJudged;
+  }
+
+  synchronized void add(Coverage other) {
+    other.concerned.forEach((check, count) -> concerned.merge(check, count, Long::sum));
+    other.judged.forEach((check, count) -> judged.merge(check, count, Long::sum));
+  }
+
+  double share(Check check) {
+    return judged.getOrDefault(check, 0L) / (double) concerned.getOrDefault(check, 1L);
+  }
+
+  @Override
+  public String toString() {
+    return Stream.of(Check.values())
+        .map(
+            check ->
+                String.format(
+                    Locale.ROOT,
+                    "%5.1f %% of %7d  %s",
+                    100 * share(check),
+                    concerned.getOrDefault(check, 0L),
+                    check.text))
+        .collect(Collectors.joining("\n"));
+  }
+}

@@ -1,0 +1,270 @@
+package dev.vertxmesh.simulation;
+
+import dev.vertxmesh.quorum.Roster;
+import dev.vertxmesh.quorum.Voter;
+import dev.vertxmesh.quorum.VoterStore;
+import dev.vertxmesh.storage.Disk;
+import dev.vertxmesh.storage.JarCache;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+
+/**
+ * The state directory of a machine. A task takes effect some time after it is submitted, and is
+ * synced and reported some time after that; a power loss in between may undo it.
+ */
+final class SimulatedDisk {
+
+  enum Fault {
+    /** Files can be deleted, but not written. */
+    FULL,
+    READ_ONLY,
+    /** A task takes up to 15 s. */
+    SLOW,
+    /** A file is renamed into place, but the sync of its directory fails. */
+    FAILING_SYNCS
+  }
+
+  private final Timeline timeline;
+  private final Map<Path, byte[]> files = new TreeMap<>();
+
+  /** Undoes the changes that are not synced, latest first. */
+  private final Deque<Runnable> unsynced = new ArrayDeque<>();
+
+  private Optional<VoterStore.Stored> voters = Optional.empty();
+  private boolean hasOutdatedVoters;
+  private boolean wasErased;
+  private boolean sparesVoters;
+  private Fault fault = Fault.SLOW;
+  private long faultUntil = Long.MIN_VALUE;
+
+  SimulatedDisk(Timeline timeline) {
+    this.timeline = timeline;
+  }
+
+  Optional<VoterStore.Stored> voters() {
+    return voters;
+  }
+
+  /** Whether the host has acted on a voter list that is not on the disk. */
+  boolean hasOutdatedVoters() {
+    return hasOutdatedVoters;
+  }
+
+  /** A fault that spares the voter file, as a full disk does that has no room for a large jar. */
+  void failMeshes(Fault kind, Duration time) {
+    fail(kind, time);
+    sparesVoters = true;
+  }
+
+  void fail(Fault kind, Duration time) {
+    sparesVoters = false;
+    fault = kind;
+    faultUntil = timeline.now() + time.toMillis();
+  }
+
+  private boolean is(Fault kind) {
+    return fault == kind && timeline.now() < faultUntil;
+  }
+
+  void erase() {
+    files.clear();
+    unsynced.clear();
+    voters = Optional.empty();
+    hasOutdatedVoters = false;
+    wasErased = true;
+  }
+
+  boolean wasErased() {
+    return wasErased;
+  }
+
+  void losePower() {
+    while (!unsynced.isEmpty() && timeline.chance(0.5)) {
+      unsynced.pop().run();
+    }
+    unsynced.clear();
+  }
+
+  /** {@code neighbours} finds the latest run of a host by name, if it shares the machine. */
+  Mount mount(Jvm jvm, Function<String, Optional<Host>> neighbours) {
+    return new Mount(jvm, neighbours);
+  }
+
+  private void requireWritable() throws IOException {
+    if (is(Fault.FULL) || is(Fault.READ_ONLY)) {
+      throw new IOException(is(Fault.FULL) ? "No space left on device" : "Read-only file system");
+    }
+  }
+
+  private void sync(Runnable undo) throws IOException {
+    unsynced.push(undo);
+    if (is(Fault.FAILING_SYNCS)) {
+      throw new IOException("Input/output error");
+    }
+  }
+
+  /** The disk as one run of a host uses it. No version of the simulation has an uploaded jar. */
+  final class Mount implements Disk, VoterStore, JarCache {
+
+    private final Jvm jvm;
+    private final Function<String, Optional<Host>> neighbours;
+    private final Optional<Stored> restored = voters;
+    private Future<?> lastTask = Future.succeededFuture();
+    private Future<?> lastVoters = Future.succeededFuture();
+
+    private Mount(Jvm jvm, Function<String, Optional<Host>> neighbours) {
+      this.neighbours = neighbours;
+      this.jvm = jvm;
+    }
+
+    @Override
+    public <T> Future<T> submit(Callable<T> task) {
+      Future<T> result = after(lastTask, task);
+      lastTask = result;
+      return result;
+    }
+
+    private <T> Future<T> after(Future<?> previous, Callable<T> task) {
+      Context caller = jvm.context();
+      Promise<T> result = Promise.promise();
+      previous.onComplete(
+          done -> timeline.schedule(caller, latency(), () -> run(task, caller, result)));
+      return result.future();
+    }
+
+    private <T> void run(Callable<T> task, Context caller, Promise<T> result) {
+      int before = unsynced.size();
+      try {
+        T value = task.call();
+        List<Runnable> own = unsynced.stream().limit((long) unsynced.size() - before).toList();
+        timeline.schedule(
+            caller,
+            own.isEmpty() ? 0 : latency(),
+            () -> {
+              // A sync also covers the earlier changes.
+              while (own.stream().anyMatch(unsynced::contains)) {
+                unsynced.removeLast();
+              }
+              result.complete(value);
+            });
+      } catch (Exception failure) {
+        result.fail(failure);
+      }
+    }
+
+    private long latency() {
+      return 1L + timeline.random.nextInt(is(Fault.SLOW) ? 7_500 : 4);
+    }
+
+    @Override
+    public List<String> list(Path directory) {
+      return files.keySet().stream()
+          .filter(file -> directory.equals(file.getParent()))
+          .map(file -> file.getFileName().toString())
+          .toList();
+    }
+
+    @Override
+    public boolean exists(Path file) {
+      return files.containsKey(file);
+    }
+
+    @Override
+    public byte[] read(Path file) throws IOException {
+      if (!exists(file)) {
+        throw new NoSuchFileException(file.toString());
+      }
+      return files.get(file);
+    }
+
+    @Override
+    public void write(Path file, byte[] content) throws IOException {
+      requireWritable();
+      byte[] before = files.put(file, content);
+      sync(() -> files.compute(file, (same, now) -> before));
+    }
+
+    @Override
+    public void copy(Path source, Path target) throws IOException {
+      write(target, read(source));
+    }
+
+    @Override
+    public void delete(Path file) throws IOException {
+      if (is(Fault.READ_ONLY)) {
+        requireWritable();
+      }
+      files.remove(file);
+    }
+
+    @Override
+    public Path setAside(Path file) throws IOException {
+      Path copy = file.resolveSibling(file.getFileName() + ".damaged");
+      copy(file, copy);
+      delete(file);
+      return copy;
+    }
+
+    @Override
+    public Optional<Stored> restored() {
+      return restored;
+    }
+
+    @Override
+    public Future<Void> save(Stored stored) {
+      Future<Void> result = after(lastVoters, () -> writeVoters(stored));
+      lastVoters = result;
+      hasOutdatedVoters |= is(Fault.SLOW);
+      return result.onComplete(done -> hasOutdatedVoters = done.failed() || lastVoters != result);
+    }
+
+    private Void writeVoters(Stored stored) throws IOException {
+      if (!sparesVoters) {
+        requireWritable();
+      }
+      Optional<Stored> before = voters;
+      voters = Optional.of(stored);
+      sync(() -> voters = before);
+      return null;
+    }
+
+    @Override
+    public Future<Boolean> hasReleasedLock(Voter other) {
+      return Future.succeededFuture(
+          neighbours
+              .apply(other.name())
+              .filter(host -> !host.jvm.isAlive() || !host.member.localNode().equals(other.node()))
+              .isPresent());
+    }
+
+    @Override
+    public Future<Optional<Roster>> rosterOf(Voter other) {
+      return Future.succeededFuture(
+          neighbours
+              .apply(other.name())
+              .flatMap(host -> host.machine.disk.voters())
+              .map(Stored::roster));
+    }
+
+    @Override
+    public Future<Path> obtain(String jar, Path backup) {
+      return Future.failedFuture("no host has " + jar);
+    }
+
+    @Override
+    public void retain(Set<String> jars) {}
+  }
+}

@@ -1,0 +1,231 @@
+package dev.vertxmesh.simulation;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.simulation.Network.Block;
+import dev.vertxmesh.simulation.SimulatedDisk.Fault;
+import io.vertx.core.Future;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A confirmed command is never lost, and a refused one never runs. */
+class StoreScenariosTest extends Scenario {
+
+  private void deployPersistent(String... hosts) {
+    world.start(hosts);
+    world.spawn("a", Spec.pool(0).with("replicas", 2).persistent());
+    world.spawn("a", Spec.actors(SHOP).persistent());
+    world.run(ofMinutes(2));
+  }
+
+  private void powerOffAll() {
+    world.hostsUp().forEach(faults::powerOff);
+  }
+
+  @Test
+  void spawnDuringARestartOfAllHostsFindsTheStoredMesh() {
+    deployPersistent("a", "b");
+    succeeds(operator.roll(POOL, V2));
+    powerOffAll();
+    world.start("a");
+    Future<MeshState> again = operator.spawnAgain(world.host("a"), POOL);
+
+    world.launch("b");
+
+    assertThat(world.await(again).cause()).hasMessageContaining("is taken");
+    assertThat(world.instances.of(POOL).filter(proc -> proc.version.equals(V1))).hasSize(2);
+    poolConvergesOn(2, V2);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"FULL", "READ_ONLY"})
+  void diskThatMissedAnUpdateDoesNotWinByStoppingLast(Fault fault) {
+    deployPersistent("a", "b", "c");
+    world.machine("a").disk.failMeshes(fault, ofMinutes(2));
+    succeeds(operator.roll(POOL, V2));
+    List.of("c", "b", "a").forEach(name -> shutDown(world.host(name)));
+    world.run(ofMinutes(2));
+
+    world.start("a");
+    world.run(ofSeconds(40));
+    world.start("b", "c");
+
+    poolConvergesOn(2, V2);
+  }
+
+  @Test
+  void commandThatOneOfTwoDisksRefusedDoesNotRunAfterACrash() {
+    deployPersistent("a", "b");
+    faults.failDisk(world.machine("b"), Fault.READ_ONLY, ofSeconds(5));
+    Command roll = operator.roll(POOL, V2);
+    fails(roll);
+    assertThat(roll.toString()).contains("host b cannot write", "is being withdrawn");
+    world.run(ofSeconds(35));
+
+    faults.crash(world.host("a"));
+    world.start("a");
+
+    poolConvergesOn(2, V1);
+    assertThat(reachedBy(POOL, V2)).isEmpty();
+  }
+
+  @Test
+  void refusedCommandIsOverwrittenOnceTheDiskThatTookItWorksAgain() {
+    deployPersistent("a", "b");
+    faults.failDisk(world.machine("a"), Fault.FAILING_SYNCS, ofMillis(12));
+    world.timeline.after(
+        ofMillis(12), () -> faults.failDisk(world.machine("a"), Fault.READ_ONLY, ofSeconds(5)));
+    fails(operator.roll(POOL, V2));
+    world.run(ofSeconds(15));
+
+    powerOffAll();
+    world.start("a", "b");
+
+    poolConvergesOn(2, V1);
+  }
+
+  /** The controller's host a is cut off just after the old actor on b has stopped. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 8})
+  void migratingActorRunsOnceAlthoughItsControllerIsCutOff(int millisAfterStop) {
+    world.start("a", "b", "c");
+    world.spawn("a", Spec.pool(0).with("replicas", 2));
+    world.spawn("a", Spec.actors(SHOP));
+    succeeds(operator.drain(world.host("c")));
+    world.run(ofSeconds(30));
+    Instance old = instance(SHOP, hostsOf(SHOP).indexOf("b"));
+    operator.drain(world.host("b"));
+    world.await("the stop", () -> old.status() == Status.STOPPING);
+    faults.partition(world.machine("a"), Block.DROP_MEMBERS, ofMinutes(4));
+    world.await("its end", () -> !old.isLive());
+    world.run(ofMillis(millisAfterStop));
+
+    faults.partition(world.machine("a"), Block.DROP, ofMinutes(4));
+    world.run(ofMinutes(3));
+
+    assertThat(hostsOf(SHOP)).hasSize(2).doesNotContain("a");
+    world.run(faults.remaining());
+    poolConvergesOn(2, V1);
+  }
+
+  @Test
+  void commandIsNotConfirmedWhileOnlyItsOwnHostHasIt() {
+    deployPersistent("a", "b", "c");
+    List.of("b", "c")
+        .forEach(name -> faults.failDisk(world.machine(name), Fault.FULL, ofMinutes(1)));
+
+    fails(operator.roll(POOL, V2));
+    fails(operator.terminate(SHOP));
+
+    assertThat(running(SHOP)).hasSize(2);
+    world.run(faults.remaining());
+    poolConvergesOn(2, V1);
+  }
+
+  @Test
+  void ranksAndControllersFailOverWhileMostDisksAreFull() {
+    deployPersistent("a", "b", "c");
+    world.machines().forEach(machine -> machine.disk.failMeshes(Fault.FULL, ofMinutes(5)));
+
+    faults.crash(world.host("a"));
+    world.start("a");
+    world.run(ofMinutes(1));
+
+    assertThat(running(SHOP)).hasSize(2);
+  }
+
+  @Test
+  void hostWithAFailingDiskDoesNotKeepALostOneInTheVoterList() {
+    deployPersistent("a", "b", "c");
+    faults.failDisk(world.machine("b"), Fault.FULL, ofMinutes(10));
+    succeeds(operator.roll(POOL, V2));
+
+    faults.powerOff(world.host("a"));
+    world.run(ofSeconds(30));
+
+    assertThat(world.controllerOf(POOL).machine.name).isNotEqualTo("a");
+    poolConvergesOn(2, V2);
+  }
+
+  @Test
+  void controllerThatWasFencedConfirmsNothing() {
+    deployPersistent("a", "b", "c");
+    Host successor = world.host("b");
+    Future<?> fenced =
+        successor.store().fence(successor.member.side.meshes.get(POOL).orElseThrow());
+    assertThat(world.await(fenced).cause()).isNull();
+
+    fails(operator.roll(POOL, V2));
+
+    poolConvergesOn(2, V1);
+    succeeds(operator.roll(POOL, V3));
+  }
+
+  @Test
+  void stopOnTheMinoritySideDoesNotDeleteTheMeshLater() {
+    deployPersistent("a", "b", "c");
+    Host controller = world.controllerOf(SHOP);
+    faults.partition(controller.machine, Block.DROP, ofMinutes(3));
+    Command stop = operator.through(controller).terminate(SHOP);
+    fails(stop);
+
+    world.run(faults.remaining());
+
+    poolConvergesOn(2, V1);
+  }
+
+  @Test
+  void controllerThatWasCutOffLearnsThatItsMeshWasStopped() {
+    deploy(Spec.pool(3).startFirst(), Spec.actors(SHOP).startFirst());
+    faults.partition(world.machine("a"), Block.DROP, ofMinutes(3));
+    world.run(ofSeconds(40));
+    succeeds(operator.through(world.host("b")).terminate(SHOP));
+
+    world.run(faults.remaining().plusSeconds(15));
+
+    assertThat(world.instances.live(SHOP)).isEmpty();
+    Convergence.await(world);
+  }
+
+  @Test
+  void stoppedMeshStaysStoppedAlthoughOneDiskMissedThat() {
+    deployPersistent("a", "b", "c");
+    faults.powerOff(world.host("c"));
+    succeeds(operator.terminate(SHOP));
+    powerOffAll();
+
+    world.start("c", "b", "a");
+
+    convergesOn(POOL, 2, V1);
+    assertThat(world.instances.live(SHOP)).isEmpty();
+  }
+
+  @Test
+  void lostWriteIsSentAgain() {
+    deployPersistent("a", "b");
+    faults.loseNext(Action.STORE_MESH);
+
+    succeeds(operator.scale(POOL, 3));
+  }
+
+  @Test
+  void secondOfTwoQueuedRollbacksIsCheckedAgain() {
+    deployPersistent("a", "b", "c");
+    operator.roll(POOL, V2);
+    world.run(ofMillis(300));
+
+    List<Command> rollbacks = List.of(operator.rollBack(POOL), operator.rollBack(POOL));
+
+    rollbacks.forEach(world::await);
+    poolConvergesOn(2, V1);
+  }
+}
