@@ -49,6 +49,7 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
             check("members", () -> members(settings)),
             check("files", () -> files(mostFiles(), settings.get(MeshSettings.HOST_MAX_PROCS))),
             check("directory", () -> directory(settings)),
+            state(settings),
             sysctl(MIGRATE_REQUESTS));
     if (json) {
       console.json(findings);
@@ -114,6 +115,15 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
                 + " with too many open files. Raise the limit (`ulimit -n`, LimitNOFILE of systemd),"
                 + " or lower %s.")
             .formatted(most, procs, needed, MeshSettings.HOST_MAX_PROCS));
+  }
+
+  /** Several hosts may share a machine, so another one's state is only a warning. */
+  private static JsonObject state(Settings settings) {
+    String none = "no stored meshes would be left behind";
+    JsonObject finding = check("state", () -> HostNode.strayState(settings).orElse(none));
+    return finding.getBoolean("ok") && !finding.getString("found").equals(none)
+        ? finding.put("warning", true)
+        : finding;
   }
 
   /** A host works without this kernel setting, so its absence is only a warning. */

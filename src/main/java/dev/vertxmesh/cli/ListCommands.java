@@ -138,6 +138,11 @@ final class ListCommands {
       String path = ClusterSession.path("hosts", words.get(1), "forget");
       JsonObject reason = new JsonObject().put("reason", "by the mesh command");
       session().post("forgetting " + words.get(1), FORGET_LIMIT, path, reason);
+      console.remark(
+          ("Forgot %s. Hosts that were forgotten and start again together, out of reach of these,"
+                  + " can form a second quorum and run every rank twice. Move their state"
+                  + " directories away before you start them.")
+              .formatted(words.get(1)));
     }
   }
 

@@ -33,7 +33,7 @@ record DeployingHost(Vertx vertx, HostAgentOptions options, UploadedJars jars)
   public Future<Optional<SpawnMesh>> stored(String mesh) {
     return Registry.of(vertx)
         .controllers()
-        .get(mesh)
+        .find(mesh)
         .map(found -> found.map(ControllerRecord::order));
   }
 

@@ -117,6 +117,11 @@ public final class HostAgent extends AgentVerticle {
     return endLeftovers(options);
   }
 
+  /** The name of a host with these settings on this machine. Blocks. */
+  public static String nameBy(Settings settings) {
+    return HostAgentOptions.name(settings, HostAgentOptions.machineName());
+  }
+
   private static int endLeftovers(HostAgentOptions options) {
     List<String> procs =
         new OrphanReaper(options.directory())

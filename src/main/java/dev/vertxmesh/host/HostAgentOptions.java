@@ -120,7 +120,7 @@ record HostAgentOptions(
     return (isChosen ? directory : directory.resolve("../..").normalize()).resolve(".archives");
   }
 
-  private static String name(Settings settings, String machine) {
+  static String name(Settings settings, String machine) {
     String given = settings.get(MeshSettings.HOST_NAME);
     if (given.isEmpty()) {
       return legalName(machine, LONGEST_NAME);
@@ -135,7 +135,7 @@ record HostAgentOptions(
   }
 
   /** The kernel's name of this machine, else the network's. */
-  private static String machineName() {
+  static String machineName() {
     try {
       String name = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
       return name.isEmpty() ? InetAddress.getLocalHost().getHostName() : name;

@@ -17,10 +17,12 @@ import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.storage.StateDirectory;
 import dev.vertxmesh.storage.StoreVerticle;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -92,6 +94,13 @@ public final class HostNode {
   public static int clusterProperty(Settings settings, String name, int byDefault) {
     Config config = HazelcastConfigs.load(ClusterOptions.host(settings));
     return new HazelcastProperties(config).getInteger(new HazelcastProperty(name, byDefault));
+  }
+
+  /** What {@link StateDirectory#strayState} finds for a host with these settings. Blocks. */
+  public static Optional<String> strayState(Settings settings) {
+    String cluster = HazelcastConfigs.load(ClusterOptions.host(settings)).getClusterName();
+    Path directory = StateDirectory.of(settings, cluster, HostAgent.nameBy(settings));
+    return StateDirectory.strayState(directory, other -> false);
   }
 
   static void requireSound(Settings settings) {

@@ -4,25 +4,45 @@ import com.hazelcast.cluster.Address;
 import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.cluster.MembershipListener;
 import com.hazelcast.core.HazelcastException;
+import com.hazelcast.core.LifecycleEvent;
+import com.hazelcast.core.LifecycleEvent.LifecycleState;
+import com.hazelcast.core.LifecycleListener;
 import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.instance.impl.Node;
+import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
+import com.hazelcast.internal.cluster.impl.SplitBrainJoinMessage;
 import com.hazelcast.internal.cluster.impl.TcpIpJoiner;
+import com.hazelcast.internal.cluster.impl.operations.SplitBrainMergeValidationOp;
 import com.hazelcast.internal.server.ServerConnection;
 import com.hazelcast.internal.server.ServerConnectionManager;
+import dev.vertxmesh.agent.PeriodicTask.Ticker;
+import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds members by TCP/IP, as Hazelcast does. But it looks for other parts of the cluster, with
  * which this one is to merge, everywhere at once: Hazelcast waits for 5 s at each port where nobody
- * listens, and a member that leaves waits for that.
+ * listens, and a member that leaves waits for that. And it joins another part only if it can stay
+ * there: if it reaches all of its members, and has waited for its {@link MergeBackoff}.
  */
-final class MemberSearch extends TcpIpJoiner implements MembershipListener {
+final class MemberSearch extends TcpIpJoiner implements MembershipListener, LifecycleListener {
+
+  private static final Logger LOG = LoggerFactory.getLogger(MemberSearch.class);
 
   /** A connection that takes longer is found by the next search. */
   private static final long CONNECT_MILLISECONDS = 2000;
 
   private final String type;
+  private final MergeBackoff backoff = new MergeBackoff();
+  private final Ticker ticker = Ticker.system();
+  private boolean staysOut;
 
   /**
    * The search of a member that starts; it must hear who comes and goes.
@@ -59,23 +79,93 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener {
   @Override
   public void memberRemoved(MembershipEvent event) {
     onMemberRemoved(event.getMember());
+    if (!event.getMember().isLiteMember()) {
+      backoff.onMemberLost(ticker.now());
+    }
+  }
+
+  /** Only the part that is to join the other gets here, and asks again at its next search. */
+  @Override
+  protected void startClusterMerge(Address target, int memberListVersion) {
+    Optional<String> obstacle = obstacle(target);
+    if (obstacle.isEmpty()) {
+      super.startClusterMerge(target, memberListVersion);
+    } else {
+      setTargetAddress(null);
+      if (!staysOut) {
+        LOG.warn("this node stays out of the cluster of {}: {}", target, obstacle.get());
+      }
+    }
+    staysOut = obstacle.isPresent();
+  }
+
+  private Optional<String> obstacle(Address target) {
+    Duration remaining = backoff.remaining(ticker.now());
+    if (!remaining.isZero()) {
+      return Optional.of(
+          "it has lost members again soon after a merge, and waits %s s. Check the network"
+              .formatted(remaining.toSeconds() + 1));
+    }
+    Collection<Address> members = membersOf(target);
+    ServerConnectionManager connections = connectTo(members);
+    List<Address> missing = members.stream().filter(one -> connections.get(one) == null).toList();
+    return missing.isEmpty()
+        ? Optional.empty()
+        : Optional.of("it cannot reach %s. It merges once it can".formatted(missing));
+  }
+
+  /** If there is no answer, Hazelcast decides alone. */
+  private Collection<Address> membersOf(Address target) {
+    try {
+      SplitBrainJoinMessage theirs =
+          node.getNodeEngine()
+              .getOperationService()
+              .createInvocationBuilder(
+                  ClusterServiceImpl.SERVICE_NAME,
+                  new SplitBrainMergeValidationOp(node.createSplitBrainJoinMessage()),
+                  target)
+              .setTryCount(1)
+              .<SplitBrainJoinMessage>invoke()
+              .get(CONNECT_MILLISECONDS, TimeUnit.MILLISECONDS);
+      return theirs == null
+          ? List.of()
+          : theirs.getMemberAddresses().stream()
+              .filter(one -> !one.equals(node.getThisAddress()))
+              .toList();
+    } catch (InterruptedException ends) {
+      Thread.currentThread().interrupt();
+      return List.of();
+    } catch (ExecutionException | TimeoutException | HazelcastException unanswered) {
+      LOG.debug("{} does not name its members", target, unanswered);
+      return List.of();
+    }
+  }
+
+  @Override
+  public void stateChanged(LifecycleEvent event) {
+    if (event.getState() == LifecycleState.MERGED) {
+      backoff.onMerged(ticker.now());
+    }
   }
 
   /** Who is to be asked for a merge: who can be reached, or has asked this member. */
   @Override
   public Collection<Address> getFilteredPossibleAddresses() {
-    ServerConnectionManager connections =
-        node.getServer().getConnectionManager(EndpointQualifier.MEMBER);
-    Collection<Address> possible = super.getFilteredPossibleAddresses();
-    possible.forEach(address -> connections.getOrConnect(address, true));
-    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CONNECT_MILLISECONDS);
-    possible.forEach(address -> awaitConnection(connections, address, end));
-    return connections.getConnections().stream()
+    return connectTo(super.getFilteredPossibleAddresses()).getConnections().stream()
         .filter(this::isStranger)
         .map(ServerConnection::getRemoteAddress)
         .filter(address -> address != null && !isBlacklisted(address))
         .distinct()
         .toList();
+  }
+
+  private ServerConnectionManager connectTo(Collection<Address> addresses) {
+    ServerConnectionManager connections =
+        node.getServer().getConnectionManager(EndpointQualifier.MEMBER);
+    addresses.forEach(address -> connections.getOrConnect(address, true));
+    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CONNECT_MILLISECONDS);
+    addresses.forEach(address -> awaitConnection(connections, address, end));
+    return connections;
   }
 
   private static void awaitConnection(

@@ -27,6 +27,15 @@ final class Peer {
   /** The digest in its latest request or reply. */
   String digest = "";
 
+  /** Since when it has been a member and has answered without a gap. */
+  Duration steadySince;
+
+  /** When it was last added to the voter list. */
+  Duration listedAt;
+
+  /** How often in a row it was removed from the voter list soon after it had been added. */
+  int removals;
+
   /** Whether it has ever been in a voter list. */
   boolean wasListed;
 
@@ -39,6 +48,8 @@ final class Peer {
   Peer(Duration now, Duration fencedAfter) {
     askedAt = now;
     seenAt = now;
+    steadySince = now;
+    listedAt = now;
     votedAt = now;
     fencedAt = now.plus(fencedAfter);
   }

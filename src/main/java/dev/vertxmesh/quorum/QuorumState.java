@@ -35,6 +35,12 @@ final class QuorumState {
 
   private static final Duration PEER_RETENTION = Duration.ofDays(1);
 
+  /** A host that is lost after so many timeouts in the list does not count as flapping. */
+  private static final int STABLE_TIMEOUTS = 20;
+
+  /** The wait of a flapping host doubles up to 2^this timeouts. */
+  private static final int MOST_DOUBLINGS = 3;
+
   private final Voter self;
   private final Duration timeout;
   private final int initialHosts;
@@ -79,10 +85,15 @@ final class QuorumState {
   QuorumState at(Duration time, Collection<String> hosts) {
     now = time;
     if (hosts.size() != members.size() || !members.containsAll(hosts)) {
-      hosts.stream().filter(node -> !isMember(node)).forEach(node -> peer(node).seenAt = now);
+      hosts.stream().filter(node -> !isMember(node)).map(this::peer).forEach(this::onJoined);
       members = Set.copyOf(hosts);
     }
     return this;
+  }
+
+  private void onJoined(Peer peer) {
+    peer.seenAt = now;
+    peer.steadySince = now;
   }
 
   /** Having the file of an earlier run proves that run dead. */
@@ -101,6 +112,9 @@ final class QuorumState {
     if (askedAt.compareTo(peer.askedAt) >= 0) {
       peer.reply = Optional.of(reply);
       peer.askedAt = askedAt;
+      if (peer.isUnseenFor(timeout.dividedBy(3), now)) {
+        peer.steadySince = now;
+      }
       peer.seenAt = now;
       peer.abstains = false;
       peer.hasVoted |= roster.isPresent() && reply.digest().equals(digest);
@@ -108,6 +122,13 @@ final class QuorumState {
         unsynced.retainAll(reply.unsynced());
       }
     }
+  }
+
+  /** Merges what a host on this machine has stored: it may have changed the list unnoticed. */
+  void onNeighbour(Roster theirs) {
+    roster
+        .filter(ours -> ours.founder().equals(theirs.founder()))
+        .ifPresent(ours -> adopt(ours.merge(theirs)));
   }
 
   void onNobodyThere(String node) {
@@ -210,7 +231,21 @@ final class QuorumState {
     previous.listed().forEach(voter -> peer(voter.node()).fencedAt = now);
     next.newest().voters().stream()
         .filter(voter -> !previous.newest().contains(voter.node()))
-        .forEach(voter -> peer(voter.node()).seenAt = now);
+        .map(voter -> peer(voter.node()))
+        .forEach(
+            added -> {
+              added.seenAt = now;
+              added.listedAt = now;
+            });
+    previous.newest().voters().stream()
+        .filter(voter -> !next.newest().contains(voter.node()))
+        .map(voter -> peer(voter.node()))
+        .forEach(
+            removed -> {
+              boolean wasStable =
+                  hasPassed(removed.listedAt.plus(timeout.multipliedBy(STABLE_TIMEOUTS)));
+              removed.removals = wasStable ? 1 : removed.removals + 1;
+            });
     if (!next.settled().equals(previous.settled())) {
       // Until now a majority of the dropped lists could vote, and it need not overlap a new one.
       next.listed().forEach(voter -> peer(voter.node()).votedAt = now);
@@ -413,7 +448,16 @@ final class QuorumState {
     return isVoter(host.node())
         || !peer.wasListed
         || (hasVote(host.node())
+            && isSteady(peer)
             && peer.reply.orElseThrow().unreachable().stream().noneMatch(this::answers));
+  }
+
+  /** A host that is lost again and again waits longer each time. It gets no ranks meanwhile. */
+  private boolean isSteady(Peer peer) {
+    return peer.removals < 2
+        || hasPassed(
+            peer.steadySince.plus(
+                timeout.multipliedBy(1L << Math.min(peer.removals - 2, MOST_DOUBLINGS))));
   }
 
   private List<Voter> reachablePeers(Roster current) {

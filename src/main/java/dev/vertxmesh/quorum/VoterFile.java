@@ -123,10 +123,31 @@ final class VoterFile implements VoterStore {
   }
 
   @Override
+  public Future<Optional<Roster>> rosterOf(Voter other) {
+    return isNeighbour(other) && !other.lock().isEmpty()
+        ? vertx.executeBlocking(() -> peek(Path.of(other.lock()).resolveSibling(NAME)), false)
+        : Future.succeededFuture(Optional.empty());
+  }
+
+  /** A damaged file is left to its own host. */
+  private static Optional<Roster> peek(Path file) {
+    try {
+      return Optional.of(
+          Json.readNews(Stored.class, Buffer.buffer(Files.readAllBytes(file))).roster());
+    } catch (IOException | DecodeException | RequestRejectedException unreadable) {
+      return Optional.empty();
+    }
+  }
+
+  @Override
   public Future<Boolean> hasReleasedLock(Voter other) {
-    return other.machine().equals(host.machine()) || HostLock.isLoopback(other.machine())
+    return isNeighbour(other)
         ? vertx.executeBlocking(() -> HostLock.isReleased(other), false)
         : Future.succeededFuture(false);
+  }
+
+  private boolean isNeighbour(Voter other) {
+    return other.machine().equals(host.machine()) || HostLock.isLoopback(other.machine());
   }
 
   Future<Void> close() {

@@ -27,6 +27,9 @@ public interface VoterStore {
   /** Completes once {@code stored} would survive a power loss. Writes keep their order. */
   Future<Void> save(Stored stored);
 
+  /** The roster in the state directory of {@code other}, if that is on this machine. */
+  Future<Optional<Roster>> rosterOf(Voter other);
+
   /** Whether {@code other} ran on this machine, and its lock has been released. */
   Future<Boolean> hasReleasedLock(Voter other);
 }

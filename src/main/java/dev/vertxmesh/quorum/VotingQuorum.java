@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -260,15 +261,23 @@ public final class VotingQuorum implements Quorum {
     advance();
   }
 
+  /** The roster is read last: a host that has restarted stores it before it votes again. */
   private void checkLock(Voter voter) {
     store
         .hasReleasedLock(voter)
         .onSuccess(
-            released -> {
-              if (released) {
-                declare(voter.node(), Liveness.CRASHED);
-              }
-            });
+            released ->
+                store.rosterOf(voter).onSuccess(theirs -> onNeighbour(voter, released, theirs)));
+  }
+
+  private synchronized void onNeighbour(Voter voter, boolean released, Optional<Roster> theirs) {
+    theirs.ifPresent(state()::onNeighbour);
+    if (released) {
+      state.declare(voter.node(), Liveness.CRASHED);
+    }
+    if (released || theirs.isPresent()) {
+      advance();
+    }
   }
 
   private void ask(String node) {
@@ -490,8 +499,12 @@ public final class VotingQuorum implements Quorum {
       return state.holds() ? "" : "the other hosts have not confirmed this one yet";
     }
     int listed = names(state.roster().get().listed()).size();
-    return "%s of %s hosts are unreachable (%s)"
-        .formatted(missing.size(), listed, String.join(", ", missing));
+    String remedy =
+        missing.stream()
+            .map(name -> "`mesh hosts forget " + name + "`")
+            .collect(Collectors.joining(" and ", "; for a host that is certainly down, run ", ""));
+    return "%s of %s hosts are unreachable (%s)%s"
+        .formatted(missing.size(), listed, String.join(", ", missing), state.holds() ? "" : remedy);
   }
 
   private static List<String> names(List<Voter> voters) {

@@ -203,6 +203,9 @@ public final class AttachedNodes {
                     change.dataMembersLeft(),
                     registry.membership().view())));
     sessions.values().forEach(session -> session.tell(news));
+    if (change.kind() == Kind.MERGED) {
+      sessions.values().forEach(Session::onMerged);
+    }
     if (change.kind() != Kind.JOINED && !AttachMessages.isAttached(change.node())) {
       sessions.values().forEach(Session::lookUpAgain);
       sweeper
@@ -288,6 +291,10 @@ public final class AttachedNodes {
       } catch (RequestRejectedException unreadable) {
         LOG.warn("node {} asks for what cannot be read: {}", node, unreadable.getMessage());
       }
+    }
+
+    void onMerged() {
+      context.runOnContext(turn -> locks.onMerged(id));
     }
 
     private void take(Request request) {

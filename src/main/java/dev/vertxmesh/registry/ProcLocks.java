@@ -8,6 +8,7 @@ import com.hazelcast.internal.services.ObjectNamespace;
 import com.hazelcast.map.impl.MapService;
 import com.hazelcast.spi.impl.NodeEngine;
 import com.hazelcast.spi.impl.operationservice.Operation;
+import dev.vertxmesh.model.LogText;
 import io.vertx.core.Future;
 import io.vertx.core.internal.ContextInternal;
 import java.util.HashMap;
@@ -73,6 +74,22 @@ final class ProcLocks {
             .granted()
             .otherwise(true)
             .compose(held -> held ? unlock(claim) : Future.succeededFuture());
+  }
+
+  /** Hazelcast drops the locks of the side that is merged, and a lock cannot tell its holder. */
+  void onMerged(String proc) {
+    List<String> held =
+        claims.values().stream()
+            .filter(claim -> claim.granted().succeeded() && claim.granted().result())
+            .map(claim -> LogText.escape(claim.name()))
+            .sorted()
+            .toList();
+    if (!held.isEmpty()) {
+      LOG.warn(
+          "proc {} has lost the clustered locks {} in a merge of the cluster, and is not notified: others can acquire them now. Restart its actors if they rely on them",
+          proc,
+          held);
+    }
   }
 
   void releaseAll() {

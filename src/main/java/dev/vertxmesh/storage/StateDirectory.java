@@ -2,9 +2,14 @@ package dev.vertxmesh.storage;
 
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
+import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Locates the files of a host that must survive a reboot. */
 public final class StateDirectory {
@@ -18,6 +23,40 @@ public final class StateDirectory {
   public static Path of(Settings settings, String cluster, String host) {
     String folder = URLEncoder.encode(cluster, StandardCharsets.UTF_8).replaceFirst("^\\.", "%2E");
     return root(settings).toAbsolutePath().resolve(folder).resolve(host);
+  }
+
+  /**
+   * Names the remedy if a state directory has no meshes while another one beside it has, as after a
+   * change of the machine's name. Blocks.
+   *
+   * @param isRunning whether the host of that name is known to be another one
+   */
+  public static Optional<String> strayState(Path directory, Predicate<String> isRunning) {
+    if (hasMeshes(directory) || !Files.isDirectory(directory.getParent())) {
+      return Optional.empty();
+    }
+    try (Stream<Path> siblings = Files.list(directory.getParent())) {
+      return siblings
+          .filter(other -> !isRunning.test(other.getFileName().toString()) && hasMeshes(other))
+          .sorted()
+          .findFirst()
+          .map(
+              other ->
+                  ("host %s has no stored meshes, but %s has those of host %s. If that is this host"
+                          + " under an earlier name, start it with %s=%3$s")
+                      .formatted(
+                          directory.getFileName(),
+                          other,
+                          other.getFileName(),
+                          MeshSettings.HOST_NAME));
+    } catch (IOException unreadable) {
+      return Optional.empty();
+    }
+  }
+
+  private static boolean hasMeshes(Path directory) {
+    String[] files = directory.resolve("meshes").toFile().list();
+    return files != null && Stream.of(files).anyMatch(file -> file.endsWith(".json"));
   }
 
   private static Path root(Settings settings) {

@@ -3,6 +3,7 @@ package dev.vertxmesh.storage;
 import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.settings.Settings;
@@ -11,11 +12,16 @@ import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs the {@link MeshStore} of a host on the real registry and state directory. */
 public final class StoreVerticle extends VerticleBase {
 
+  private static final Logger LOG = LoggerFactory.getLogger(StoreVerticle.class);
+
   private final Registry registry;
+  private final Path directory;
   private final MeshStore store;
 
   /** Creates the store of {@code host}, to be deployed on {@code node}. */
@@ -23,7 +29,7 @@ public final class StoreVerticle extends VerticleBase {
     this.registry = Registry.of(node);
     // It outlives this verticle, because controllers still write while their host shuts down.
     Context loop = Contexts.detached(node);
-    Path directory = StateDirectory.of(settings, registry.membership().clusterName(), host);
+    this.directory = StateDirectory.of(settings, registry.membership().clusterName(), host);
     MeshStore.Ports ports =
         new MeshStore.Ports(
             task -> loop.runOnContext(turn -> task.run()),
@@ -41,7 +47,22 @@ public final class StoreVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    return store.start().onSuccess(started -> registry.useControllerStore(store));
+    return store
+        .start()
+        .onSuccess(started -> registry.useControllerStore(store))
+        .compose(started -> warnOfStrayState().otherwiseEmpty());
+  }
+
+  private Future<?> warnOfStrayState() {
+    return registry
+        .hosts()
+        .list()
+        .map(hosts -> hosts.stream().map(HostRecord::name).toList())
+        .compose(
+            running ->
+                vertx.executeBlocking(
+                    () -> StateDirectory.strayState(directory, running::contains), false))
+        .onSuccess(stray -> stray.ifPresent(LOG::warn));
   }
 
   @Override

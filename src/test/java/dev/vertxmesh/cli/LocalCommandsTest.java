@@ -160,6 +160,18 @@ final class LocalCommandsTest {
   }
 
   @Test
+  void doctorNamesMeshesThatAreStoredUnderAnotherHostName(@TempDir Path state) throws IOException {
+    Files.writeString(
+        Files.createDirectories(state.resolve("shop/old/meshes")).resolve("a.json"), "");
+    mesh.runAlone(
+        "doctor",
+        "--set=mesh.cluster.name=shop",
+        "--set=mesh.host.name=new",
+        "--set=mesh.host.state-directory=" + state);
+    assertThat(mesh.stdout()).containsPattern("state +warning: host new .* mesh.host.name=old");
+  }
+
+  @Test
   @DisplayName("doctor fails with a remedy if the host could not keep its files")
   void doctor() {
     assertThat(mesh.runAlone("doctor", "--set", "mesh.host.directory=/proc/version")).isEqualTo(1);

@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.hazelcast.config.MapConfig;
 import com.hazelcast.config.NearCacheConfig;
+import com.hazelcast.core.LifecycleEvent.LifecycleState;
+import com.hazelcast.instance.impl.HazelcastInstanceProxy;
 import com.hazelcast.map.IMap;
 import com.hazelcast.partition.PartitionService;
 import dev.vertxmesh.agent.Contexts;
+import dev.vertxmesh.protocol.LogLines;
 import dev.vertxmesh.registry.AttachedNodes;
 import dev.vertxmesh.registry.AttachedNodes.Attachment;
 import dev.vertxmesh.registry.Registry;
@@ -318,6 +321,22 @@ class SharedDataTest {
                 .limit(100)
                 .toList()));
     assertThat(await(map.get("sum"))).isEqualTo(100);
+  }
+
+  @Test
+  @DisplayName("a merge names the locks that a proc has lost in it")
+  void lostInAMerge() {
+    Lock held = await(lock(proc));
+    try (LogLines log = LogLines.ofLogger("dev.vertxmesh.registry.ProcLocks")) {
+      ((HazelcastInstanceProxy) Registry.hazelcast(host))
+          .getOriginal()
+          .getLifecycleService()
+          .fireLifecycleEvent(LifecycleState.MERGED);
+
+      Awaitility.await()
+          .until(() -> log.lines().toString().contains("has lost the clustered locks [" + name));
+    }
+    held.release();
   }
 
   @Test

@@ -104,6 +104,16 @@ class VoterFileTest {
   }
 
   @Test
+  @DisplayName("the roster of another host is read on the same machine only")
+  void neighbour() throws IOException {
+    write("alpha", Files.readString(GOLDEN));
+    VoterFile alpha = open("alpha", MACHINE);
+    assertThat(open("beta", MACHINE).rosterOf(alpha.host()).await())
+        .contains(alpha.restored().orElseThrow().roster());
+    assertThat(open("gamma", "192.0.2.2").rosterOf(alpha.host()).await()).isEmpty();
+  }
+
+  @Test
   @DisplayName("a released lock proves death on the same machine only")
   void lock() {
     VoterFile first = open("alpha", MACHINE);

@@ -271,6 +271,43 @@ class PartitionIT {
     }
   }
 
+  @Test
+  @DisplayName("two hosts lose each other, and both see the third: one stays out, all ranks run")
+  void halfConnectedHost() {
+    assumeTrue(Lan.hasFirewall(), "needs the command nft");
+    try (LanCluster cluster = LanCluster.start(3, directory)) {
+      awaitThreeVoters(cluster);
+      JsonObject procs = JsonObject.of("mesh", "trio-procs", "kind", "procs");
+      JsonObject actors =
+          JsonObject.of(
+              "mesh",
+              "trio",
+              "kind",
+              "actors",
+              "on",
+              "trio-procs",
+              "type",
+              Obedient.class.getName());
+      for (JsonObject order : List.of(procs, actors)) {
+        order.put("restart", "on-failure").put("lease-ms", LONG_LEASE.toMillis());
+        RealCluster.spawnAt(cluster.vertx(), "host-1", order);
+      }
+      ActorMesh trio = await(cluster.mesh().findActors("trio"));
+
+      cluster.machine(2).block(cluster.machine(1).address(), "drop");
+
+      RealCluster.eventually(
+          () ->
+              assertThat(cluster.host(1).text() + cluster.host(2).text())
+                  .contains("stays out of the cluster", "it cannot reach"));
+      awaitAnswers(trio);
+      assertThat(cluster.registry().membership().dataAddresses()).hasSize(2);
+      cluster.machine(2).unblock();
+      cluster.awaitDataNodes(3);
+      awaitTrue(cluster.registry(), "trio", "trio-procs");
+    }
+  }
+
   private static void awaitThreeVoters(LanCluster cluster) {
     for (int host = 0; host < 3; host++) {
       TestJvm jvm = cluster.host(host);

@@ -101,7 +101,7 @@ final class FakeActor {
       return;
     }
     if (instance.status() != Status.STOPPING) {
-      instance.isOrphaned = stop.cause().detectedBy() != DetectedBy.REQUEST;
+      instance.isOrphaned = stop.cause().learned() != DetectedBy.REQUEST;
       move(Status.STOPPING);
     }
     Future<?> answered = Future.join(openRequests.stream().map(Promise::future).toList());

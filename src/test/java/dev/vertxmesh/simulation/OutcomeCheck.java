@@ -162,8 +162,12 @@ final class OutcomeCheck {
     for (Instance before : command.runningBefore) {
       require(before.proc.host != host || !before.isLive(), "a drain leaves an instance", before);
     }
-    if (world.hostsUp().size() > 1) {
+    // Near its deadline a drain stops what has not migrated.
+    boolean inTime = command.duration().compareTo(Operator.DEADLINE.minusSeconds(10)) < 0;
+    if (world.hostsUp().size() > 1 && inTime) {
       requireStillRunning(command, "a drain", Intent::hasRestartPolicy);
+    } else {
+      world.coverage.count(Check.BYSTANDERS, false);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.vertxmesh.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.simulation.Coverage.Check;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,6 +20,11 @@ class RandomRunsTest {
     Batch batch = replayed == null ? run(seeds) : Batch.replay(replayed);
 
     assertThat(batch.hasFailures()).withFailMessage(batch::report).isFalse();
+    if (replayed == null) {
+      assertThat(Check.values())
+          .allSatisfy(
+              check -> assertThat(batch.coverage.share(check)).as(check.text).isGreaterThan(0.9));
+    }
   }
 
   @Test
