@@ -25,7 +25,13 @@ import java.util.stream.Stream;
 record Rollout(Console console, Await await, ClusterSession session) {
 
   private static final Duration UPLOAD_LIMIT = Duration.ofMinutes(10);
-  private static final int LOG_LINES = 15;
+  private static final int LOG_LINES = 25;
+  private static final int SEARCHED_LINES = 500;
+
+  /** What a proc logs about its own start and stop, as text or as JSON. */
+  private static final Pattern ROUTINE =
+      Pattern.compile(
+          "\\b(INFO|DEBUG)\\b.*( (d|dev)\\.(v|vertxmesh)\\.(audit|[a-z]+\\.[A-Z]\\w*) - |\"dev\\.vertxmesh\\.)");
 
   /** Uploads a jar, a directory or an archive, and returns the name that the host gave it. */
   String upload(Path application) {
@@ -116,8 +122,8 @@ record Rollout(Console console, Await await, ClusterSession session) {
 
   private void printLog(String proc) {
     for (String stream : List.of("out", "err")) {
-      read(ClusterSession.path("logs", proc) + "?stream=" + stream + "&lines=" + LOG_LINES)
-          .map(log -> log.getJsonArray("lines"))
+      read(ClusterSession.path("logs", proc) + "?stream=" + stream + "&lines=" + SEARCHED_LINES)
+          .map(Rollout::ofApplication)
           .filter(lines -> !lines.isEmpty())
           .ifPresent(
               lines -> {
@@ -125,6 +131,15 @@ record Rollout(Console console, Await await, ClusterSession session) {
                 lines.forEach(line -> console.remark("  " + line));
               });
     }
+  }
+
+  private static List<String> ofApplication(JsonObject log) {
+    List<String> lines =
+        log.getJsonArray("lines").stream()
+            .map(String::valueOf)
+            .filter(ROUTINE.asPredicate().negate())
+            .toList();
+    return lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size());
   }
 
   /** Progress and logs are optional: only the answer to the request decides the outcome. */

@@ -195,9 +195,14 @@ final class ControlledMesh implements Poller.Listener {
       givenUp += slot.outcome() == Outcome.GIVEN_UP ? size : 0;
     }
     boolean stopped = publisher.log().stop().isPresent();
-    scope.meters().ranks(status -> counts.getOrDefault(status, 0));
-    scope.meters().outOfReach(events.unreachable().size());
-    scope.meters().strength(stopped ? 0 : desired, stopped ? 0 : givenUp);
+    int wanted = stopped ? 0 : desired;
+    int lacking = stopped ? 0 : givenUp;
+    strategy.count(
+        meters -> {
+          meters.ranks(status -> counts.getOrDefault(status, 0));
+          meters.outOfReach(events.unreachable().size());
+          meters.strength(wanted, lacking);
+        });
   }
 
   // Agents and nodes

@@ -202,7 +202,10 @@ final class DeploymentCommands {
     return runner.waiting().stream().anyMatch(one -> one.obstacle() != Obstacle.TEMPORARY);
   }
 
-  /** It is over once the replicas that it has replaced, removed or taken back have exited. */
+  /**
+   * It is over once the replicas that it has replaced, removed or taken back have exited, and the
+   * actor mesh has followed.
+   */
   private boolean isOver(Deployment deployment) {
     List<Deployment> all = runner.desired().deployments();
     if (deployment.isOpen() || (deployment.isFirst() && mesh.phase() == Phase.STOPPING)) {
@@ -217,6 +220,8 @@ final class DeploymentCommands {
     }
     boolean returning = deployment.stage() == Deployment.Stage.FAILED && isOwn(deployment);
     return !(returning && isUpdating() && !isBlocked())
+        && (mesh.phase() != Phase.RUNNING
+            || mesh.strategy.followers().generation() == runner.desired().generation())
         && runner.desired().shape().ranks().containsAll(mesh.alive())
         && runner.assignments().leftovers().stream()
             .map(Placed::instance)

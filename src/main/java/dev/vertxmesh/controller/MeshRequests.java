@@ -56,15 +56,7 @@ final class MeshRequests {
 
   Endpoint consumer() {
     Endpoint endpoint =
-        forUsers(scope.address())
-            .on(Action.REPORT, StateReport.class, this::onReport)
-            .on(
-                Action.GET_INCIDENTS,
-                MeshQuery.class,
-                query ->
-                    answer(
-                        query.mesh(),
-                        () -> new EventPage(mesh.events.incidents(), Optional.empty())));
+        forUsers(scope.address()).on(Action.REPORT, StateReport.class, this::onReport);
     if (scope.spec().serviceName().isPresent()) {
       endpoint
           .on(Action.GET_SERVICE, ServiceQuery.class, deployments::onQuery)
@@ -97,6 +89,12 @@ final class MeshRequests {
             Action.GET_EVENTS,
             EventsQuery.class,
             query -> answer(query.mesh(), () -> events(query)))
+        .on(
+            Action.GET_INCIDENTS,
+            MeshQuery.class,
+            query ->
+                answer(
+                    query.mesh(), () -> new EventPage(mesh.events.incidents(), Optional.empty())))
         .on(Action.FIND_RANKS, FindRanks.class, this::onFindRanks)
         .on(
             Action.GET_SUBSCRIBER_COUNT,

@@ -1,5 +1,6 @@
 package dev.vertxmesh.controller;
 
+import dev.vertxmesh.agent.AgentMetrics.ControllerMetrics;
 import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.controller.Poller.PollRequest;
 import dev.vertxmesh.model.MeshEvent.Subject;
@@ -41,6 +42,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -155,6 +157,11 @@ abstract class MeshStrategy {
 
   Followers followers() {
     return Followers.NONE;
+  }
+
+  /** Counts what happens to ranks; a standalone service also does so under its own name. */
+  void count(Consumer<ControllerMetrics> update) {
+    update.accept(mesh.scope.meters());
   }
 
   /** Present for the actor mesh of a service. */

@@ -1,5 +1,6 @@
 package dev.vertxmesh.controller;
 
+import dev.vertxmesh.agent.AgentMetrics.ControllerMetrics;
 import dev.vertxmesh.controller.ControlledMesh.Phase;
 import dev.vertxmesh.controller.Poller.PollRequest;
 import dev.vertxmesh.model.Extent;
@@ -50,6 +51,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -240,6 +242,12 @@ final class ProcStrategy extends MeshStrategy {
   @Override
   Check check() {
     return actors.take();
+  }
+
+  @Override
+  void count(Consumer<ControllerMetrics> update) {
+    super.count(update);
+    service.map(ServiceActors::meters).ifPresent(update);
   }
 
   @Override

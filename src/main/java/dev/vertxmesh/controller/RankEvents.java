@@ -135,7 +135,7 @@ final class RankEvents {
     unreachable = unreachable.minus(event.ranks());
     forced = event.isForced() ? forced.union(event.ranks()) : forced;
     if (event.isFailure()) {
-      scope.meters().failed(event.cause().learned(), event.ranks().size());
+      mesh.strategy.count(meters -> meters.failed(event.cause().learned(), event.ranks().size()));
     }
     publisher.logEnd(event, end.instance().status(), stopping);
   }
@@ -145,7 +145,7 @@ final class RankEvents {
     Ranks ranks = announcement.ranks();
     if (announcement.away() >= 0) {
       Duration away = Duration.ofMillis(announcement.away());
-      scope.meters().restarted(away);
+      mesh.strategy.count(meters -> meters.restarted(away));
       Traces.restarted(scope.mesh(), ranks.toString(), away, trace);
     }
     Optional<Slot> slot = mesh.runner.assignments().slotOf(ranks.first());
@@ -209,7 +209,7 @@ final class RankEvents {
       MeshEvent warning = new MeshEvent(scope.mesh(), ranks, event);
       Notice notice = publisher.publish(warning);
       if (warning.kind() == Kind.THREW) {
-        scope.meters().escaped(ranks.size());
+        mesh.strategy.count(meters -> meters.escaped(ranks.size()));
         mesh.owner.send(notice);
       }
       publisher.logLater(Level.WARN, warning.toString());

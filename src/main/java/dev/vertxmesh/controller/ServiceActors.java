@@ -1,14 +1,17 @@
 package dev.vertxmesh.controller;
 
+import dev.vertxmesh.agent.AgentMetrics.ControllerMetrics;
 import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.controller.ControlledMesh.Phase;
+import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.ServiceControl.FollowService;
 import dev.vertxmesh.protocol.ServiceControl.Followed;
@@ -19,10 +22,12 @@ import dev.vertxmesh.reconciler.Instance;
 import dev.vertxmesh.reconciler.Observed.Followers;
 import dev.vertxmesh.reconciler.Stop;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.service.Advice;
 import dev.vertxmesh.service.Service;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -32,7 +37,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Makes the actor mesh of a service follow its proc mesh in existence, size and stop. It compares
  * the two after each change and in each round, and stores nothing. While a service has no actor
- * mesh, the controller of its procs answers at the address of the service's name.
+ * mesh, the controller of its procs answers and counts under the service's name.
  */
 final class ServiceActors {
 
@@ -56,6 +61,7 @@ final class ServiceActors {
   private Promise<Void> followed = Promise.promise();
 
   private Optional<Endpoint> alias = Optional.empty();
+  private ControllerMetrics meters = ControllerMetrics.NONE;
   private Future<?> spawning = Future.succeededFuture();
   private long sequence;
   private long timer = Scheduler.NO_TIMER;
@@ -73,6 +79,11 @@ final class ServiceActors {
 
   Followers followers() {
     return followers;
+  }
+
+  /** The series under the service's name, which are the actor mesh's while there is one. */
+  ControllerMetrics meters() {
+    return meters;
   }
 
   /** Whether that mesh is scaled together with the procs; a released controller does not follow. */
@@ -99,6 +110,7 @@ final class ServiceActors {
             desired.stopped());
     if (!wanted.equals(Optional.of(next))) {
       wanted = Optional.of(next);
+      followers = Followers.NONE;
       followed = followed.future().isComplete() ? Promise.promise() : followed;
       compare();
     }
@@ -222,13 +234,19 @@ final class ServiceActors {
     }
     comparing = false;
     Followers next =
-        new Followers(goal.generation(), goal.replicas(), lasting.map(EventBusClient::describe));
+        new Followers(goal.generation(), goal.replicas(), lasting.map(ServiceActors::explain));
     boolean changed = !next.equals(followers);
     followers = next;
     lasting.ifPresentOrElse(followed::tryFail, followed::tryComplete);
     if (changed) {
       mesh.runner.run();
     }
+  }
+
+  private static String explain(Throwable failure) {
+    List<MeshEvent> causes =
+        failure instanceof RequestRejectedException rejected ? rejected.failures() : List.of();
+    return Advice.explain(EventBusClient.describe(failure), causes, false);
   }
 
   /** Takes one step towards {@code goal}, and completes with whether that is reached. */
@@ -308,12 +326,16 @@ final class ServiceActors {
       return Future.succeededFuture();
     }
     alias = Optional.of(new MeshRequests(mesh).alias(name));
+    meters = scope.node().metrics().mesh(name, true);
+    mesh.measure();
     return alias.get().open().onFailure(failure -> closeAlias());
   }
 
   private Future<Void> closeAlias() {
     Future<Void> shut = alias.map(Endpoint::close).orElseGet(Future::succeededFuture);
     alias = Optional.empty();
+    meters.close();
+    meters = ControllerMetrics.NONE;
     return shut.otherwiseEmpty();
   }
 

@@ -1,6 +1,7 @@
 package dev.vertxmesh.service;
 
 import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Cause.ExceptionInfo;
 import dev.vertxmesh.model.MeshEvent;
 import java.util.List;
 import java.util.Map;
@@ -51,19 +52,38 @@ public final class Advice {
   }
 
   /**
-   * Adds the remedy to a failure that looks like a conflict with the old replica.
+   * Adds the origin of the application's exception to a failure, and the remedy if it looks like a
+   * conflict with the old replica.
    *
    * @param overlapped whether the new replica was started beside the old one
    */
-  static String explain(String failure, List<MeshEvent> incidents, boolean overlapped) {
+  public static String explain(String failure, List<MeshEvent> incidents, boolean overlapped) {
     Stream<String> evidence =
         Stream.concat(
             Stream.of(failure),
             incidents.stream().filter(MeshEvent::isFailure).flatMap(end -> texts(end.cause())));
+    String explained =
+        failure
+            + incidents.stream()
+                .flatMap(end -> end.cause().thrown().stream())
+                .findFirst()
+                .map(Advice::origin)
+                .orElse("");
     return overlapped && evidence.anyMatch(EXCLUSIVE.asPredicate())
-        ? failure
+        ? explained
             + "; if the old replica holds a lock or a port that the new one needs, deploy with --update-order stop-first"
-        : failure;
+        : explained;
+  }
+
+  /** The root cause, and the first frame that is not the JDK's. */
+  private static String origin(ExceptionInfo thrown) {
+    ExceptionInfo root = thrown.causes().stream().reduce(thrown, (outer, inner) -> inner);
+    return (thrown.causes().isEmpty() ? "" : ", caused by " + root)
+        + root.stack().stream()
+            .filter(frame -> !frame.matches("(java|jdk)\\..*"))
+            .findFirst()
+            .map(frame -> ", at " + frame)
+            .orElse("");
   }
 
   private static Stream<String> texts(Cause cause) {

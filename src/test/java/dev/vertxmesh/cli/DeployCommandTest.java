@@ -8,8 +8,12 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -48,7 +52,9 @@ class DeployCommandTest {
     "shop-fat.jar, shop",
     "shop-2fa-v3.jar, shop-2fa",
     "s3-proxy-all-1.2.jar, s3-proxy",
-    "my app.JAR, my-app"
+    "my app.JAR, my-app",
+    "shop-1.0.tar.gz, shop",
+    "shop.zip, shop"
   })
   void defaultName(String file, String name) {
     assertThat(ServiceMessages.defaultName(Path.of(file))).isEqualTo(name);
@@ -67,8 +73,68 @@ class DeployCommandTest {
         .doesNotContain("hunter2");
   }
 
+  @Test
+  void sendsTheOptionsOfAStandaloneService() {
+    String line =
+        "--standalone --main app.jar --jvm-option -Xss1m --jvm-option -Dregion=eu --workdir /srv --update-order stop-first --start-timeout 2m --stop-timeout 90s -- --port 8080 -- --json";
+    assertThat(
+            api.run(
+                Stream.concat(Stream.of("deploy", jar), Stream.of(line.split(" ")))
+                    .toArray(String[]::new)))
+        .isZero();
+    assertThat(lastDeployment())
+        .isEqualTo(
+            new JsonObject(
+                """
+        {"service": "shop", "env": {}, "unset-env": [], "jar": "shop.jar@0123456789abcdef",
+         "runtime": "standalone", "main": "app.jar", "arguments": ["--port", "8080", "--", "--json"],
+         "jvm-options": ["-Xss1m", "-Dregion=eu"], "workdir": "/srv", "update-order": "stop-first",
+         "start-timeout-ms": 120000, "stop-timeout-ms": 90000}
+        """));
+  }
+
+  @Test
+  void eachOptionCanBeCleared() {
+    String line =
+        "deploy --name shop --main none --jvm-option none --workdir none --start-timeout none --stop-timeout none --";
+    assertThat(api.run(line.split(" "))).isZero();
+    assertThat(lastDeployment())
+        .isEqualTo(
+            new JsonObject(
+                """
+        {"service": "shop", "env": {}, "unset-env": [], "main": "none", "arguments": [],
+         "jvm-options": [], "workdir": "none", "start-timeout-ms": 0, "stop-timeout-ms": 0}
+        """));
+  }
+
+  @Test
+  void argumentsAreNotTakenForTheJar() {
+    assertThat(api.run("deploy", "--name", "shop", "--", "serve")).isZero();
+    assertThat(lastDeployment().getJsonArray("arguments")).containsExactly("serve");
+    assertThat(api.requests).hasSize(1);
+  }
+
+  @Test
+  void aDirectoryIsUploadedAsOneFile() throws IOException {
+    Path directory = Files.createDirectory(folder.resolve("shop-1.0"));
+    Files.copy(UserJar.in(folder), directory.resolve("app.jar"));
+    api.answer("jars/shop-1.0.zip", "{\"jar\": \"shop-1.0.zip@0123456789abcdef\"}");
+    assertThat(api.run("deploy", directory.toString())).as(api::stderr).isZero();
+    assertThat(lastDeployment().getString("service")).isEqualTo("shop");
+    assertThat(lastDeployment().getString("jar")).isEqualTo("shop-1.0.zip@0123456789abcdef");
+  }
+
+  private JsonObject lastDeployment() {
+    return new JsonObject(api.requests.get(api.requests.size() - 1).replaceFirst("^services ", ""));
+  }
+
   @ParameterizedTest
   @CsvSource({
+    "--update-order=first, give start-first or stop-first",
+    "--start-timeout=soon, --start-timeout is 'soon'",
+    "--stop-timeout=2h, --stop-timeout is 2h",
+    "--workdir=data, give an absolute path",
+    "--jvm-option=Xmx1g, --jvm-option takes",
     "--memory=512, --memory is '512'",
     "--health=ready, give an HTTP path",
     "--replicas=-1, --replicas is -1",
@@ -96,6 +162,17 @@ class DeployCommandTest {
         .answer("logs/shop-procs.0.e1x.2", FakeApi.golden("log"));
     assertThat(api.run("deploy", jar)).isEqualTo(1);
     assertThat(api.stderr()).contains("no database", "loading model");
+  }
+
+  @Test
+  void failureShowsTheLastLinesOfTheApplication() {
+    List<String> lines = new ArrayList<>(List.of("opening the database"));
+    lines.add("12:00:00.000 INFO  dev.vertxmesh.audit - stop-all: done");
+    lines.addAll(Collections.nCopies(50, "12:00:00.000 INFO  d.v.proc.ProcAgent - stopping"));
+    api.answer("services", problem("internal_error", "shop-procs.0.e1x.2: no database"))
+        .answer("logs/shop-procs.0.e1x.2", JsonObject.of("lines", lines).encode());
+    assertThat(api.run("deploy", jar)).isEqualTo(1);
+    assertThat(api.stderr()).contains("opening the database").doesNotContain("ProcAgent", "audit");
   }
 
   @Test

@@ -104,7 +104,9 @@ final class FakeApi implements AutoCloseable {
   /** Runs a command that asks this host, and returns its exit code. */
   int run(String... arguments) {
     List<String> all = new ArrayList<>(List.of(arguments));
-    all.add("--api=" + scheme + "://127.0.0.1:" + server.getAddress().getPort());
+    all.add(
+        all.contains("--") ? all.indexOf("--") : all.size(),
+        "--api=" + scheme + "://127.0.0.1:" + server.getAddress().getPort());
     return runAlone(all.toArray(String[]::new));
   }
 

@@ -141,16 +141,19 @@ final class ServiceVerbsIT {
 
   @AfterAll
   void killHosts() throws Exception {
-    if (client.isPresent()) {
-      get(client.get().close());
+    try {
+      if (client.isPresent()) {
+        get(client.get().close());
+      }
+    } finally {
       client = Optional.empty();
+      kill(List.copyOf(hosts.keySet()));
     }
-    List.copyOf(hosts.keySet()).forEach(this::kill);
   }
 
   @Order(1)
   @ParameterizedTest
-  @EnumSource(value = ServiceRuntime.class, names = "CLUSTERED")
+  @EnumSource(ServiceRuntime.class)
   void everyVerbWorksThroughEveryInterface(ServiceRuntime runtime) throws Exception {
     String how = UserText.of(runtime);
     int port = freePort();
@@ -230,7 +233,7 @@ final class ServiceVerbsIT {
 
   @Order(3)
   @ParameterizedTest
-  @EnumSource(value = ServiceRuntime.class, names = "CLUSTERED")
+  @EnumSource(ServiceRuntime.class)
   void aServiceWithAFileLockIsUpdatedStopFirst(ServiceRuntime runtime) throws Exception {
     String how = UserText.of(runtime);
     int port = freePort();
@@ -252,11 +255,36 @@ final class ServiceVerbsIT {
     assertRemoved("shop");
   }
 
+  @Order(4)
+  @Test
+  void aChangeOfRuntimeIsARollingUpdate() throws Exception {
+    int port = freePort();
+    get(library.deploy(spec("v1", "desk", port).clustered().replicas(2)));
+    try (HttpLoad load = new HttpLoad(port)) {
+      get(library.deploy(ServiceSpec.named("desk").standalone()));
+      assertThat(get(library.list())).noneMatch(mesh -> mesh.name().equals("desk"));
+      assertThat(HttpLoad.once(port, "/")).isEqualTo("200 v1 standalone");
+      assertThat(load.answers()).allMatch(answer -> answer.startsWith("200 v1"));
+    }
+    assertThatThrownBy(() -> get(library.deploy(spec("bad", "desk", port).clustered())))
+        .hasMessageContainingAll("rolled back", "no database");
+    assertReplicas("desk", 2);
+    assertThat(HttpLoad.once(port, "/")).isEqualTo("200 v1 standalone");
+
+    get(library.deploy(spec("v2", "desk", port).clustered()));
+    assertThat(get(get(library.findActors("desk")).state()).running().size()).isEqualTo(2);
+    assertThat(HttpLoad.once(port, "/")).isEqualTo("200 v2 clustered");
+    get(library.undeploy("desk", "a test"));
+    assertRemoved("desk");
+  }
+
   @Order(5)
   @Test
-  void aSuccessorCompletesADeploymentAndTheServiceSurvivesAReboot() throws Exception {
+  void aSuccessorCompletesADeploymentAndServicesSurviveAReboot() throws Exception {
     int port = freePort();
+    int otherPort = freePort();
     get(library.deploy(spec("v1", "bank", port).clustered()));
+    get(library.deploy(spec("v2", "safe", otherPort).standalone()));
     String node = get(record("bank-procs")).node();
     Map<Boolean, List<HostRecord>> controls =
         get(library.hostList()).stream()
@@ -278,17 +306,23 @@ final class ServiceVerbsIT {
     Awaitility.await("the update has begun")
         .atMost(PATIENCE)
         .until(() -> get(get(library.findProcs("bank-procs")).state()).roll().isPresent());
-    kill(controls.get(true).get(0).name());
+    kill(List.of(controls.get(true).get(0).name()));
     Files.createFile(gate);
     assertThat(get(deployed).getString("outcome")).isEqualTo("updated");
     assertReplicas("bank", 2);
 
     killHosts();
     startHosts();
-    Awaitility.await("the service is back")
+    Awaitility.await("the services are back")
         .atMost(PATIENCE)
         .ignoreExceptions()
-        .untilAsserted(() -> assertReplicas("bank", 2));
+        .untilAsserted(
+            () -> {
+              assertReplicas("bank", 2);
+              assertReplicas("safe", 1);
+              get(command("safe", "get-state", JsonObject.of()));
+            });
+    assertServes(otherPort, "v2 standalone");
     assertServes(port, "v1 clustered");
     mesh(0, "scale", "bank", "1");
     assertReplicas("bank", 1);
@@ -428,12 +462,13 @@ final class ServiceVerbsIT {
     Awaitility.await().atMost(PATIENCE).until(() -> get(library.hostList()).size() == ports.size());
   }
 
-  private void kill(String name) {
-    MeshProcess host = hosts.remove(name);
-    List<ProcessHandle> procs = host.handle().descendants().toList();
-    host.close();
+  private void kill(List<String> names) {
+    List<MeshProcess> killed = names.stream().map(hosts::remove).toList();
+    List<ProcessHandle> procs =
+        killed.stream().flatMap(host -> host.handle().descendants()).toList();
+    killed.forEach(MeshProcess::close);
     procs.forEach(ProcessHandle::destroyForcibly);
-    host.exitCode();
+    killed.forEach(MeshProcess::exitCode);
     Awaitility.await().until(() -> procs.stream().noneMatch(ProcessHandle::isAlive));
   }
 

@@ -16,6 +16,7 @@ import dev.vertxmesh.reconciler.Desired.StopRequest;
 import dev.vertxmesh.reconciler.Observed.Check;
 import dev.vertxmesh.reconciler.Observed.Drain;
 import dev.vertxmesh.reconciler.Observed.Evidence;
+import dev.vertxmesh.reconciler.Observed.Followers;
 import dev.vertxmesh.reconciler.Observed.Host;
 import dev.vertxmesh.reconciler.Observed.Hosts;
 import dev.vertxmesh.reconciler.Observed.Report;
@@ -65,6 +66,7 @@ final class MeshFixture {
   Optional<String> noQuorum = Optional.empty();
   Takeover takeover = new Takeover(Ranks.none(), 0);
   Check check = Check.NONE;
+  Followers followers = Followers.NONE;
   boolean freshHosts = true;
   long now = Duration.ofHours(1).toMillis();
   Policy policy;
@@ -312,7 +314,8 @@ final class MeshFixture {
   void reconcile(List<Report> reports) {
     Hosts known = new Hosts(hosts.values().stream().map(this::loaded).toList(), freshHosts);
     Observed observed =
-        new Observed(reports, lostNodes, noQuorum, takeover, known, drains, targets, check, 0);
+        new Observed(
+            reports, lostNodes, noQuorum, takeover, known, drains, targets, check, 0, followers);
     plan = Reconciler.reconcile(policy, desired, assignments, observed, now);
     desired = plan.desired();
     assignments = plan.assignments();

@@ -1,0 +1,83 @@
+package dev.vertxmesh.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.Exit;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Subject;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.ServiceMessages;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class AdviceTest {
+
+  @ParameterizedTest
+  @CsvSource({
+    "java.net.BindException: Address already in use, true",
+    "Database may be already in use: the file is locked, true",
+    "LockObtainFailedException: held by another program, true",
+    "the event loop was blocked, false",
+    "Connection refused, false"
+  })
+  void aConflictWithTheOldReplicaSuggestsStopFirst(String output, boolean suggested) {
+    List<MeshEvent> incidents =
+        List.of(end(Status.FAILED, Cause.exit("exit code 1", new Exit(1), List.of(output))));
+    assertThat(Advice.explain("it failed", incidents, true).contains("--update-order stop-first"))
+        .isEqualTo(suggested);
+    assertThat(Advice.explain("it failed", incidents, false)).isEqualTo("it failed");
+  }
+
+  @Test
+  void aFailureNamesItsRootCauseAndWhereThatWasThrown() {
+    Throwable thrown = new IllegalStateException("no database", new IOException("no such host"));
+    MeshEvent failure = end(Status.FAILED, Cause.thrown(DetectedBy.START, thrown));
+    assertThat(Advice.explain("it failed", List.of(failure), true))
+        .startsWith("it failed, caused by java.io.IOException: no such host, at ")
+        .contains("AdviceTest.java");
+  }
+
+  @Test
+  void onlyTheInterruptionsOfThisDeploymentAreWarnings() {
+    MeshEvent earlier = stop(ServiceMessages.interrupted(1));
+    MeshEvent recent = stop("it was replaced; " + ServiceMessages.interrupted(3));
+    assertThat(List.of(earlier, recent)).allMatch(Advice::isIncident);
+    assertThat(Advice.isIncident(stop("it was replaced"))).isFalse();
+    assertThat(Advice.interruptions(Advice.since(List.of(earlier), List.of(earlier, recent))))
+        .singleElement()
+        .asString()
+        .contains("3 requests were interrupted", "replica 1", "--stop-timeout");
+  }
+
+  @Test
+  void addressesOfOtherServicesAreNamed() {
+    Map<String, List<String>> addresses =
+        Map.of(
+            "staging", List.of("orders", "stock"),
+            "production", List.of("orders", "payments"),
+            "mail", List.of("letters"));
+    assertThat(Advice.sharedAddresses("staging", addresses))
+        .singleElement()
+        .asString()
+        .contains("service production also consumes orders on", "--standalone");
+    assertThat(Advice.sharedAddresses("mail", addresses)).isEmpty();
+  }
+
+  private static MeshEvent stop(String message) {
+    return end(Status.STOPPED, Cause.of(DetectedBy.REQUEST, message));
+  }
+
+  private static MeshEvent end(Status status, Cause cause) {
+    Subject proc = new Subject(Subject.Kind.PROC, "proc shop-procs.1");
+    return new MeshEvent(
+        "shop-procs", Ranks.of(1), MeshEvent.ended(proc, status, cause, Instant.EPOCH));
+  }
+}

@@ -1,0 +1,111 @@
+package dev.vertxmesh.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.ServiceControl.ServiceState;
+import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.protocol.ServiceMessages.DeployService;
+import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.service.VersionResolver.Resolved;
+import io.vertx.core.json.JsonObject;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class TargetTest {
+
+  private static final String JAR = "shop.jar@0123456789abcdef";
+  private static final String ALL_OPTIONS =
+      """
+      "replicas": 2, "main": "app.jar", "arguments": ["serve"], "workdir": "/srv",
+      "jvm-options": ["-Dtoken=hunter2", "-XX:+UseZGC", "-Xss1m", "-javaagent:a.jar=hunter2"],
+      "env": {"KEY": "hunter2"}, "update-order": "stop-first",
+      "start-timeout-ms": 60000, "stop-timeout-ms": 90000
+      """;
+
+  private final SpawnMesh running = standalone(Optional.empty(), ALL_OPTIONS).spec();
+
+  @Test
+  void optionsThatAreLeftOutKeepTheirValues() {
+    Target scaled = standalone(Optional.of(running), "\"replicas\": 3");
+    assertThat(scaled.spec()).isEqualTo(running.withReplicas(3));
+    assertThat(scaled.outcome(state(true))).isEqualTo("scaled");
+    assertThat(scaled.edit("id", state(true)).update()).isEmpty();
+  }
+
+  @Test
+  void eachOptionCanBeCleared() {
+    String cleared =
+        """
+        "main": "none", "arguments": [], "workdir": "none", "jvm-options": [], "unset-env": ["KEY"],
+        "update-order": "start-first", "start-timeout-ms": 0, "stop-timeout-ms": 0
+        """;
+    assertThat(standalone(Optional.of(running), cleared).spec())
+        .isEqualTo(standalone(Optional.empty(), "\"replicas\": 2").spec());
+  }
+
+  @Test
+  void theSameJarChangesNothingUnlessAnUpdateHasHalted() {
+    Target again = standalone(Optional.of(running), "\"jar\": \"" + JAR + "\"");
+    assertThat(again.outcome(state(true))).isEqualTo("unchanged");
+    assertThat(again.outcome(state(false))).isEqualTo("updated");
+  }
+
+  @Test
+  void theDescriptionHasNoValueOfAVariableOrJvmOption() {
+    JsonObject description = ServiceDescription.of(running);
+    assertThat(description.getJsonArray("jvm-options"))
+        .containsExactly("-Dtoken", "-XX:+UseZGC", "-Xss", "-javaagent");
+    assertThat(description.encode())
+        .contains("standalone", "app.jar", "serve", "/srv", "KEY", "stop-first", "90000")
+        .doesNotContain("hunter2");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          (standalone) | "replicas": 1                | the standalone runtime
+          Shop         | "jvm-options": ["-Xss1m"]    | --jvm-option
+          Shop         | "workdir": "/srv"            | --workdir
+          Shop         | "update-order": "stop-first" | --update-order stop-first
+          Shop         | "start-timeout-ms": 1000     | --start-timeout
+          Shop         | "stop-timeout-ms": 1000      | --stop-timeout
+          """)
+  void aHostOfAnEarlierReleaseRulesOutWhatItDoesNotKnow(String type, String field, String option) {
+    HostRecord current = host("alpha", HostRecord.PROTOCOL);
+    List<HostRecord> mixed = List.of(current, host("beta", 0));
+    Target target = target(type, Optional.empty(), field);
+    assertThat(target.requireSupportedBy(List.of(current))).isEqualTo(target);
+    assertThatThrownBy(() -> target.requireSupportedBy(mixed))
+        .hasMessageContainingAll("needs " + option + ",", "upgrade beta first");
+    Target plain = target("Shop", Optional.empty(), "\"memory\": \"64m\"");
+    assertThat(plain.requireSupportedBy(mixed)).isEqualTo(plain);
+  }
+
+  private static HostRecord host(String name, int protocol) {
+    return new HostRecord(name, name, "mesh.host." + name, 1, Instant.EPOCH, "", 8, "1", protocol);
+  }
+
+  private ServiceState state(boolean uniform) {
+    return new ServiceState(running, 7, 3, uniform, false, false, true, Optional.empty());
+  }
+
+  private static Target standalone(Optional<SpawnMesh> current, String fields) {
+    return target(ServiceDefinition.NO_VERTICLE, current, fields);
+  }
+
+  private static Target target(String type, Optional<SpawnMesh> current, String fields) {
+    DeployService request =
+        Json.read(DeployService.class, new JsonObject("{" + fields + "}").put("service", "shop"));
+    ServiceDefinition definition = request.applyTo(current.flatMap(SpawnMesh::service), type);
+    return Target.of(request, current, JAR, new Resolved(definition, List.of()));
+  }
+}
