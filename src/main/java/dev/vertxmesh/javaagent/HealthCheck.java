@@ -40,6 +40,10 @@ public final class HealthCheck {
   /** A port that has never answered may not speak HTTP at all. */
   private static final int FIRST_TIMEOUT_MS = 1000;
 
+  /** A probe that this JVM has not accepted by then has probably reached another replica. */
+  private static final Duration ACCEPT_TIME = Duration.ofMillis(50);
+
+  private static final int FOREIGN_TIMEOUT_MS = 500;
   private static final int MAX_ATTEMPTS = 200;
   private static final int MAX_BODY_BYTES = 64 * 1024;
   private static final int BAD_REQUEST = 400;
@@ -163,16 +167,19 @@ public final class HealthCheck {
           socket.setReuseAddress(true);
           socket.bind(new InetSocketAddress(address.getAddress(), sourcePort));
           listener.expectProbe(socket.getLocalPort());
+          boolean patient = true;
           try {
             socket.connect(address, timeoutMs);
-            int status = exchange(socket, withTls);
+            // Another replica may be frozen, and must not use up the time.
+            patient = listener.awaitProbe(ACCEPT_TIME);
+            int status = exchange(socket, withTls, patient ? timeoutMs : FOREIGN_TIMEOUT_MS);
             if (listener.wasProbed()) {
               sourcePort = listener.isShared() ? socket.getLocalPort() : 0;
               return status;
             }
           } catch (IOException failed) {
             // A listener that moved to its public port meanwhile is asked there.
-            if (listener.wasProbed() && address.equals(listener.probeAddress())) {
+            if (patient && listener.wasProbed() && address.equals(listener.probeAddress())) {
               sourcePort = 0;
               throw failed;
             }
@@ -185,8 +192,8 @@ public final class HealthCheck {
       throw new ProtocolException("this replica accepts no connection");
     }
 
-    private int exchange(Socket plain, boolean withTls) throws IOException {
-      plain.setSoTimeout(timeoutMs);
+    private int exchange(Socket plain, boolean withTls, int limitMs) throws IOException {
+      plain.setSoTimeout(limitMs);
       try (Socket socket =
           withTls ? tls().createSocket(plain, null, plain.getPort(), false) : plain) {
         String request =

@@ -11,6 +11,7 @@ public enum Hook {
   HTTP2_HEADERS_WRITTEN(
       "io/netty/handler/codec/http2/DefaultHttp2ConnectionEncoder", "writeHeaders", ""),
 
+  DEPLOYMENT_REQUESTED("io/vertx/core/impl/VertxImpl", "deployVerticle", ""),
   DEPLOYMENT("io/vertx/core/impl/VertxImpl", "deployVerticle", ")Lio/vertx/core/Future;"),
   TCP_SERVER_CREATED("io/vertx/core/impl/VertxImpl", "createNetServer", ""),
   CONTEXT_EXCEPTION("io/vertx/core/impl/ContextImpl", "reportException", ""),

@@ -25,8 +25,10 @@ final class Instrumenter implements ClassFileTransformer {
 
   private static final String HOOKS = Type.getInternalName(Hooks.class);
   private static final String NET = "sun/nio/ch/Net";
+  private static final String CONNECT =
+      "(Ljava/net/ProtocolFamily;Ljava/io/FileDescriptor;Ljava/net/InetAddress;I)I";
   private static final String DATAGRAMS = "sun/nio/ch/DatagramChannelImpl";
-  private static final String DISPATCHER = "sun/nio/ch/SocketDispatcher";
+
   private static final String TOMCAT = "org/apache/tomcat/util/net/AbstractEndpoint";
   private static final Set<String> SERVER_SOCKETS =
       Set.of(
@@ -34,6 +36,11 @@ final class Instrumenter implements ClassFileTransformer {
           "sun/nio/ch/NioSocketImpl",
           "sun/nio/ch/AsynchronousServerSocketChannelImpl",
           "sun/nio/ch/UnixAsynchronousServerSocketChannelImpl");
+
+  /** In later JDKs the second one closes sockets. */
+  private static final Set<String> DISPATCHERS =
+      Set.of("sun/nio/ch/SocketDispatcher", "sun/nio/ch/UnixDispatcher");
+
   private static final Set<String> SERVER_CALLS =
       Set.of("bind", "listen", "localAddress", "accept");
 
@@ -45,7 +52,8 @@ final class Instrumenter implements ClassFileTransformer {
 
   private Instrumenter(Replica replica) {
     this.replica = replica;
-    targets.addAll(List.of(DATAGRAMS, DISPATCHER, TOMCAT));
+    targets.addAll(List.of(NET, DATAGRAMS, TOMCAT));
+    targets.addAll(DISPATCHERS);
     for (Hook hook : Hook.values()) {
       targets.add(hook.owner);
     }
@@ -108,6 +116,9 @@ final class Instrumenter implements ClassFileTransformer {
             if (SERVER_SOCKETS.contains(type) || type.equals(DATAGRAMS)) {
               return new NativeCalls(next, type.equals(DATAGRAMS));
             }
+            if (type.equals(NET) && name.equals("connect") && descriptor.equals(CONNECT)) {
+              return new Destination(next);
+            }
             return plain ? observing(next, type, name, descriptor) : next;
           }
         },
@@ -119,18 +130,19 @@ final class Instrumenter implements ClassFileTransformer {
 
   private static MethodVisitor observing(
       MethodVisitor next, String type, String name, String descriptor) {
-    if (type.equals(DISPATCHER) && descriptor.startsWith("(Ljava/io/FileDescriptor;")) {
+    if (DISPATCHERS.contains(type) && descriptor.startsWith("(Ljava/io/FileDescriptor;")) {
       return new SocketTraffic(next, name);
     }
     if (type.equals(TOMCAT) && name.equals("getMaxKeepAliveRequests")) {
       return new KeepAliveLimit(next);
     }
+    MethodVisitor chain = next;
     for (Hook hook : Hook.values()) {
       if (hook.matches(type, name, descriptor)) {
-        return new Observed(next, hook, descriptor);
+        chain = new Observed(chain, hook, descriptor);
       }
     }
-    return next;
+    return chain;
   }
 
   private static class Caller extends MethodVisitor {
@@ -161,6 +173,29 @@ final class Instrumenter implements ClassFileTransformer {
       } else {
         super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
       }
+    }
+  }
+
+  /** Replaces the last two arguments of {@link #CONNECT}, an address and a port. */
+  private static final class Destination extends Caller {
+    private static final String RESULT = "java/net/InetSocketAddress";
+
+    Destination(MethodVisitor next) {
+      super(next);
+    }
+
+    @Override
+    public void visitCode() {
+      super.visitCode();
+      mv.visitVarInsn(Opcodes.ALOAD, 2);
+      mv.visitVarInsn(Opcodes.ILOAD, 3);
+      call("destination", "(Ljava/net/InetAddress;I)L" + RESULT + ";");
+      mv.visitInsn(Opcodes.DUP);
+      mv.visitMethodInsn(
+          Opcodes.INVOKEVIRTUAL, RESULT, "getAddress", "()Ljava/net/InetAddress;", false);
+      mv.visitVarInsn(Opcodes.ASTORE, 2);
+      mv.visitMethodInsn(Opcodes.INVOKEVIRTUAL, RESULT, "getPort", "()I", false);
+      mv.visitVarInsn(Opcodes.ISTORE, 3);
     }
   }
 

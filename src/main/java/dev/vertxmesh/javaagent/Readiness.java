@@ -90,7 +90,9 @@ final class Readiness {
       if (seen.unhealthy().isPresent()) {
         return waiting(seen.unhealthy().get());
       }
-      return listening.compareTo(LISTENING) > 0 ? Verdict.READY : Verdict.WAITING;
+      // After a failure the servers that did start may be about to close.
+      boolean lasts = !seen.failed() || settled || listening.compareTo(DEPLOYMENT_PATIENCE) >= 0;
+      return lasts && listening.compareTo(LISTENING) > 0 ? Verdict.READY : Verdict.WAITING;
     }
     if (seen.failed()) {
       return settled ? Verdict.FAILED : Verdict.WAITING;

@@ -35,6 +35,7 @@ public final class Replica {
   private final Set<IntSupplier> tcpServers = ConcurrentHashMap.newKeySet();
   private final AtomicInteger deployments = new AtomicInteger();
   private volatile Optional<Throwable> startFailure = Optional.empty();
+  private volatile boolean hasVerticles;
   private volatile boolean startActivity;
   private volatile boolean starting = true;
 
@@ -43,7 +44,11 @@ public final class Replica {
     this.exceptions = exceptions;
     this.ports =
         new Ports(
-            options.mesh(), temporary, options.health().isPresent(), this::onFailure, this::warn);
+            options.mesh(),
+            temporary,
+            () -> options.health().isPresent() || hasVerticles,
+            this::onFailure,
+            this::warn);
   }
 
   public Ports ports() {
@@ -114,6 +119,11 @@ public final class Replica {
 
   public boolean isStarting() {
     return starting;
+  }
+
+  /** Verticles say when they have started, so their ports can wait for that. */
+  public void onVerticles() {
+    hasVerticles = true;
   }
 
   /** A deployment that follows a failed one is another attempt, or shows that it was optional. */

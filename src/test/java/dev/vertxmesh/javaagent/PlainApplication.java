@@ -42,6 +42,8 @@ public final class PlainApplication {
       case "socket" -> serveSocket(port);
       case "selector" -> serveSelector(port);
       case "late" -> {
+        new ServerSocket(0).close();
+        System.out.println("closed a port");
         awaitFile(signals.resolve("go"));
         serveSocket(port);
       }

@@ -169,6 +169,8 @@ class PlainApplicationTest {
   @DisplayName("A replica that is expected to listen is not ready before it does")
   void slowStarter() throws Exception {
     Jvm jvm = start("late");
+    jvm.awaitOutput("closed a port");
+    assertThat(jvm.state().ports()).isEmpty();
     Optional<String> waiting = Optional.of("the application listens on no port yet");
     eventually(jvm::state, state -> state.unhealthy().equals(waiting));
     assertThat(jvm.process.ready().isComplete()).isFalse();

@@ -71,6 +71,8 @@ class ReadinessTest {
     Readiness readiness = new Readiness(false, false);
     assertThat(after(readiness, 5, "failed active")).isEqualTo(Verdict.WAITING);
     assertThat(after(readiness, 2, "failed")).isEqualTo(Verdict.FAILED);
-    assertThat(after(new Readiness(false, false), 5, "failed listens")).isEqualTo(Verdict.READY);
+    Readiness surviving = new Readiness(false, false);
+    assertThat(after(surviving, 5, "failed listens active")).isEqualTo(Verdict.WAITING);
+    assertThat(after(surviving, 2, "failed listens")).isEqualTo(Verdict.READY);
   }
 }

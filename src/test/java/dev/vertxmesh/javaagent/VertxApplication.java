@@ -4,6 +4,9 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.PfxOptions;
@@ -15,12 +18,14 @@ import java.nio.file.Path;
  * A Vert.x application with its own {@code main}. Arguments: an HTTP port, a TCP port, and a
  * directory of signals as for {@link PlainApplication}. With a file {@code keys.p12} there it uses
  * TLS; with {@code wait} its verticle starts only at {@code go}; with {@code fail} it fails then.
+ * With {@code warm-up} it listens, calls itself, and completes its start at {@code go}.
  */
 public final class VertxApplication extends VerticleBase {
 
   private final int httpPort;
   private final int tcpPort;
   private final Path signals;
+  private HttpClient client;
 
   private VertxApplication(String[] arguments) {
     httpPort = Integer.parseInt(arguments[0]);
@@ -49,7 +54,17 @@ public final class VertxApplication extends VerticleBase {
         .compose(now -> has("fail") ? Future.failedFuture("no database") : Future.succeededFuture())
         .compose(now -> vertx.createNetServer().connectHandler(this::serve).listen(tcpPort))
         .compose(tcp -> vertx.createHttpServer(options).requestHandler(router()).listen(httpPort))
-        .onSuccess(http -> System.out.println("port " + http.actualPort()));
+        .onSuccess(http -> System.out.println("port " + http.actualPort()))
+        .compose(http -> has("warm-up") ? warmUp() : Future.succeededFuture());
+  }
+
+  private Future<Void> warmUp() {
+    client = vertx.createHttpClient();
+    return client
+        .request(HttpMethod.GET, httpPort, "localhost", "/")
+        .compose(request -> request.send().compose(HttpClientResponse::body))
+        .onSuccess(pid -> System.out.println("warmed up " + pid))
+        .compose(pid -> go());
   }
 
   private boolean has(String signal) {

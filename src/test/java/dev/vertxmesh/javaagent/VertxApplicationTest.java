@@ -33,6 +33,8 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -241,6 +243,26 @@ class VertxApplicationTest {
     assertThat(failed.cause().message()).contains("no database");
     assertThat(failed.conflict()).isFalse();
     assertThat(jvm.process.ready().isComplete()).isFalse();
+  }
+
+  @Test
+  @DisplayName("A verticle that is starting gets no traffic but its own")
+  void warmUp() throws Exception {
+    Jvm old = start().ready();
+    assertThat(body(port, "/")).isEqualTo(old.pid());
+    signal("warm-up");
+    Jvm fresh = start();
+
+    fresh.awaitOutput("warmed up " + fresh.pid());
+    List<String> answers = new ArrayList<>();
+    for (int request = 0; request < 20; request++) {
+      answers.add(body(port, "/"));
+    }
+    assertThat(answers).containsOnly(old.pid());
+
+    signal("go");
+    fresh.ready();
+    eventually(() -> body(port, "/"), fresh.pid()::equals);
   }
 
   @Test

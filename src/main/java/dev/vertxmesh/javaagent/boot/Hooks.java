@@ -26,6 +26,9 @@ public final class Hooks {
     int accept(FileDescriptor socket, FileDescriptor accepted, InetSocketAddress[] peer)
         throws IOException;
 
+    /** Where a connection to {@code address} must go instead; mostly there. */
+    InetSocketAddress destination(InetSocketAddress address);
+
     void onRead(FileDescriptor socket);
 
     void onWrite(FileDescriptor socket);
@@ -84,6 +87,10 @@ public final class Hooks {
   public static int accept(FileDescriptor socket, FileDescriptor accepted, InetSocketAddress[] peer)
       throws IOException {
     return sockets.accept(socket, accepted, peer);
+  }
+
+  public static InetSocketAddress destination(InetAddress address, int port) {
+    return sockets.destination(new InetSocketAddress(address, port));
   }
 
   public static void onRead(long bytes, FileDescriptor socket) {

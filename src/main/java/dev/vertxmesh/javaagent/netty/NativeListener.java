@@ -94,13 +94,15 @@ final class NativeListener extends Listener {
         });
   }
 
-  /** The event loop must forget the socket first, or it would try to accept without end. */
+  /** The event loop must forget the socket, or it would try to accept without end. */
   @Override
   protected boolean withdraw() throws IOException {
-    if (!channel.deregister().awaitUninterruptibly(EVENT_LOOP_SECONDS, TimeUnit.SECONDS)) {
-      throw new IOException("its event loop is blocked");
-    }
-    return onEventLoop(super::withdraw);
+    return onEventLoop(
+        () -> {
+          channel.config().setAutoRead(false);
+          channel.deregister().addListener(forgotten -> {});
+          return super.withdraw();
+        });
   }
 
   /** There nobody accepts or closes meanwhile. */

@@ -72,4 +72,12 @@ final class Server extends ChannelDuplexHandler {
     }
     context.fireChannelRead(accepted);
   }
+
+  /** With io_uring an accept is always pending, and fails when the socket is withdrawn. */
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+    if (nativeSocket == null || nativeSocket.isListening()) {
+      context.fireExceptionCaught(failure);
+    }
+  }
 }

@@ -19,6 +19,8 @@ public final class JdkSockets implements Hooks.Sockets {
   private static final List<String> PEERS =
       List.of("sun.rmi.", "com.hazelcast.", "org.jgroups.", "org.apache.ignite.");
 
+  private static final String AGENT_LAUNCHER = "sun.instrument.InstrumentationImpl";
+
   private final Ports ports;
 
   /** Throws a {@link LinkageError} on a JDK whose sockets the agent does not know. */
@@ -30,11 +32,13 @@ public final class JdkSockets implements Hooks.Sockets {
   @Override
   public void bind(ProtocolFamily family, FileDescriptor socket, InetSocketAddress address)
       throws IOException {
-    if (!isApplicationServer()) {
+    List<String> callers = callers();
+    if (!isApplicationServer(callers)) {
       Natives.bind(family, socket, address);
       return;
     }
     Listener listener = new JdkListener(family, socket, address);
+    listener.auxiliary = callers.contains(AGENT_LAUNCHER);
     try {
       listener.bind(ports.prepare(listener));
     } catch (IOException failure) {
@@ -43,16 +47,19 @@ public final class JdkSockets implements Hooks.Sockets {
     }
   }
 
-  private static boolean isApplicationServer() {
+  private static List<String> callers() {
     return StackWalker.getInstance()
-        .walk(
-            frames ->
-                frames
-                    .map(StackWalker.StackFrame::getClassName)
-                    .noneMatch(
-                        type ->
-                            type.equals(Socket.class.getName())
-                                || PEERS.stream().anyMatch(type::startsWith)));
+        .walk(frames -> frames.map(StackWalker.StackFrame::getClassName).toList());
+  }
+
+  private static boolean isApplicationServer(List<String> callers) {
+    return !callers.contains(Socket.class.getName())
+        && callers.stream().noneMatch(type -> PEERS.stream().anyMatch(type::startsWith));
+  }
+
+  @Override
+  public InetSocketAddress destination(InetSocketAddress address) {
+    return ports.destination(address);
   }
 
   @Override
@@ -61,7 +68,7 @@ public final class JdkSockets implements Hooks.Sockets {
     try {
       Natives.bind(family, socket, address);
     } catch (IOException failure) {
-      if (isApplicationServer()) {
+      if (isApplicationServer(callers())) {
         ports.reportBindFailure("UDP", address, failure);
       }
       throw failure;
@@ -107,7 +114,7 @@ public final class JdkSockets implements Hooks.Sockets {
         int result = Natives.accept(socket, accepted, peer);
         if (result > 0) {
           listener.onAccept(peer[0]);
-          if (!listener.observed && listener.hasFixedPort()) {
+          if (!listener.observed && !listener.auxiliary && listener.hasFixedPort()) {
             ports.conversations().add(accepted);
           }
         }

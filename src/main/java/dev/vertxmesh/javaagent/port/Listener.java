@@ -4,17 +4,23 @@ import java.io.FileDescriptor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.net.StandardSocketOptions;
 import java.net.UnknownHostException;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /**
  * One listening socket of the application, which notices nothing of what happens here.
  *
- * <p>A socket that is <i>held</i> listens on a private loopback port, where only the health check
- * finds it. To <i>open</i> it, the same socket is bound again, to the port that the application
- * asked for, so every selector that waits for it goes on doing so. When it is <i>withdrawn</i>, it
- * leaves that port but stays open for the application, which would take a close for a failure.
+ * <p>A socket that is <i>held</i> listens on a private loopback port, where only this JVM finds it.
+ * To <i>open</i> it, the same socket is bound again, to the port that the application asked for, so
+ * every selector that waits for it goes on doing so. When it is <i>withdrawn</i>, it leaves that
+ * port but stays open for the application, which would take a close for a failure.
  */
 public abstract class Listener {
 
@@ -27,6 +33,9 @@ public abstract class Listener {
   volatile boolean observed;
   volatile boolean wasHeld;
 
+  /** Whether another Java agent opened it, say for metrics: it is shared, and otherwise ignored. */
+  volatile boolean auxiliary;
+
   /** Counts the changes during which a call of accept can fail. */
   volatile int moves;
 
@@ -37,7 +46,7 @@ public abstract class Listener {
   private volatile SocketChannel placeholder;
 
   private volatile int probePort;
-  private volatile boolean probed;
+  private volatile CountDownLatch probed = new CountDownLatch(0);
   private int backlog;
 
   Listener(FileDescriptor socket, InetSocketAddress wanted) {
@@ -80,7 +89,7 @@ public abstract class Listener {
     return placeholder != null;
   }
 
-  final boolean isListening() {
+  public final boolean isListening() {
     return actual != null;
   }
 
@@ -95,18 +104,46 @@ public abstract class Listener {
   }
 
   public final void expectProbe(int sourcePort) {
-    probed = !isShared();
+    probed = new CountDownLatch(isShared() ? 1 : 0);
     probePort = sourcePort;
   }
 
   /** Whether the expected probe went to this socket, and to no other replica. */
   public final boolean wasProbed() {
-    return probed;
+    return probed.getCount() == 0;
+  }
+
+  /** As {@link #wasProbed}, but waits for that. */
+  public final boolean awaitProbe(Duration limit) {
+    try {
+      return probed.await(limit.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return wasProbed();
+    }
   }
 
   public final void onAccept(InetSocketAddress peer) {
     if (peer != null && peer.getPort() == probePort) {
-      probed = true;
+      probed.countDown();
+    }
+  }
+
+  /** The private address, if the socket is held and {@code address} would reach it otherwise. */
+  final Optional<InetSocketAddress> standingFor(InetSocketAddress address) {
+    InetSocketAddress now = actual;
+    return isHeld() && address.getPort() == wanted.getPort() && isOwn(address.getAddress())
+        ? Optional.ofNullable(now)
+        : Optional.empty();
+  }
+
+  private boolean isOwn(InetAddress address) {
+    try {
+      return wanted.getAddress().isAnyLocalAddress()
+          ? address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null
+          : wanted.getAddress().equals(address);
+    } catch (SocketException unknown) {
+      return false;
     }
   }
 

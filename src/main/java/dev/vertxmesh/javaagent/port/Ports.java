@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** The listening sockets of the application, on whichever transport. Safe from any thread. */
@@ -24,23 +25,24 @@ public final class Ports {
   private final Consumer<String> warn;
   private final Map<FileDescriptor, Listener> sockets = new ConcurrentHashMap<>();
   private final Conversations conversations = new Conversations();
-  private volatile boolean holding;
+  private final BooleanSupplier shouldHold;
+  private volatile boolean opened;
 
   /**
    * Creates the ports of one replica.
    *
    * @param temporary the host's directory for temporary files, which has the port bookings
-   * @param holding whether sockets get no traffic until {@link #open}
+   * @param shouldHold whether a socket that is bound now gets no traffic until {@link #open}
    */
   public Ports(
       String mesh,
       Path temporary,
-      boolean holding,
+      BooleanSupplier shouldHold,
       Consumer<Throwable> onBindFailure,
       Consumer<String> warn) {
     this.mesh = mesh;
     this.temporary = temporary;
-    this.holding = holding;
+    this.shouldHold = shouldHold;
     this.onBindFailure = onBindFailure;
     this.warn = warn;
   }
@@ -58,6 +60,7 @@ public final class Ports {
     if (!listener.hasFixedPort()) {
       return listener.wanted;
     }
+    boolean holding = !opened && !listener.auxiliary && shouldHold.getAsBoolean();
     if (duplicate && holding) {
       throw new BindException("Address already in use");
     }
@@ -99,7 +102,7 @@ public final class Ports {
       }
       return true;
     } catch (IOException unsupported) {
-      warn.accept("On this system a replica gets traffic before its health path passes");
+      warn.accept("On this system a replica gets traffic before it is ready");
       return false;
     }
   }
@@ -142,13 +145,23 @@ public final class Ports {
         .forEach(listener -> listener.observed = true);
   }
 
+  /** An application that calls itself while it starts reaches the socket that is held. */
+  InetSocketAddress destination(InetSocketAddress address) {
+    return opened
+        ? address
+        : listeners().stream()
+            .flatMap(listener -> listener.standingFor(address).stream())
+            .findFirst()
+            .orElse(address);
+  }
+
   Listener listener(FileDescriptor socket) {
     return sockets.get(socket);
   }
 
   /** The sockets that listen, held or open. */
   public List<Listener> listeners() {
-    return sockets.values().stream().filter(Listener::isListening).toList();
+    return sockets.values().stream().filter(one -> one.isListening() && !one.auxiliary).toList();
   }
 
   public List<Integer> numbers() {
@@ -166,7 +179,7 @@ public final class Ports {
 
   /** Lets traffic reach the sockets that are held, and holds no more. */
   public void open() throws IOException {
-    holding = false;
+    opened = true;
     for (Listener listener : listeners()) {
       open(listener);
     }
@@ -174,7 +187,7 @@ public final class Ports {
 
   /** Must follow {@link Listener#onListening}: the others may have been opened meanwhile. */
   public void openIfDue(Listener listener) throws IOException {
-    if (!holding) {
+    if (opened) {
       open(listener);
     }
   }

@@ -41,6 +41,7 @@ public final class VertxHooks implements Hook.Receiver {
       }
       case CONSUMER_UNREGISTERED -> replica.onConsumerGone(self);
       case CONTEXT_EXCEPTION -> replica.onException((Throwable) first);
+      case DEPLOYMENT_REQUESTED -> replica.onVerticles();
       case DEPLOYMENT -> onDeployment((Future<?>) first);
       default -> throw new IllegalArgumentException(hook + " is no hook of Vert.x");
     }
