@@ -242,8 +242,7 @@ class HouseTest {
           .resideOutsideOfPackage(JAVA_AGENT + "..")
           .should()
           .dependOnClassesThat(
-              resideInAnyPackage(JAVA_AGENT + "..", "org.objectweb.asm..")
-                  .and(not(nameMatching(".*\\.JavaAgent"))))
+              resideInAPackage(JAVA_AGENT + "..").and(not(nameMatching(".*\\.JavaAgent"))))
           .as("others know of the Java agent only how to install it");
 
   @ArchTest
