@@ -3,15 +3,14 @@ package dev.vertxmesh.cli;
 import static dev.vertxmesh.node.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.vertxmesh.cli.Callers.Caller;
+import dev.vertxmesh.process.Jdks;
 import dev.vertxmesh.real.Lan;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpVersion;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -20,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
@@ -196,7 +194,7 @@ final class ApplicationsIT {
 
   private void deploy(int jdk, Path application, String... options) throws IOException {
     assertThat(application).as("built by mvn verify").exists();
-    java = findJava(jdk);
+    java = Jdks.java(jdk);
     host =
         MeshProcess.run(
             folder,
@@ -313,25 +311,5 @@ final class ApplicationsIT {
       assertThat(keytool.exitCode()).as(keytool::remarks).isZero();
     }
     return folder.resolve("shop.p12");
-  }
-
-  private static Path findJava(int version) throws IOException {
-    String variable = "JAVA_" + version + "_HOME";
-    List<Path> homes = new ArrayList<>();
-    Stream.of(System.getenv(variable), System.getProperty("java.home"))
-        .filter(Objects::nonNull)
-        .forEach(home -> homes.add(Path.of(home)));
-    for (File home :
-        Objects.requireNonNullElse(new File("/usr/lib/jvm").listFiles(), new File[0])) {
-      homes.add(home.toPath());
-    }
-    for (Path home : homes) {
-      Path release = home.resolve("release");
-      if (Files.exists(release)
-          && Files.readString(release).contains("JAVA_VERSION=\"" + version)) {
-        return home.resolve("bin/java").toRealPath();
-      }
-    }
-    return abort("there is no JDK " + version + " in /usr/lib/jvm: set " + variable);
   }
 }

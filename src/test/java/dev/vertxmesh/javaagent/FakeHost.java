@@ -45,6 +45,9 @@ final class FakeHost implements AutoCloseable {
   Duration closeGrace = PATIENCE;
   boolean expectsPort = true;
 
+  /** The program that starts a replica; empty for that of this JVM. */
+  String java = "";
+
   private final Path directory;
   private final List<Jvm> jvms = new ArrayList<>();
 
@@ -53,7 +56,7 @@ final class FakeHost implements AutoCloseable {
     this.launcher = new ProcessLauncher(vertx, directory, Path.of("/"));
   }
 
-  /** Starts a main class of the tests; {@code -Dagent.java} names another JDK's program. */
+  /** Starts a main class of the tests. */
   Jvm start(Class<?> main, Object... arguments) throws Exception {
     List<String> options = new ArrayList<>(JavaAgent.jvmOptions(directory.resolve("agent")));
     options.addAll(List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
@@ -61,7 +64,7 @@ final class FakeHost implements AutoCloseable {
     List.of(arguments).forEach(argument -> words.add(argument.toString()));
     List<String> command =
         LaunchPlan.java(
-            System.getProperty("agent.java", ""),
+            java,
             options,
             List.of(System.getProperty("java.class.path")),
             words.toArray(String[]::new));

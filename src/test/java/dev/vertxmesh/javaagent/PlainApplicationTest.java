@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.javaagent.FakeHost.Jvm;
 import dev.vertxmesh.model.Exit;
+import dev.vertxmesh.process.Jdks;
 import dev.vertxmesh.protocol.ControlMessage.ThreadDumpPart;
 import dev.vertxmesh.protocol.ReplicaMessages;
 import dev.vertxmesh.protocol.ReplicaMessages.StartFailed;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the agent does for any application on the JVM. */
@@ -66,9 +68,10 @@ class PlainApplicationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"socket", "selector"})
+  @CsvSource({"socket, 17", "selector, 17", "socket, 25", "selector, 25"})
   @DisplayName("A replica shares its port once it is healthy, and is probed there on its own")
-  void sharedPort(String kind) throws Exception {
+  void sharedPort(String kind, int jdk) throws Exception {
+    host.java = Jdks.java(jdk).toString();
     host.health = Optional.of("/health");
     Jvm first = start(kind).ready();
     Path sick = Files.createFile(Files.createDirectory(directory.resolve("2")).resolve("sick"));
@@ -165,9 +168,11 @@ class PlainApplicationTest {
         parts -> parts.stream().anyMatch(part -> part.text().contains("PlainApplication.main")));
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(ints = {17, 25})
   @DisplayName("A replica that is expected to listen is not ready before it does")
-  void slowStarter() throws Exception {
+  void slowStarter(int jdk) throws Exception {
+    host.java = Jdks.java(jdk).toString();
     Jvm jvm = start("late");
     jvm.awaitOutput("closed a port");
     assertThat(jvm.state().ports()).isEmpty();
