@@ -1,0 +1,190 @@
+package dev.vertxmesh.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a host does for a program that uses neither Vert.x nor a port. */
+final class StandaloneHostIT {
+
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final String SOURCE =
+      """
+      package com.acme;
+
+      import java.nio.channels.FileChannel;
+      import java.nio.file.*;
+      import java.util.List;
+      import java.util.concurrent.CountDownLatch;
+      import java.util.concurrent.TimeUnit;
+
+      public class Consumer {
+        static FileChannel lock;
+
+        public static void main(String[] arguments) throws Exception {
+          System.out.println("consumer " + List.of(arguments) + " " + System.getProperty("region")
+              + " " + Files.readString(Path.of("conf/queue.txt")));
+          if (List.of(arguments).contains("quit")) {
+            System.out.println("nothing to do");
+            return;
+          }
+          if (System.getenv("LOCK") != null) {
+            lock = FileChannel.open(
+                Path.of(System.getenv("LOCK")), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            if (lock.tryLock() == null) {
+              throw new IllegalStateException("the queue is locked by another process");
+            }
+          }
+          if (List.of(arguments).contains("late")) {
+            new CountDownLatch(1).await(20, TimeUnit.SECONDS);
+            var server = com.sun.net.httpserver.HttpServer.create(
+                new java.net.InetSocketAddress("127.0.0.1", Integer.parseInt(arguments[1])), 0);
+            server.createContext("/", exchange -> {
+              exchange.sendResponseHeaders(204, -1);
+              exchange.close();
+            });
+            server.start();
+          }
+          new CountDownLatch(1).await();
+        }
+      }
+      """;
+
+  private final String cluster = "standalone-" + UUID.randomUUID();
+
+  @TempDir private Path folder;
+  private MeshProcess host;
+  private String application;
+  private final List<ProcessHandle> started = new ArrayList<>();
+
+  @BeforeEach
+  void start() throws IOException {
+    int port = freePort();
+    host =
+        launch(
+            "up",
+            "--host=alpha",
+            "--members=127.0.0.1:" + port,
+            "--set=mesh.cluster.port=" + port,
+            "--set=mesh.admin.enabled=false",
+            "--set=mesh.orphan-timeout=15s",
+            "--set=mesh.supervision.poll-frequency=2s",
+            "--set=mesh.host.directory=" + folder.resolve("host"));
+    Path classes =
+        UserJar.compile(folder.resolve("Consumer.java"), SOURCE, folder.resolve("classes"));
+    Files.writeString(
+        Files.createDirectory(classes.resolve("META-INF")).resolve("MANIFEST.MF"),
+        "Manifest-Version: 1.0\nMain-Class: com.acme.Consumer\n");
+    Path conf = Files.createDirectories(folder.resolve("orders/conf"));
+    Files.writeString(conf.resolve("queue.txt"), "from orders");
+    UserJar.pack(classes, conf.resolveSibling("orders.jar"));
+    application = conf.getParent().toString();
+    host.awaitAnswer("Ctrl-C");
+  }
+
+  @AfterEach
+  void killAll() {
+    started.addAll(host.handle().descendants().toList());
+    host.close();
+    started.forEach(ProcessHandle::destroyForcibly);
+    host.exitCode();
+    await().atMost(PATIENCE).until(() -> started.stream().noneMatch(ProcessHandle::isAlive));
+  }
+
+  @Test
+  void startsRestartsAndReplacesItAndTakesItAlongInACrash() {
+    assertThat(mesh(1, "deploy", application, "--", "quit")).contains("nothing to do");
+
+    mesh(
+        0,
+        "deploy",
+        application,
+        "--jvm-option=-Dregion=${logs} \"eu\"",
+        "--env=LOCK=" + folder.resolve("lock"),
+        "--min-healthy=1s",
+        "--",
+        "${name}",
+        "@two words");
+    assertThat(mesh(0, "logs", "orders"))
+        .contains("[${name}, @two words] ${logs} \"eu\" from orders");
+
+    ProcessHandle first = replica();
+    first.destroyForcibly();
+    await().atMost(PATIENCE).until(() -> mesh(0, "events", "orders").contains("restarted"));
+    assertThat(mesh(0, "describe", "orders")).contains("KILL");
+
+    assertThat(mesh(1, "deploy", "--name=orders", "--", "v2"))
+        .contains("locked by another process", "--update-order stop-first");
+    mesh(0, "deploy", "--name=orders", "--update-order=stop-first", "--", "v2");
+    ProcessHandle updated = replica();
+    assertThat(updated.info().arguments().orElseThrow()).endsWith("v2");
+
+    host.close();
+    await().atMost(PATIENCE).until(() -> !updated.isAlive());
+  }
+
+  @Test
+  void renewsItsLeaseDuringALongStartButNotWhileFrozen() throws IOException, InterruptedException {
+    String port = String.valueOf(freePort());
+    assertThat(
+            mesh(1, "deploy", application, "--health=/", "--start-timeout=2s", "--", "late", port))
+        .contains("not ready within 2", "--start-timeout");
+    mesh(0, "deploy", application, "--health=/", "--start-timeout=2m", "--", "late", port);
+    assertThat(HttpLoad.once(Integer.parseInt(port), "/")).startsWith("204");
+
+    ProcessHandle replica = replica();
+    assertThat(
+            new ProcessBuilder("sh", "-c", "kill -STOP " + host.handle().pid()).start().waitFor())
+        .isZero();
+    // A frozen parent cannot reap its child, which keeps its pid and loses its command.
+    await().atMost(PATIENCE).until(() -> replica.info().command().isEmpty());
+  }
+
+  private ProcessHandle replica() {
+    List<ProcessHandle> replicas =
+        host.handle()
+            .children()
+            .filter(child -> child.info().commandLine().orElse("").contains("orders.jar"))
+            .toList();
+    started.addAll(replicas);
+    assertThat(replicas).hasSize(1);
+    return replicas.get(0);
+  }
+
+  private static int freePort() throws IOException {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return socket.getLocalPort();
+    }
+  }
+
+  private MeshProcess launch(String command, String... arguments) {
+    return MeshProcess.start(
+        folder,
+        Stream.concat(Stream.of(command, "--cluster=" + cluster), Stream.of(arguments))
+            .toArray(String[]::new));
+  }
+
+  /** Returns the output of a command that exits with {@code code}; on failure, its errors. */
+  private String mesh(int code, String command, String... arguments) {
+    try (MeshProcess process = launch(command, arguments)) {
+      assertThat(process.exitCode())
+          .as(() -> process.answers() + process.remarks() + host.answers() + host.remarks())
+          .isEqualTo(code);
+      return code == 0 ? process.answers() : process.remarks();
+    }
+  }
+}
