@@ -33,6 +33,11 @@ record Rollout(Console console, Await await, ClusterSession session) {
       Pattern.compile(
           "\\b(INFO|DEBUG)\\b.*( (d|dev)\\.(v|vertxmesh)\\.(audit|[a-z]+\\.[A-Z]\\w*) - |\"dev\\.vertxmesh\\.)");
 
+  /** Frames of the platform would push the exception itself out of the last lines. */
+  private static final Pattern PLATFORM_FRAME =
+      Pattern.compile(
+          "^\\s+at (java\\.base/|io\\.netty\\.|io\\.vertx\\.core\\.|org\\.springframework\\.)");
+
   /** Uploads a jar, a directory or an archive, and returns the name that the host gave it. */
   String upload(Path application) {
     try {
@@ -137,7 +142,7 @@ record Rollout(Console console, Await await, ClusterSession session) {
     List<String> lines =
         log.getJsonArray("lines").stream()
             .map(String::valueOf)
-            .filter(ROUTINE.asPredicate().negate())
+            .filter(ROUTINE.asPredicate().or(PLATFORM_FRAME.asPredicate()).negate())
             .toList();
     return lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size());
   }

@@ -39,8 +39,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The life of a standalone replica: it connects to its host, reports when the application is ready
@@ -187,13 +185,7 @@ public final class Agent {
 
   private void reportStartFailure(Throwable failure) {
     if (startReported.compareAndSet(false, true)) {
-      Cause cause = Cause.thrown(DetectedBy.START, failure);
-      ExceptionInfo thrown = cause.thrown().orElseThrow();
-      Pattern conflict = Pattern.compile("(?i)already in use|FileLock|\\block(ed|s)?\\b");
-      boolean isConflict =
-          Stream.concat(Stream.of(thrown), thrown.causes().stream())
-              .anyMatch(one -> conflict.matcher(one.toString()).find());
-      report(cause, fitting -> new StartFailed(fitting, isConflict));
+      report(Cause.thrown(DetectedBy.START, failure), StartFailed::new);
     }
   }
 

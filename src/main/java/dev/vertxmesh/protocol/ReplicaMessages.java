@@ -120,10 +120,8 @@ public final class ReplicaMessages {
   /**
    * Agent → host, once and instead of READY: the application cannot start. Its JVM may be exiting,
    * or stay up until the host ends it.
-   *
-   * @param conflict whether a port or a file lock was taken, so that stop-first may help
    */
-  public record StartFailed(Cause cause, boolean conflict) implements Note {}
+  public record StartFailed(Cause cause) implements Note {}
 
   /** Agent → host, before LAST_WORDS: so many requests, at least 1, outlasted the drain timeout. */
   public record Interrupted(int requests) implements Note {}

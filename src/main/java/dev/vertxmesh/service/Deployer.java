@@ -364,7 +364,7 @@ public final class Deployer {
                         .formatted(name, state.running().size(), target.replicas()));
               }
               return target.spec().isStandalone()
-                  ? Future.succeededFuture(List.<String>of())
+                  ? agentWarnings(state)
                   : addresses().map(all -> Advice.sharedAddresses(name, all)).otherwise(List.of());
             })
         .map(
@@ -386,6 +386,31 @@ public final class Deployer {
     return Ranks.range(0, Math.min(listed, target.replicas())).minus(state.running()).size();
   }
 
+  /** What the Java agent cannot do for the application, as its first replica reports it. */
+  private Future<List<String>> agentWarnings(MeshState procs) {
+    if (procs.running().isEmpty()) {
+      return Future.succeededFuture(List.of());
+    }
+    return describe(procs.agents().get(0).agent())
+        .map(
+            proc ->
+                proc.traffic().stream()
+                    .flatMap(traffic -> traffic.warnings().orElse(List.of()).stream())
+                    .toList())
+        .otherwise(List.of());
+  }
+
+  private Future<ProcState> describe(String proc) {
+    return cluster
+        .transport()
+        .ask(
+            Addresses.proc(proc),
+            Action.DESCRIBE_PROC,
+            new DescribeProc(false),
+            ProcState.class,
+            PROC_TIMEOUT);
+  }
+
   /** The addresses of each clustered service, as the first of its procs reports them. */
   private Future<Map<String, List<String>>> addresses() {
     Map<String, List<String>> byService = new HashMap<>();
@@ -402,14 +427,7 @@ public final class Deployer {
   }
 
   private Future<?> addAddresses(MeshRecord actors, Map<String, List<String>> byService) {
-    return cluster
-        .transport()
-        .ask(
-            Addresses.proc(actors.members().get(0)),
-            Action.DESCRIBE_PROC,
-            new DescribeProc(false),
-            ProcState.class,
-            PROC_TIMEOUT)
+    return describe(actors.members().get(0))
         .onSuccess(
             proc ->
                 proc.traffic().stream()

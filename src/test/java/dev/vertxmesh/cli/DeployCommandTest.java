@@ -167,6 +167,7 @@ class DeployCommandTest {
   @Test
   void failureShowsTheLastLinesOfTheApplication() {
     List<String> lines = new ArrayList<>(List.of("opening the database"));
+    lines.addAll(Collections.nCopies(30, "\tat io.netty.channel.Loop.run(Loop.java:1)"));
     lines.add("12:00:00.000 INFO  dev.vertxmesh.audit - stop-all: done");
     lines.addAll(Collections.nCopies(50, "12:00:00.000 INFO  d.v.proc.ProcAgent - stopping"));
     api.answer("services", problem("internal_error", "shop-procs.0.e1x.2: no database"))

@@ -128,7 +128,6 @@ class PlainApplicationTest {
 
     StartFailed failed = start("socket").note(StartFailed.class, any -> true);
 
-    assertThat(failed.conflict()).isTrue();
     assertThat(failed.cause().message()).contains("cannot bind TCP port " + port, "in use");
     assertThat(answering(10)).containsExactly(owner.pid());
   }
@@ -141,7 +140,6 @@ class PlainApplicationTest {
 
       StartFailed failed = start("udp").note(StartFailed.class, any -> true);
 
-      assertThat(failed.conflict()).isTrue();
       assertThat(failed.cause().message()).contains("cannot bind UDP port " + port);
     }
   }

@@ -241,7 +241,6 @@ class VertxApplicationTest {
 
     StartFailed failed = jvm.note(StartFailed.class, any -> true);
     assertThat(failed.cause().message()).contains("no database");
-    assertThat(failed.conflict()).isFalse();
     assertThat(jvm.process.ready().isComplete()).isFalse();
   }
 
@@ -274,7 +273,6 @@ class VertxApplicationTest {
       StartFailed failed = jvm.note(StartFailed.class, any -> true);
 
       assertThat(failed.cause().message()).contains("cannot bind TCP port " + taken.getLocalPort());
-      assertThat(failed.conflict()).isTrue();
     }
   }
 }

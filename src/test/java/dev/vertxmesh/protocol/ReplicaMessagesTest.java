@@ -19,7 +19,7 @@ class ReplicaMessagesTest {
   @DisplayName("A note survives the control socket, whatever its texts contain")
   void roundTrip() {
     Throwable failure = new IllegalStateException("3:a\n\\n é😀", new Error(""));
-    StartFailed note = new StartFailed(Cause.thrown(DetectedBy.START, failure), true);
+    StartFailed note = new StartFailed(Cause.thrown(DetectedBy.START, failure));
 
     assertThat(ReplicaMessages.read(ControlMessage.decode(note.message().encode()))).contains(note);
   }
