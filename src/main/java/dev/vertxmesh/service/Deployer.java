@@ -277,7 +277,14 @@ public final class Deployer {
                 .map(Ack::accepted);
     return send.get()
         .recover(
-            failure -> Services.isUnanswered(failure) ? send.get() : Future.failedFuture(failure));
+            first ->
+                Services.isUnanswered(first)
+                    // Only the first failure can tell that the outcome is uncertain.
+                    ? send.get()
+                        .recover(
+                            second ->
+                                Future.failedFuture(Services.isUnanswered(second) ? first : second))
+                    : Future.failedFuture(first));
   }
 
   private Future<Optional<Deployed>> conclude(
