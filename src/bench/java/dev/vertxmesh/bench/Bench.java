@@ -62,7 +62,7 @@ public final class Bench {
       Measures how fast a mesh is, each figure beside what bare Vert.x or the JVM takes for the
       same in the same run. A missed target is shown, and fails nothing. Without jobs it runs J1 to
       J12, which takes half an hour; --quick shows only that they run. PEERS measures the same
-      with Apache Pekko. J17 measures the HTTP throughput of a service. --json prints JSON.
+      with Apache Pekko. J17 compares a service with java -jar. --json prints JSON.
       The report is left in target/bench.""";
 
   private Bench() {}

@@ -15,6 +15,9 @@ final class Gauge {
   private static final Path DEVICES = Path.of("/proc/net/dev");
   private static final String LOOPBACK = "lo:";
 
+  /** The field of /proc/PID/stat, counted from the command's name. */
+  private static final int START_TIME = 20;
+
   /**
    * Used over some time.
    *
@@ -53,6 +56,18 @@ final class Gauge {
     return ProcessHandle.of(pid)
         .flatMap(process -> process.info().totalCpuDuration())
         .orElseThrow(() -> new IllegalStateException("process " + pid + " has ended"));
+  }
+
+  /** The time since a process was created, in steps of 10 ms. */
+  static Duration age(long pid) {
+    try {
+      String now = Files.readString(Path.of("/proc/uptime")).split(" ", -1)[0].replace(".", "");
+      String stat = Files.readString(Path.of("/proc", Long.toString(pid), "stat"));
+      String created = stat.substring(stat.lastIndexOf(')')).split(" ", -1)[START_TIME];
+      return Duration.ofMillis(10 * (Long.parseLong(now) - Long.parseLong(created)));
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
   }
 
   /** How many threads a process has. */

@@ -78,8 +78,14 @@ enum Goal {
   /** Asks of 64 KiB per second, 16 in flight: over bare requests. */
   J12_LARGE(Target.ratioAtLeast(0.8)),
 
-  /** HTTP requests per second of a deployed verticle: over the same jar under java -jar. */
-  J17_RATE(Target.ratioAtLeast(0.95));
+  /** HTTP requests per second of a clustered service: over the same jar under java -jar. */
+  J17_RATE(Target.ratioAtLeast(0.95)),
+  /** The same of a standalone service. */
+  J17_STANDALONE_RATE(Target.ratioAtLeast(0.97)),
+  /** Start of a standalone replica until its first answer: seconds above java -jar. */
+  J17_START(Target.valueAtMost(0.5)),
+  /** Private memory of an idle standalone replica: MiB above java -jar. */
+  J17_MEMORY(Target.valueAtMost(20));
 
   private final Target.Kind kind;
   private final Target.Basis basis;

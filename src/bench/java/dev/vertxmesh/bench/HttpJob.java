@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.jar.Attributes;
@@ -19,12 +20,20 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * HTTP requests over 32 keep-alive connections to a deployed verticle. Floor: the same jar under
- * {@code java -jar}. Short rounds alternate. CPU time is that of the server.
+ * HTTP requests over 32 keep-alive connections to a service in each runtime, and the start and
+ * memory of a standalone replica. Floor: the same jar under {@code java -jar}. Short rounds
+ * alternate. CPU time is that of the server.
  */
 final class HttpJob implements Job {
 
+  static final String START = "start until the first answer";
+  static final String MEMORY = "private memory when idle";
+  static final String LOAD = "HTTP, 32 connections: ";
+  static final String STANDALONE = "standalone";
+
+  private static final String CLUSTERED = "clustered";
   private static final int CONNECTIONS = 32;
+  private static final double KIB = 1024;
 
   @Override
   public String id() {
@@ -33,7 +42,7 @@ final class HttpJob implements Job {
 
   @Override
   public String title() {
-    return "HTTP throughput of a deployed verticle, beside java -jar";
+    return "a deployed HTTP application, beside java -jar";
   }
 
   @Override
@@ -46,19 +55,72 @@ final class HttpJob implements Job {
                 MeshSettings.HOST_ARCHIVE_IDLE.name(),
                 "1h")
             .start("host", HttpRole.class);
-    int port = freePort();
-    host.order(HttpRole.DEPLOY, JsonObject.of("jar", jar.toString(), "port", port));
+    compareStarts(run, host, jar);
+    compareThroughput(run, host, jar);
+  }
+
+  /** Measures from the creation of each process to its first answer, and then its idle memory. */
+  private void compareStarts(Run run, Peer host, Path jar) throws IOException {
+    Starts plain = new Starts();
+    Starts standalone = new Starts();
+    for (int round = 0; round < run.size(1, 9); round++) {
+      int port = freePort();
+      Process process = startPlain(run, jar, port);
+      try {
+        plain.add(run, host.order(HttpRole.PID, JsonObject.of("port", port)));
+      } finally {
+        process.destroyForcibly().onExit().join();
+      }
+      standalone.add(run, deploy(host, jar, freePort(), STANDALONE));
+      host.order(HttpRole.UNDEPLOY, JsonObject.of("runtime", STANDALONE));
+    }
+    compare(run, START, "s", Run.SECOND, standalone.nanos, plain.nanos, Goal.J17_START);
+    compare(run, MEMORY, "MiB", KIB, standalone.kib, plain.kib, Goal.J17_MEMORY);
+  }
+
+  private static final class Starts {
+    private final Samples nanos = new Samples();
+    private final Samples kib = new Samples();
+
+    void add(Run run, JsonObject firstAnswer) {
+      nanos.add(firstAnswer.getLong("age"));
+      Gauge.rest(Duration.ofSeconds(run.size(0, 3)));
+      kib.add(Gauge.ownKib(firstAnswer.getLong("pid")));
+    }
+  }
+
+  private void compare(
+      Run run, String what, String unit, double scale, Samples ours, Samples plain, Goal goal) {
+    double value = ours.median() / scale;
+    double floor = plain.median() / scale;
+    run.figure(Figure.of(id(), what, value, unit, ours.size()).over(floor));
+    run.figure(
+        Figure.of(id(), what + ", above java -jar", value - floor, unit, ours.size())
+            .aimedAt(goal.target()));
+  }
+
+  private void compareThroughput(Run run, Peer host, Path jar) throws IOException {
+    int clusteredPort = freePort();
+    deploy(host, jar, clusteredPort, CLUSTERED);
+    int standalonePort = freePort();
+    deploy(host, jar, standalonePort, STANDALONE);
     int plainPort = freePort();
     Process process = startPlain(run, jar, plainPort);
     try {
       Throughput plain = server(run, host, plainPort);
-      Throughput deployed = server(run, host, port);
-      Throughput.alternate(run.size(0, 40), run.size(1, 41), List.of(plain, deployed));
-      deployed.report(
-          run, id(), "HTTP, 32 connections: deployed", plain, Optional.of(Goal.J17_RATE));
+      Throughput clustered = server(run, host, clusteredPort);
+      Throughput standalone = server(run, host, standalonePort);
+      Throughput.alternate(run.size(0, 40), run.size(1, 41), List.of(plain, clustered, standalone));
+      clustered.report(run, id(), LOAD + CLUSTERED, plain, Optional.of(Goal.J17_RATE));
+      standalone.report(run, id(), LOAD + STANDALONE, plain, Optional.of(Goal.J17_STANDALONE_RATE));
     } finally {
       process.destroyForcibly();
     }
+  }
+
+  private static JsonObject deploy(Peer host, Path jar, int port, String runtime) {
+    return host.order(
+        HttpRole.DEPLOY, JsonObject.of("jar", jar.toString(), "port", port, "runtime", runtime));
   }
 
   private static Throughput server(Run run, Peer host, int port) {

@@ -25,11 +25,12 @@ import java.util.stream.Stream;
 public final class HttpRole implements PeerRole {
 
   static final String DEPLOY = "deploy";
+  static final String UNDEPLOY = "undeploy";
   static final String PID = "pid";
   static final String LOAD = "load";
 
   private static final Buffer REQUEST = Buffer.buffer("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n");
-  private static final int CONNECT_ATTEMPTS = 600;
+  private static final int CONNECT_ATTEMPTS = 3_000;
 
   private Vertx vertx;
   private NetClient client;
@@ -47,34 +48,49 @@ public final class HttpRole implements PeerRole {
     vertx = joined;
     client =
         vertx.createNetClient(
-            new NetClientOptions()
-                .setReconnectAttempts(CONNECT_ATTEMPTS)
-                .setReconnectInterval(100));
+            new NetClientOptions().setReconnectAttempts(CONNECT_ATTEMPTS).setReconnectInterval(20));
     return Future.succeededFuture();
   }
 
   @Override
   public Future<JsonObject> order(String name, JsonObject args) {
-    int port = args.getInteger("port");
     return switch (name) {
-      case DEPLOY ->
-          Mesh.create(vertx)
-              .deploy(
-                  ServiceSpec.of(Path.of(args.getString("jar")))
-                      .config(JsonObject.of("port", port))
-                      .minHealthy(Duration.ofMillis(1)))
-              .map(new JsonObject());
-      case PID -> connect(port).compose(HttpRole::firstBody);
+      case DEPLOY -> {
+        Future<JsonObject> first = firstAnswer(args);
+        yield Mesh.create(vertx).deploy(service(args)).compose(deployed -> first);
+      }
+      case UNDEPLOY ->
+          Mesh.create(vertx).undeploy(args.getString("runtime"), "measured").map(new JsonObject());
+      case PID -> firstAnswer(args);
       case LOAD ->
           Future.all(
-                  Stream.generate(() -> connect(port)).limit(args.getInteger("inFlight")).toList())
+                  Stream.generate(() -> connect(args)).limit(args.getInteger("inFlight")).toList())
               .compose(sockets -> load(sockets.list(), new ClosedLoop(args)));
       default -> Future.failedFuture("no order " + name);
     };
   }
 
-  private Future<NetSocket> connect(int port) {
-    return client.connect(port, "127.0.0.1");
+  /** A service that is named after its runtime. */
+  private static ServiceSpec service(JsonObject args) {
+    ServiceSpec service =
+        ServiceSpec.of(Path.of(args.getString("jar")))
+            .name(args.getString("runtime"))
+            .config(JsonObject.of("port", args.getInteger("port")))
+            .minHealthy(Duration.ofMillis(1));
+    return args.getString("runtime").equals(HttpJob.STANDALONE)
+        ? service.standalone()
+        : service.clustered();
+  }
+
+  /** Waits for a server, and returns its process id and its age in nanoseconds. */
+  private Future<JsonObject> firstAnswer(JsonObject args) {
+    return connect(args)
+        .compose(HttpRole::firstBody)
+        .map(body -> body.put("age", Gauge.age(body.getLong("pid")).toNanos()));
+  }
+
+  private Future<NetSocket> connect(JsonObject args) {
+    return client.connect(args.getInteger("port"), "127.0.0.1");
   }
 
   /** Sends the first request. Each response ends with the only closing brace of its body. */

@@ -33,6 +33,12 @@ class PerformanceDocTest {
       | median | vertx-mesh | Pekko |
       | --- | ---: | ---: |
       """;
+  private static final String REPLICA_HEAD =
+      """
+
+      | median | standalone replica | `java -jar` |
+      | --- | ---: | ---: |
+      """;
   private static final String THROUGHPUT_HEAD =
       """
 
@@ -88,12 +94,22 @@ class PerformanceDocTest {
           FOR_USERS.stream().map(figure -> figure.row(runs)).collect(joining("", HEAD, "\n"));
       case "PEERS" ->
           runs.of("PEERS").stream()
-              .map(PerformanceDocTest::besidePekko)
+              .map(PerformanceDocTest::besideFloor)
               .reduce((above, below) -> above + below)
               .map(rows -> PEERS_HEAD + rows + "\n")
               .orElse("");
       case "J12" -> throughput(runs.of(block), "`eventBus().request`");
-      case "J17" -> throughput(runs.of(block), "`java -jar`");
+      case "J17" ->
+          throughput(
+              runs.of(block).stream().filter(one -> one.metric().startsWith(HttpJob.LOAD)).toList(),
+              "`java -jar`");
+      case "REPLICA" ->
+          runs.of("J17").stream()
+              .filter(one -> List.of(HttpJob.START, HttpJob.MEMORY).contains(one.metric()))
+              .map(PerformanceDocTest::besideFloor)
+              .reduce(String::concat)
+              .map(rows -> REPLICA_HEAD + rows + "\n")
+              .orElse("\nNot measured yet.\n\n");
       default -> throw new IllegalArgumentException("no figures are called " + block);
     };
   }
@@ -129,7 +145,7 @@ class PerformanceDocTest {
         text(side.applyAsDouble(figures.get(2)), "µs"));
   }
 
-  private static String besidePekko(Measured figure) {
+  private static String besideFloor(Measured figure) {
     return "| %s | %s | %s |%n"
         .formatted(
             figure.metric().replace(PeersJob.BESIDE, ""),
