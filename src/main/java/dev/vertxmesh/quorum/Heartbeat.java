@@ -25,16 +25,30 @@ record Heartbeat(
     boolean settles,
     List<String> unreachable,
     List<String> unsynced,
-    Boolean behind,
-    Boolean diskFails) {
+    Optional<Boolean> behind,
+    Optional<Boolean> diskFails) {
 
   Heartbeat {
     Objects.requireNonNull(from, "from");
     unreachable = List.copyOf(Objects.requireNonNullElse(unreachable, List.of()));
     unsynced = List.copyOf(Objects.requireNonNullElse(unsynced, List.of()));
-    behind = Objects.requireNonNullElse(behind, false);
-    diskFails = Objects.requireNonNullElse(diskFails, false);
+    behind = Objects.requireNonNullElse(behind, Optional.empty());
+    diskFails = Objects.requireNonNullElse(diskFails, Optional.empty());
     digest = Objects.requireNonNullElse(digest, "");
     roster = Objects.requireNonNullElse(roster, Optional.empty());
+  }
+
+  /** Hosts of the third release refuse a request with fields that they do not know. */
+  Heartbeat asRequest() {
+    return new Heartbeat(
+        from,
+        digest,
+        roster,
+        quorum,
+        settles,
+        unreachable,
+        unsynced,
+        Optional.empty(),
+        Optional.empty());
   }
 }

@@ -270,8 +270,8 @@ final class QuorumState {
         roster.filter(this::settles).isPresent(),
         isVoter(self.node()) ? List.of() : unanswering(),
         unsynced(),
-        isBehind(),
-        diskFails);
+        Optional.of(isBehind()),
+        Optional.of(diskFails));
   }
 
   boolean isBehind() {
@@ -396,7 +396,7 @@ final class QuorumState {
             Stream.of(self).filter(own -> isVoter(own.node()) && !isBehind()),
             agreeing()
                 .flatMap(peer -> peer.reply.stream())
-                .filter(reply -> isVoter(reply.from().node()) && !reply.behind())
+                .filter(reply -> isVoter(reply.from().node()) && !reply.behind().orElse(false))
                 .map(Heartbeat::from))
         .toList();
   }
@@ -439,7 +439,7 @@ final class QuorumState {
   private boolean hasFailingDisk(Voter host) {
     return isSelf(host.node())
         ? diskFails
-        : peer(host.node()).reply.filter(Heartbeat::diskFails).isPresent();
+        : peer(host.node()).reply.flatMap(Heartbeat::diskFails).orElse(false);
   }
 
   /** A removed host stays out during a partial partition, so that its ranks can be replaced. */

@@ -282,7 +282,7 @@ public final class VotingQuorum implements Quorum {
 
   private void ask(String node) {
     Duration askedAt = scheduler.now();
-    Heartbeat request = state.request(node);
+    Heartbeat request = state.request(node).asRequest();
     transport
         .ask(Addresses.quorum(node), Action.CONFIRM_QUORUM, request, Heartbeat.class, patience)
         .onComplete(reply -> onReply(reply, askedAt), failure -> onFailure(node, failure));
