@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -32,8 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ten minutes of random commands and crashes on three real hosts. Commands overlap with each other
- * and with the crashes, and may fail. Afterwards every rank must answer without any repair.
+ * Ten minutes of random commands, deployments, crashes and restarts of all three real hosts.
+ * Commands overlap with each other and with the crashes, and may fail. Afterwards every rank must
+ * answer without any repair, and the service must have the last confirmed version or a later one.
  */
 @Tag("endurance")
 @Timeout(1_800)
@@ -43,11 +45,30 @@ final class ChaosIT {
   private static final Duration LENGTH = Duration.ofMinutes(Long.getLong("chaos.minutes", 10));
   private static final Duration RECOVERY = Duration.ofMinutes(5);
   private static final List<String> NAMES = List.of("alpha", "beta", "gamma");
+  private static final String SHOP =
+      """
+      public class Shop extends io.vertx.core.VerticleBase {
+        @Override
+        public io.vertx.core.Future<?> start() {
+          String answer = System.getenv("SECRET") + " " + config().getInteger("version");
+          return vertx
+              .createHttpServer()
+              .requestHandler(request -> request.response().end(answer))
+              .listen(config().getInteger("port"), "127.0.0.1");
+        }
+      }
+      """;
 
   private final String cluster = "chaos-" + UUID.randomUUID();
   private final Map<String, Integer> ports = new TreeMap<>();
   private final Map<String, MeshProcess> hosts = new TreeMap<>();
   private final List<MeshProcess> commands = new ArrayList<>();
+
+  /** The deployments after the first, one at a time; that at index 0 has version 1. */
+  private final List<MeshProcess> deployments = new ArrayList<>();
+
+  private Path jar;
+  private int shopPort;
 
   /** Every process that a host has started; those of a killed host are no longer its children. */
   private final Set<ProcessHandle> children = new HashSet<>();
@@ -58,14 +79,26 @@ final class ChaosIT {
   @BeforeEach
   void startCluster() throws IOException {
     for (String name : NAMES) {
-      try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-        ports.put(name, socket.getLocalPort());
-      }
+      ports.put(name, freePort());
     }
+    shopPort = freePort();
     NAMES.forEach(this::startHost);
-    mesh("spawn procs pool --replicas=3 --restart=on-failure --restarts=100/1m");
-    mesh(
-        "spawn actors pi dev.vertxmesh.cli.PiVerticle --on=pool --restart=on-failure --restarts=100/1m");
+    String policy = " --restart=on-failure --restarts=100/1m --persistent";
+    mesh("spawn procs pool --replicas=3" + policy);
+    mesh("spawn actors pi dev.vertxmesh.cli.PiVerticle --on=pool" + policy);
+    Path classes = UserJar.compile(folder.resolve("Shop.java"), SHOP, folder.resolve("classes"));
+    jar = UserJar.pack(classes, folder.resolve("shop.jar"));
+    mesh(deployment(0) + " --verticle=Shop --clustered --replicas=2 --env=SECRET=kept");
+  }
+
+  private static int freePort() throws IOException {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return socket.getLocalPort();
+    }
+  }
+
+  private String deployment(int version) {
+    return "deploy " + jar + " --conf=" + JsonObject.of("port", shopPort, "version", version);
   }
 
   @AfterEach
@@ -100,7 +133,7 @@ final class ChaosIT {
     String host = NAMES.get(random.nextInt(NAMES.size()));
     int choice = random.nextInt(1_000);
     rememberChildren();
-    switch (random.nextInt(10)) {
+    switch (random.nextInt(14)) {
       case 0, 1 -> killProc(host, choice);
       case 2 -> restartHost(host, true);
       case 3 -> restartHost(host, false);
@@ -109,8 +142,27 @@ final class ChaosIT {
       case 6 -> send("scale pi " + (2 + choice % 3));
       case 7 -> send("scale pool " + (3 + choice % 2));
       case 8 -> send(choice % 2 == 0 ? "restart pool" : "restart pi");
+      case 9, 10, 11 -> deploy();
+      case 12 -> restartAll(host, choice % 2 == 0);
       default -> send(choice % 3 == 0 ? "rebalance" : "drain " + host);
     }
+  }
+
+  private void deploy() {
+    if (deployments.stream().noneMatch(earlier -> earlier.handle().isAlive())) {
+      send(deployment(deployments.size() + 1));
+      deployments.add(commands.get(commands.size() - 1));
+    }
+  }
+
+  /** On one machine, the host that stopped last must start first. A script deploys meanwhile. */
+  private void restartAll(String last, boolean gracefully) {
+    List<String> others = NAMES.stream().filter(name -> !name.equals(last)).toList();
+    others.forEach(name -> stopHost(name, gracefully));
+    stopHost(last, gracefully);
+    startHost(last);
+    deploy();
+    others.forEach(this::startHost);
   }
 
   private void killProc(String host, int choice) {
@@ -122,6 +174,12 @@ final class ChaosIT {
   }
 
   private void restartHost(String name, boolean gracefully) {
+    stopHost(name, gracefully);
+    startHost(name);
+  }
+
+  private void stopHost(String name, boolean gracefully) {
+    rememberChildren();
     LOG.info("{} host {}", gracefully ? "terminate" : "kill", name);
     MeshProcess host = hosts.get(name);
     if (gracefully) {
@@ -130,7 +188,6 @@ final class ChaosIT {
       host.close();
     }
     host.exitCode();
-    startHost(name);
   }
 
   private void startHost(String name) {
@@ -172,7 +229,9 @@ final class ChaosIT {
 
   private void assertFullStrength() {
     assertConverged("pi");
-    int size = assertConverged("pool");
+    assertThat(assertConverged("shop")).isEqualTo(2);
+    int size = assertConverged("pool") + 2;
+    assertThat(HttpLoad.once(shopPort, "/")).isIn(allowedAnswers());
     mesh("ask pi tally");
     JsonArray procs = new JsonArray(mesh("procs --json"));
     List<Long> listed = procs.stream().map(proc -> ((JsonObject) proc).getLong("pid")).toList();
@@ -180,6 +239,18 @@ final class ChaosIT {
     assertThat(children.stream().filter(ProcessHandle::isAlive).map(ProcessHandle::pid))
         .containsExactlyInAnyOrderElementsOf(listed)
         .hasSize(size);
+  }
+
+  /** A deployment that failed, or lost its host, may have been stored. */
+  private List<String> allowedAnswers() {
+    int confirmed =
+        IntStream.rangeClosed(1, deployments.size())
+            .filter(version -> deployments.get(version - 1).exitCode() == 0)
+            .max()
+            .orElse(0);
+    return IntStream.rangeClosed(confirmed, deployments.size())
+        .mapToObj(version -> "200 kept " + version)
+        .toList();
   }
 
   /** Returns the number of ranks. */

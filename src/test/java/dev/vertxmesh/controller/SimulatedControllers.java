@@ -63,6 +63,7 @@ public final class SimulatedControllers {
     this.handovers =
         host.transport(0)
             .endpoint(Addresses.spawn(host.storage().membership().localNode()), Long.MAX_VALUE)
+            .on(Action.SPAWN_MESH, SpawnMesh.class, this::spawn)
             .on(Action.TAKE_OVER, MeshQuery.class, failover::onHandover);
   }
 

@@ -80,7 +80,7 @@ final class SimulatedLauncher implements ProcLauncher {
           "ranks " + request.ranks() + " are not in a mesh of " + request.extent());
     }
     for (String entry : request.classPath()) {
-      if (!host.classPathEntries().contains(entry)) {
+      if (!InternalNames.isUploadedJar(entry) && !host.classPathEntries().contains(entry)) {
         throw ErrorCode.BAD_REQUEST.because(
             "on host %s: no entry '%s' is configured as %s"
                 .formatted(procs.host(), entry, MeshSettings.HOST_CLASSPATH));

@@ -10,6 +10,7 @@ import dev.vertxmesh.model.Status;
 import dev.vertxmesh.proc.ActorStates;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.simulation.Version.Defect;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -36,7 +37,10 @@ final class FakeActor {
   private final List<Promise<Void>> openRequests = new ArrayList<>();
 
   FakeActor(Proc proc, SpawnActors spawn, int rank, Consumer<FakeActor> onChange) {
-    Version version = Version.named(spawn.config().getString(Version.CONFIG_KEY, spawn.type()));
+    Version version =
+        spawn.type().equals(ServiceDefinition.ACTOR_TYPE)
+            ? proc.instance.version
+            : Version.named(spawn.config().getString(Version.CONFIG_KEY, spawn.type()));
     this.proc = proc;
     this.timeline = proc.world.timeline;
     this.instance = new Instance(proc, spawn, rank, version);

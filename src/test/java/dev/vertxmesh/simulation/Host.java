@@ -8,12 +8,15 @@ import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.QuorumLease;
+import dev.vertxmesh.protocol.ServiceMessages.DeployService;
+import dev.vertxmesh.protocol.ServiceMessages.Deployed;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.quorum.Voter;
 import dev.vertxmesh.quorum.VotingQuorum;
 import dev.vertxmesh.registry.ControllerStore;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.service.Deployer;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.storage.MeshStore;
@@ -62,7 +65,17 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
     this.jvm = new Jvm(world.timeline, node);
     this.member = new Member(node, machine, jvm);
     this.registry = new RegistryClient(world.timeline, world.cluster, member, this::store);
-    this.record = new HostRecord(name, node, Addresses.host(name), 0, now, name, machine.capacity);
+    this.record =
+        new HostRecord(
+            name,
+            node,
+            Addresses.host(name),
+            0,
+            now,
+            name,
+            machine.capacity,
+            "",
+            HostRecord.PROTOCOL);
     String seat = machine.disk.voters().map(stored -> stored.host().seat()).orElse(node);
     Duration timeout = settings.get(MeshSettings.QUORUM_TIMEOUT);
     Voter voter = new Voter(seat, name, node, name, "", timeout.toMillis(), now);
@@ -149,6 +162,13 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
     Promise<MeshState> spawned = Promise.promise();
     jvm.execute(() -> controllers.spawn(spec).onComplete(spawned));
     return spawned.future();
+  }
+
+  Future<Deployed> deploy(DeployService request) {
+    Promise<Deployed> deployed = Promise.promise();
+    SimulatedDeployer ports = new SimulatedDeployer(this);
+    jvm.execute(() -> new Deployer(ports, ports).deploy(request).onComplete(deployed));
+    return deployed.future();
   }
 
   /** Moves the procs, gives up the vote, hands the controllers over and exits. */

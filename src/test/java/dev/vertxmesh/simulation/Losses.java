@@ -66,8 +66,12 @@ final class Losses {
         .flatMap(intent -> intent.commands.stream());
   }
 
+  boolean includeMostDisks() {
+    return disksLostAt >= 0;
+  }
+
   boolean mayInclude(Intent intent) {
-    return intent.isPersistent() ? disksLostAt >= 0 : residentMeshes;
+    return intent.isPersistent() ? includeMostDisks() : residentMeshes;
   }
 
   /** Whether a later controller may lack the record of {@code instance}. */

@@ -7,16 +7,27 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Injects random faults, and starts and stops hosts. */
+/** Injects random faults, and starts and stops hosts, and lets the cluster recover. */
 final class RandomFaults {
 
   private static final List<String> SPARE_HOSTS = List.of("d", "e");
+  private static final Duration QUORUM_PATIENCE = Duration.ofSeconds(40);
 
   private final World world;
   private final Timeline timeline;
   private final Faults faults;
+  private final boolean persistent;
+  private final Consumer<Host> script;
 
-  RandomFaults(World world) {
+  /**
+   * Creates the faults of one run.
+   *
+   * @param persistent whether disks matter, so that they fail and all hosts restart
+   * @param script repeats a request through a host that has just restarted
+   */
+  RandomFaults(World world, boolean persistent, Consumer<Host> script) {
+    this.persistent = persistent;
+    this.script = script;
     this.world = world;
     this.timeline = world.timeline;
     this.faults = world.faults;
@@ -39,7 +50,7 @@ final class RandomFaults {
     if (timeline.chance(0.1)) {
       faults.delayAgreement(timeline.between(20_000, 50_000));
     }
-    switch (timeline.random.nextInt(world.intent(Spec.POOL).isPersistent() ? 22 : 16)) {
+    switch (timeline.random.nextInt(persistent ? 22 : 16)) {
       case 0, 1 -> remove(faults::crash);
       case 2, 3 -> remove(faults::powerOff);
       case 4 -> any(world.hostsUp(), host -> faults.freezeMachine(host, time));
@@ -66,7 +77,7 @@ final class RandomFaults {
   }
 
   /** Takes all hosts down and starts them again, in any order. A script spawns meanwhile. */
-  void restartAll() {
+  private void restartAll() {
     Consumer<Host> method =
         timeline.pick(List.<Consumer<Host>>of(faults::shutDown, faults::crash, faults::powerOff));
     int gap = timeline.pick(List.of(1, 2_000, 15_000));
@@ -76,19 +87,61 @@ final class RandomFaults {
         timeline.runUntil(() -> !host.jvm.isAlive(), timeline.between(0, 4L * gap));
       }
     }
-    world.await(
-        "the exits", () -> world.hosts().stream().allMatch(h -> h.isUp() || !h.jvm.isAlive()));
+    awaitStartsAndExits();
     for (Host host : shuffled(world.hosts())) {
       restart(host, 0.05);
       world.run(timeline.between(0, gap));
       Host again = world.host(host.machine.name);
-      if (again.isUp()
-          && !world.losses.mayInclude(world.intent(Spec.POOL))
-          && !world.intent(Spec.POOL).mayBeTerminated()
-          && timeline.chance(0.5)) {
-        world.operator.spawnAgain(again, Spec.POOL);
+      if (again.isUp() && timeline.chance(0.5)) {
+        script.accept(again);
       }
     }
+  }
+
+  /** Lets the faults cease, restarts the hosts, and restores the quorum if that takes a command. */
+  void recover(double diskLoss) {
+    world.run(faults.remaining());
+    awaitStartsAndExits();
+    world.hosts().forEach(host -> restart(host, diskLoss));
+    world.await("a merge", world.cluster::isWhole);
+    if (!timeline.runUntil(this::hasQuorum, QUORUM_PATIENCE)) {
+      world.history.step("forget the lost hosts");
+      world.hosts().forEach(host -> world.machines().forEach(lost -> host.forget(lost.name)));
+      world.await("a quorum", this::hasQuorum);
+    }
+    if (!timeline.runUntil(this::isOneCluster, QUORUM_PATIENCE)) {
+      world.history.step("forget the lost clusters");
+      world.hosts().forEach(Host::forgetForeignClusters);
+    }
+    world.history.step("the faults have ceased");
+    world.becomeReliable();
+  }
+
+  void cutPower() {
+    world.expectFaults();
+    world.hostsUp().forEach(faults::powerOff);
+    recover(0);
+  }
+
+  void crashAndRecover(Host host) {
+    world.expectFaults();
+    faults.crash(host);
+    recover(0);
+    world.run(Duration.ofSeconds(5));
+  }
+
+  private void awaitStartsAndExits() {
+    world.await(
+        "hosts to start or exit",
+        () -> world.hosts().stream().allMatch(host -> host.isUp() || !host.jvm.isAlive()));
+  }
+
+  private boolean isOneCluster() {
+    return world.hosts().stream().allMatch(host -> host.foreignClusters().isEmpty());
+  }
+
+  private boolean hasQuorum() {
+    return world.hosts().stream().allMatch(host -> host.isUp() && host.quorum().holds());
   }
 
   private List<Host> shuffled(List<Host> hosts) {
@@ -166,7 +219,7 @@ final class RandomFaults {
     restart(host, 0.2);
   }
 
-  void restart(Host host, double diskLoss) {
+  private void restart(Host host, double diskLoss) {
     if (!host.jvm.isAlive() && world.host(host.machine.name) == host) {
       if (timeline.chance(diskLoss)) {
         faults.loseDisk(host.machine);

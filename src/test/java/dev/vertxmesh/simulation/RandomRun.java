@@ -1,45 +1,142 @@
 package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.simulation.Coverage.Check;
+import dev.vertxmesh.simulation.Version.Defect;
+import dev.vertxmesh.simulation.Violation.Invariant;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/** One seed: a random setup, random commands and faults, a recovery, and convergence. */
+/**
+ * One seed: a random setup, random commands and faults, a recovery, convergence, and a last
+ * failover. Every fifth seed deploys a service instead of commanding meshes.
+ */
 final class RandomRun {
 
   private static final int MOST_STEPS = 10;
-  private static final Duration QUORUM_PATIENCE = Duration.ofSeconds(40);
+  private static final double DISK_LOSS = 0.1;
 
   final World world;
   private final Timeline timeline;
-  private final RandomCommands commands;
-  private final RandomFaults faults;
+  private final boolean deploys;
+  private int latestVersion = 1;
 
   RandomRun(long seed, boolean traced) {
     this.world = new World(seed, traced);
     this.timeline = world.timeline;
-    this.commands = new RandomCommands(world);
-    this.faults = new RandomFaults(world);
+    this.deploys = seed % 5 == 0;
   }
 
   /** Runs until the first violation, if there is any. */
   Optional<Violation> run() {
     try {
-      new RandomSetup(world).apply();
-      mixCommandsAndFaults();
-      recover(0.1);
-      Convergence.await(world);
-      settle();
+      if (deploys) {
+        deployService();
+      } else {
+        commandMeshes();
+      }
       return Optional.empty();
     } catch (Violation violation) {
       return Optional.of(violation);
     }
   }
 
-  /** Runs differ in their mix, because the checks are strictest where faults are few. */
-  private void mixCommandsAndFaults() {
+  private void commandMeshes() {
+    new RandomSetup(world).apply();
+    boolean persistent = world.intent(Spec.POOL).isPersistent();
+    RandomFaults faults = new RandomFaults(world, persistent, this::spawnAgain);
+    RandomCommands commands = new RandomCommands(world);
+    mix(faults, () -> commands.issue()::isAnswered);
+    faults.recover(DISK_LOSS);
+    Convergence.await(world);
+
+    boolean anyFailed = false;
+    for (Intent intent : world.intents()) {
+      for (Command command : intent.commands) {
+        if (command.isConfirmed()) {
+          world.coverage.count(Check.SURVIVAL, command.hasSucceeded());
+        } else if (command.hasFailed()) {
+          anyFailed = true;
+          world.coverage.count(Check.REFUSAL, !world.losses.mayInclude(intent));
+        }
+      }
+    }
+    if (anyFailed || timeline.chance(0.1)) {
+      Settlement.check(world, persistent ? faults::cutPower : () -> crashControllers(faults));
+    }
+  }
+
+  private void spawnAgain(Host host) {
+    Intent pool = world.intent(Spec.POOL);
+    if (!world.losses.mayInclude(pool) && !pool.mayBeTerminated()) {
+      world.operator.spawnAgain(host, Spec.POOL);
+    }
+  }
+
+  private void crashControllers(RandomFaults faults) {
+    world.intents().stream()
+        .flatMap(intent -> world.network.listeners(Addresses.controller(intent.mesh)).stream())
+        .map(member -> world.host(member.machine.name))
+        .distinct()
+        .toList()
+        .forEach(faults::crashAndRecover);
+  }
+
+  private void deployService() {
+    world.start("a", "b", "c");
+    Deployments service = new Deployments(world);
+    Deployments.Deployment first =
+        service.deploy(world.host("a"), Optional.of(Version.good(1)), Optional.of(2));
+    world.await("the first deployment", first::isOver);
+    Consumer<Host> repeat =
+        host -> service.deploy(host, Optional.of(Version.good(1)), Optional.empty());
+    RandomFaults faults = new RandomFaults(world, true, repeat);
+    mix(faults, () -> deploy(service));
+    faults.recover(DISK_LOSS);
+    Optional<Long> shown = service.awaitConvergence().map(RandomRun::generation);
+    service.count();
+
+    faults.cutPower();
+    Optional<Long> restored = service.awaitConvergence().map(RandomRun::generation);
+    if (!restored.equals(shown)) {
+      throw new Violation(
+          Invariant.SETTLED, "a restart changes a service", shown + ", " + restored);
+    }
+  }
+
+  private static long generation(MeshState state) {
+    return state.desired().orElseThrow().generation();
+  }
+
+  private BooleanSupplier deploy(Deployments service) {
+    if (world.hostsUp().isEmpty()) {
+      return () -> true;
+    }
+    Defect defect =
+        timeline.chance(0.2)
+            ? timeline.pick(List.of(Defect.FAILS_AT_START, Defect.PROC_FAILS_AT_START))
+            : Defect.NONE;
+    Version version = new Version(++latestVersion, defect);
+    int replicas = timeline.random.nextInt(1, 4);
+    int fields = timeline.random.nextInt(3);
+    return service.deploy(
+            timeline.pick(world.hostsUp()),
+            Optional.of(version).filter(any -> fields != 0),
+            Optional.of(replicas).filter(any -> fields != 1))
+        ::isOver;
+  }
+
+  /**
+   * Runs differ in their mix, because the checks are strictest where faults are few.
+   *
+   * @param command issues a command, and returns whether it has been answered
+   */
+  private void mix(RandomFaults faults, Supplier<BooleanSupplier> command) {
     double faultShare = timeline.pick(List.of(0.0, 0.3, 0.5, 0.7));
     double severeShare = timeline.pick(List.of(0.0, 0.5, 0.8, 0.8));
     double overlap = timeline.pick(List.of(0.0, 0.4, 0.9));
@@ -48,9 +145,9 @@ final class RandomRun {
     }
     for (int steps = timeline.random.nextInt(2, MOST_STEPS + 1); steps > 0; steps--) {
       if (!timeline.chance(faultShare)) {
-        Command command = commands.issue();
+        BooleanSupplier answered = command.get();
         if (!timeline.chance(overlap)) {
-          timeline.runUntil(command::isAnswered, Duration.ofSeconds(30));
+          timeline.runUntil(answered, Duration.ofSeconds(30));
         }
       } else if (timeline.chance(severeShare)) {
         faults.injectSevere();
@@ -59,74 +156,5 @@ final class RandomRun {
       }
       world.run(timeline.between(0, timeline.pick(List.of(50, 1_000, 4_000, 20_000))));
     }
-  }
-
-  /** Lets the faults cease, restarts the hosts, and restores the quorum if that takes a command. */
-  private void recover(double diskLoss) {
-    world.run(world.faults.remaining());
-    world.await(
-        "hosts to start or exit",
-        () -> world.hosts().stream().allMatch(host -> host.isUp() || !host.jvm.isAlive()));
-    world.hosts().forEach(host -> faults.restart(host, diskLoss));
-    world.await("a merge", world.cluster::isWhole);
-    if (!timeline.runUntil(this::hasQuorum, QUORUM_PATIENCE)) {
-      world.history.step("forget the lost hosts");
-      world.hosts().forEach(host -> world.machines().forEach(lost -> host.forget(lost.name)));
-      world.await("a quorum", this::hasQuorum);
-    }
-    if (!timeline.runUntil(this::isOneCluster, QUORUM_PATIENCE)) {
-      world.history.step("forget the lost clusters");
-      world.hosts().forEach(Host::forgetForeignClusters);
-    }
-    world.history.step("the faults have ceased");
-    world.becomeReliable();
-  }
-
-  /** A failover shows what the hosts have stored. It is forced after every failed command. */
-  private void settle() {
-    List<Command> commands =
-        world.intents().stream().flatMap(intent -> intent.commands.stream()).toList();
-    commands.stream()
-        .filter(Command::isConfirmed)
-        .forEach(command -> world.coverage.count(Check.SURVIVAL, command.hasSucceeded()));
-    if (commands.stream().anyMatch(Command::hasFailed) || timeline.chance(0.1)) {
-      Settlement.check(world, this::failOver);
-    }
-    for (Intent intent : world.intents()) {
-      intent.commands.stream()
-          .filter(Command::hasFailed)
-          .forEach(
-              command -> world.coverage.count(Check.REFUSAL, !world.losses.mayInclude(intent)));
-    }
-  }
-
-  private void failOver() {
-    world.expectFaults();
-    if (world.intent(Spec.POOL).isPersistent()) {
-      world.hostsUp().forEach(world.faults::powerOff);
-      recover(0);
-      return;
-    }
-    world.intents().stream()
-        .flatMap(intent -> world.network.listeners(Addresses.controller(intent.mesh)).stream())
-        .map(member -> world.host(member.machine.name))
-        .distinct()
-        .toList()
-        .forEach(this::crashAndRecover);
-  }
-
-  private void crashAndRecover(Host host) {
-    world.expectFaults();
-    world.faults.crash(host);
-    recover(0);
-    world.run(Duration.ofSeconds(5));
-  }
-
-  private boolean isOneCluster() {
-    return world.hosts().stream().allMatch(host -> host.foreignClusters().isEmpty());
-  }
-
-  private boolean hasQuorum() {
-    return world.hosts().stream().allMatch(host -> host.isUp() && host.quorum().holds());
   }
 }

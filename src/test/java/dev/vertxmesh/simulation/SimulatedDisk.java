@@ -116,7 +116,7 @@ final class SimulatedDisk {
     }
   }
 
-  /** The disk as one run of a host uses it. No version of the simulation has an uploaded jar. */
+  /** The disk as one run of a host uses it. Any uploaded jar can be obtained. */
   final class Mount implements Disk, VoterStore, JarCache {
 
     private final Jvm jvm;
@@ -199,7 +199,7 @@ final class SimulatedDisk {
 
     @Override
     public void copy(Path source, Path target) throws IOException {
-      write(target, read(source));
+      write(target, files.getOrDefault(source, new byte[0]));
     }
 
     @Override
@@ -261,7 +261,7 @@ final class SimulatedDisk {
 
     @Override
     public Future<Path> obtain(String jar, Path backup) {
-      return Future.failedFuture("no host has " + jar);
+      return Future.succeededFuture(Path.of("/cache", jar));
     }
 
     @Override

@@ -12,6 +12,7 @@ import dev.vertxmesh.simulation.Network.Block;
 import dev.vertxmesh.simulation.SimulatedDisk.Fault;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -44,6 +45,24 @@ class StoreScenariosTest extends Scenario {
     assertThat(world.await(again).cause()).hasMessageContaining("is taken");
     assertThat(world.instances.of(POOL).filter(proc -> proc.version.equals(V1))).hasSize(2);
     poolConvergesOn(2, V2);
+  }
+
+  @Test
+  void sameJarDuringARestartOfAllHostsIsUnchanged() {
+    world.start("a", "b");
+    Deployments service = new Deployments(world);
+    world.await(
+        "a deployment", service.deploy(world.host("a"), Optional.of(V1), Optional.of(3))::isOver);
+    powerOffAll();
+    world.start("a");
+    Deployments.Deployment again =
+        service.deploy(world.host("a"), Optional.of(V1), Optional.empty());
+
+    world.launch("b");
+
+    service.awaitConvergence();
+    assertThat(again.result()).isEqualTo("unchanged");
+    assertThat(running(Deployments.SERVICE)).hasSize(3);
   }
 
   @ParameterizedTest

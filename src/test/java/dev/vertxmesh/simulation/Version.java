@@ -15,6 +15,8 @@ record Version(int number, Defect defect) {
   /** The key under which the config of an actor overrides the version of its type. */
   static final String CONFIG_KEY = "version";
 
+  private static final String JAR = ".jar@0123456789abcdef";
+
   private static final Map<String, Version> BY_NAME =
       IntStream.rangeClosed(1, HIGHEST)
           .boxed()
@@ -42,7 +44,7 @@ record Version(int number, Defect defect) {
   }
 
   static Version named(String name) {
-    Version version = BY_NAME.get(name);
+    Version version = BY_NAME.get(name.endsWith(JAR) ? name.substring(0, name.indexOf(JAR)) : name);
     if (version == null) {
       throw ErrorCode.BAD_REQUEST.because("there is no class " + name);
     }
@@ -51,6 +53,11 @@ record Version(int number, Defect defect) {
 
   String name() {
     return "v" + number + (defect == Defect.NONE ? "" : "_" + defect);
+  }
+
+  /** Its name as an uploaded jar. */
+  String jar() {
+    return name() + JAR;
   }
 
   @Override

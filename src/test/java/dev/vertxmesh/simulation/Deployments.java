@@ -1,0 +1,185 @@
+package dev.vertxmesh.simulation;
+
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.ServiceMessages;
+import dev.vertxmesh.protocol.ServiceMessages.DeployService;
+import dev.vertxmesh.protocol.ServiceMessages.Deployed;
+import dev.vertxmesh.simulation.Coverage.Check;
+import dev.vertxmesh.simulation.Violation.Invariant;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Deploys one service through the shipped code, and checks invariants 6 to 8 for it. Only the first
+ * deployment sets the environment, so a replica without it shows that the service was erased.
+ */
+final class Deployments {
+
+  static final String SERVICE = "web";
+  static final String PROCS = ServiceMessages.procMesh(SERVICE);
+
+  private static final Duration CONVERGENCE = Duration.ofMinutes(10);
+  private static final String SECRET = "SECRET";
+
+  private final World world;
+  private final List<Deployment> all = new ArrayList<>();
+
+  /** A request, and what is known of its outcome. */
+  final class Deployment {
+    private final Optional<Version> version;
+    private final Optional<Integer> replicas;
+    private final Host host;
+    private final long issuedAt = world.timeline.now();
+    private long answeredAt = Long.MAX_VALUE;
+    private Optional<AsyncResult<Deployed>> outcome = Optional.empty();
+
+    private Deployment(Host host, Optional<Version> version, Optional<Integer> replicas) {
+      this.host = host;
+      this.version = version;
+      this.replicas = replicas;
+    }
+
+    /** Whether it was answered, or its host has exited. */
+    boolean isOver() {
+      return outcome.isPresent() || !host.jvm.isAlive();
+    }
+
+    /** "created", "updated", "scaled" or "unchanged"; otherwise why it has failed. */
+    String result() {
+      return outcome
+          .map(done -> done.succeeded() ? done.result().outcome() : done.cause().getMessage())
+          .orElse("unanswered");
+    }
+
+    private boolean isConfirmed() {
+      return outcome.filter(AsyncResult::succeeded).isPresent();
+    }
+
+    private boolean isRefused() {
+      return result().contains("Nothing has changed") || result().contains("were not read");
+    }
+
+    /** A request without an answer may still be on its way. */
+    private boolean mayFollow(Deployment other) {
+      return !isConfirmed() || answeredAt >= other.issuedAt;
+    }
+  }
+
+  Deployments(World world) {
+    this.world = world;
+    world.instances.watch(this::onChange);
+  }
+
+  Deployment deploy(Host host, Optional<Version> version, Optional<Integer> replicas) {
+    JsonObject request = JsonObject.of("service", SERVICE, "min-healthy-ms", 3_000);
+    version.ifPresent(one -> request.put("jar", one.jar()));
+    replicas.ifPresent(count -> request.put("replicas", count));
+    if (all.isEmpty()) {
+      request.put("env", JsonObject.of(SECRET, "kept"));
+    }
+    Deployment deployment = new Deployment(host, version, replicas);
+    all.add(deployment);
+    String text = "deployment " + all.size();
+    world.history.step(text + " through " + host + ": " + version + ", replicas " + replicas);
+    host.deploy(Json.read(DeployService.class, request))
+        .onComplete(
+            done -> {
+              deployment.outcome = Optional.of(done);
+              deployment.answeredAt = world.timeline.now();
+              world.history.step(text + ": " + deployment.result());
+            });
+    return deployment;
+  }
+
+  private void onChange(Instance instance, Status before) {
+    if (before != Status.NOT_EXIST
+        || !instance.mesh.equals(PROCS)
+        || world.losses.includeMostDisks()) {
+      return;
+    }
+    if (!instance.proc.request.service().orElseThrow().env().containsKey(SECRET)) {
+      world.fail(Invariant.DURABLE, "a replica lacks the stored environment", instance);
+    }
+    if (all.stream()
+        .filter(one -> one.version.equals(Optional.of(instance.version)))
+        .allMatch(Deployment::isRefused)) {
+      world.fail(Invariant.SETTLED, "a refused deployment runs", instance);
+    }
+  }
+
+  /** Waits until the service runs as a deployment has asked, and returns its state. */
+  Optional<MeshState> awaitConvergence() {
+    long end = world.timeline.now() + CONVERGENCE.toMillis();
+    if (!world.timeline.runUntil(() -> all.stream().allMatch(Deployment::isOver), CONVERGENCE)) {
+      throw new Violation(Invariant.CONVERGENCE, "a deployment is never answered", SERVICE);
+    }
+    if (world.losses.includeMostDisks()) {
+      return Optional.empty();
+    }
+    int calm = 0;
+    while (true) {
+      world.run(Duration.ofSeconds(10));
+      AsyncResult<MeshState> state = world.await(world.operator.state(PROCS));
+      Optional<Violation> problem = problem(state);
+      calm = problem.isEmpty() ? calm + 1 : 0;
+      if (calm == 2) {
+        return Optional.of(state.result());
+      }
+      if (problem.isPresent() && world.timeline.now() > end) {
+        throw problem.get();
+      }
+    }
+  }
+
+  private Optional<Violation> problem(AsyncResult<MeshState> state) {
+    if (state.failed()) {
+      return Optional.of(new Violation(Invariant.DURABLE, "a service is gone", SERVICE));
+    }
+    List<Instance> procs = world.instances.live(PROCS);
+    List<Instance> actors = world.instances.live(SERVICE);
+    boolean halted = state.result().roll().filter(roll -> !roll.underWay()).isPresent();
+    if (halted && world.instances.of(PROCS).anyMatch(Instance::isDoomed)) {
+      return Optional.empty();
+    }
+    if (inForce(one -> one.replicas).noneMatch(count -> count == procs.size())) {
+      return Optional.of(new Violation(Invariant.DURABLE, "a service has other replicas", procs));
+    }
+    if (procs.stream()
+        .anyMatch(proc -> inForce(one -> one.version).noneMatch(proc.version::equals))) {
+      return Optional.of(new Violation(Invariant.DURABLE, "a service has another version", procs));
+    }
+    boolean serves =
+        actors.size() == procs.size()
+            && actors.stream().allMatch(Instance::isRunning)
+            && (halted || state.result().roll().isEmpty());
+    return serves
+        ? Optional.empty()
+        : Optional.of(new Violation(Invariant.CONVERGENCE, "a service does not settle", actors));
+  }
+
+  /** The value of the last confirmed deployment that has one, and of those that may follow it. */
+  private <T> Stream<T> inForce(Function<Deployment, Optional<T>> field) {
+    List<Deployment> setting =
+        all.stream().filter(one -> field.apply(one).isPresent() && !one.isRefused()).toList();
+    Deployment base =
+        setting.stream().filter(Deployment::isConfirmed).reduce((one, last) -> last).orElseThrow();
+    return setting.stream()
+        .filter(one -> one.mayFollow(base))
+        .map(one -> field.apply(one).orElseThrow());
+  }
+
+  void count() {
+    for (Deployment one : all) {
+      world.coverage.count(
+          one.isConfirmed() ? Check.SURVIVAL : Check.REFUSAL, !world.losses.includeMostDisks());
+    }
+  }
+}
