@@ -163,7 +163,9 @@ final class MeshFiles {
     try {
       Set<String> unused = new HashSet<>(disk.list(jars));
       unused.removeIf(file -> !InternalNames.isUploadedJar(file));
-      written.values().forEach(mesh -> unused.removeAll(mesh.jars()));
+      written.values().stream()
+          .takeWhile(any -> !unused.isEmpty())
+          .forEach(mesh -> unused.removeAll(mesh.jars()));
       for (String name : unused) {
         disk.delete(jar(name));
       }

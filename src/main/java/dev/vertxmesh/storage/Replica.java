@@ -12,10 +12,12 @@ import io.vertx.core.Promise;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -44,6 +46,10 @@ final class Replica {
   private final MeshFiles files;
   private final JarCache jars;
   private final Map<String, StoredMesh> meshes = new TreeMap<>();
+
+  /** The jars of each mesh that has any. Finding them takes a walk through its whole state. */
+  private final Map<String, Set<String>> jarsOf = new HashMap<>();
+
   private final Set<String> tombstones = new LinkedHashSet<>();
 
   /** The meshes that a write in the background has not brought to the disk yet. */
@@ -110,7 +116,7 @@ final class Replica {
       return Future.failedFuture(refusal.get());
     }
     Set<String> added = new HashSet<>(mesh.targetJars());
-    get(mesh.name()).ifPresent(known -> added.removeAll(known.jars()));
+    added.removeAll(jarsOf.getOrDefault(mesh.name(), Set.of()));
     if (!mesh.persistent() || durability == Durability.MEMORY) {
       boolean isFirst = revision(mesh.name()).epoch() != mesh.epoch();
       remember(mesh);
@@ -182,6 +188,7 @@ final class Replica {
   /** Forgets a mesh without leaving a tombstone. */
   void forget(String name) {
     meshes.remove(name);
+    retain(name, Set.of());
   }
 
   /** Brings the disk up to date, and fetches missing jars. Returns whether the disk has it all. */
@@ -209,11 +216,18 @@ final class Replica {
     Optional<StoredMesh> known = get(mesh.name());
     StoredMesh merged = known.map(before -> before.merge(mesh)).orElse(mesh);
     meshes.put(mesh.name(), merged);
-    if (!merged.jars().equals(known.map(StoredMesh::jars).orElse(Set.of()))) {
-      jars.retain(all().stream().flatMap(each -> each.jars().stream()).collect(Collectors.toSet()));
+    if (known.filter(before -> before.revision().equals(merged.revision())).isEmpty()) {
+      retain(mesh.name(), merged.jars());
     }
     limitTombstones(merged);
     return known.map(mesh::addsTo).orElse(true);
+  }
+
+  private void retain(String name, Set<String> needed) {
+    Set<String> before = needed.isEmpty() ? jarsOf.remove(name) : jarsOf.put(name, needed);
+    if (!needed.equals(Objects.requireNonNullElse(before, Set.of()))) {
+      jars.retain(jarsOf.values().stream().flatMap(Set::stream).collect(Collectors.toSet()));
+    }
   }
 
   private void limitTombstones(StoredMesh latest) {
@@ -245,7 +259,8 @@ final class Replica {
   private Future<Void> save(StoredMesh mesh, Set<String> required) {
     Map<String, Path> sources = new ConcurrentHashMap<>();
     List<Future<?>> copies = new ArrayList<>();
-    for (String jar : mesh.jars()) {
+    boolean isKnown = mesh.revision().equals(revision(mesh.name()));
+    for (String jar : isKnown ? jarsOf.getOrDefault(mesh.name(), Set.of()) : mesh.jars()) {
       Future<?> copy = jars.obtain(jar, files.jar(jar)).map(file -> sources.put(jar, file));
       copies.add(required.contains(jar) ? copy : copy.otherwiseEmpty());
     }

@@ -36,7 +36,7 @@ final class Settlement {
 
   private void compare(Intent intent, Optional<MeshState> before) {
     Optional<MeshState> after = state(intent);
-    if (before.isEmpty() && after.isPresent()) {
+    if (before.isEmpty() && after.isPresent() && !world.losses.mayInclude(intent)) {
       throw new Violation(Invariant.SETTLED, "a mesh that was gone returns", intent.mesh);
     }
     if (before.isEmpty() || after.isEmpty()) {
