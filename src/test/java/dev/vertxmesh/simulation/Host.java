@@ -146,6 +146,11 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
     return started && !leaving && jvm.isAlive();
   }
 
+  /** Whether it is in the cluster of the first hosts; another one does not know their meshes. */
+  boolean isInFirstCluster() {
+    return quorum.clusterIds().contains(World.FIRST_NODE);
+  }
+
   boolean isLeaving() {
     return leaving;
   }

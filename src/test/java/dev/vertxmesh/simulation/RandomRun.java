@@ -114,7 +114,8 @@ final class RandomRun {
   }
 
   private BooleanSupplier deploy(Deployments service) {
-    if (world.hostsUp().isEmpty()) {
+    List<Host> hosts = world.hostsUp().stream().filter(Host::isInFirstCluster).toList();
+    if (hosts.isEmpty()) {
       return () -> true;
     }
     Defect defect =
@@ -125,7 +126,7 @@ final class RandomRun {
     int replicas = timeline.random.nextInt(1, 4);
     int fields = timeline.random.nextInt(3);
     return service.deploy(
-            timeline.pick(world.hostsUp()),
+            timeline.pick(hosts),
             Optional.of(version).filter(any -> fields != 0),
             Optional.of(replicas).filter(any -> fields != 1))
         ::isOver;

@@ -44,7 +44,6 @@ final class SimulatedDisk {
   private final Deque<Runnable> unsynced = new ArrayDeque<>();
 
   private Optional<VoterStore.Stored> voters = Optional.empty();
-  private boolean hasOutdatedVoters;
   private boolean wasErased;
   private boolean sparesVoters;
   private Fault fault = Fault.SLOW;
@@ -56,11 +55,6 @@ final class SimulatedDisk {
 
   Optional<VoterStore.Stored> voters() {
     return voters;
-  }
-
-  /** Whether the host has acted on a voter list that is not on the disk. */
-  boolean hasOutdatedVoters() {
-    return hasOutdatedVoters;
   }
 
   /** A fault that spares the voter file, as a full disk does that has no room for a large jar. */
@@ -83,7 +77,6 @@ final class SimulatedDisk {
     files.clear();
     unsynced.clear();
     voters = Optional.empty();
-    hasOutdatedVoters = false;
     wasErased = true;
   }
 
@@ -132,27 +125,29 @@ final class SimulatedDisk {
 
     @Override
     public <T> Future<T> submit(Callable<T> task) {
-      Future<T> result = after(lastTask, task);
+      Future<T> result = after(lastTask, true, task);
       lastTask = result;
       return result;
     }
 
-    private <T> Future<T> after(Future<?> previous, Callable<T> task) {
+    private <T> Future<T> after(Future<?> previous, boolean maySlow, Callable<T> task) {
       Context caller = jvm.context();
       Promise<T> result = Promise.promise();
       previous.onComplete(
-          done -> timeline.schedule(caller, latency(), () -> run(task, caller, result)));
+          done ->
+              timeline.schedule(
+                  caller, latency(maySlow), () -> run(task, maySlow, caller, result)));
       return result.future();
     }
 
-    private <T> void run(Callable<T> task, Context caller, Promise<T> result) {
+    private <T> void run(Callable<T> task, boolean maySlow, Context caller, Promise<T> result) {
       int before = unsynced.size();
       try {
         T value = task.call();
         List<Runnable> own = unsynced.stream().limit((long) unsynced.size() - before).toList();
         timeline.schedule(
             caller,
-            own.isEmpty() ? 0 : latency(),
+            own.isEmpty() ? 0 : latency(maySlow),
             () -> {
               // A sync also covers the earlier changes.
               while (own.stream().anyMatch(unsynced::contains)) {
@@ -165,8 +160,8 @@ final class SimulatedDisk {
       }
     }
 
-    private long latency() {
-      return 1L + timeline.random.nextInt(is(Fault.SLOW) ? 7_500 : 4);
+    private long latency(boolean maySlow) {
+      return 1L + timeline.random.nextInt(maySlow && is(Fault.SLOW) ? 7_500 : 4);
     }
 
     @Override
@@ -225,10 +220,9 @@ final class SimulatedDisk {
 
     @Override
     public Future<Void> save(Stored stored) {
-      Future<Void> result = after(lastVoters, () -> writeVoters(stored));
+      Future<Void> result = after(lastVoters, !sparesVoters, () -> writeVoters(stored));
       lastVoters = result;
-      hasOutdatedVoters |= is(Fault.SLOW);
-      return result.onComplete(done -> hasOutdatedVoters = done.failed() || lastVoters != result);
+      return result;
     }
 
     private Void writeVoters(Stored stored) throws IOException {

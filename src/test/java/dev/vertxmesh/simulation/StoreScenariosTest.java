@@ -28,6 +28,12 @@ class StoreScenariosTest extends Scenario {
     world.run(ofMinutes(2));
   }
 
+  /** The quorum returns some seconds before this host has read its meshes. */
+  private void launchWithSlowStore(String host) {
+    world.machine(host).disk.failMeshes(Fault.SLOW, ofMillis(200));
+    world.launch(host);
+  }
+
   private void powerOffAll() {
     world.hostsUp().forEach(faults::powerOff);
   }
@@ -40,7 +46,7 @@ class StoreScenariosTest extends Scenario {
     world.start("a");
     Future<MeshState> again = operator.spawnAgain(world.host("a"), POOL);
 
-    world.launch("b");
+    launchWithSlowStore("b");
 
     assertThat(world.await(again).cause()).hasMessageContaining("is taken");
     assertThat(world.instances.of(POOL).filter(proc -> proc.version.equals(V1))).hasSize(2);
@@ -58,7 +64,7 @@ class StoreScenariosTest extends Scenario {
     Deployments.Deployment again =
         service.deploy(world.host("a"), Optional.of(V1), Optional.empty());
 
-    world.launch("b");
+    launchWithSlowStore("b");
 
     service.awaitConvergence();
     assertThat(again.result()).isEqualTo("unchanged");

@@ -23,6 +23,9 @@ import java.util.function.BooleanSupplier;
 /** A simulated cluster with its operator. The invariants are checked as long as it runs. */
 final class World {
 
+  /** The first run of host a, which founds the cluster. */
+  static final String FIRST_NODE = "a1";
+
   private static final Settings DEFAULTS = Settings.of(SettingsLayer.commandLine(Map.of()));
   private static final Map<Map<String, String>, Settings> PROC_SETTINGS = new ConcurrentHashMap<>();
   private static final Duration PATIENCE = Duration.ofMinutes(5);
