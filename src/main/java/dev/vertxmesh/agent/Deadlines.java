@@ -46,6 +46,17 @@ public final class Deadlines {
     return Collections.max(List.of(shared, time.plus(TO_EXIT)));
   }
 
+  /**
+   * How long a replica of a service may answer within the deadline of its stop: its own stop
+   * timeout, or the longer one from which the deadline was derived {@linkplain #toAnswerFor for a
+   * later version}.
+   */
+  public static Duration forRequests(Duration stopTimeout, Duration deadline) {
+    Duration derived =
+        Collections.min(List.of(forAnswers(forThoseBelow(deadline)), deadline.minus(TO_EXIT)));
+    return Collections.max(List.of(Collections.min(List.of(stopTimeout, deadline)), derived));
+  }
+
   private static Duration allButOne(int parts, Duration deadline) {
     return deadline.minus(deadline.dividedBy(parts));
   }

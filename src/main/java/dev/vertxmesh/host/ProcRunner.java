@@ -207,7 +207,10 @@ final class ProcRunner implements ProcLauncher {
   }
 
   private Duration grace(LaunchedProc proc, Duration deadline) {
-    return Collections.min(List.of(deadline, proc.plan().stopTimeout().orElse(exitTimeout)));
+    Duration own = proc.plan().stopTimeout().orElse(exitTimeout);
+    return proc.plan().request().isStandalone()
+        ? Deadlines.forRequests(own, deadline)
+        : Collections.min(List.of(deadline, own));
   }
 
   /** Ends it and all that it started by KILL, now. */

@@ -31,7 +31,7 @@ record Stop(Cause cause, Duration deadline, Duration forAnswers) {
     if (forAnswers.isZero()) {
       return this;
     }
-    Duration requests = Collections.min(List.of(timeout, deadline));
+    Duration requests = Deadlines.forRequests(timeout, deadline);
     return new Stop(cause, Collections.max(List.of(deadline, requests.plus(OWN_STOP))), requests);
   }
 

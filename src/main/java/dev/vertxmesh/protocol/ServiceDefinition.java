@@ -46,7 +46,7 @@ public record ServiceDefinition(
    * The command line of a standalone service.
    *
    * @param main a jar within the uploaded archive, or a class; the manifest decides if absent
-   * @param arguments the program's arguments; they may hold secrets
+   * @param arguments the program's arguments
    */
   public record Standalone(Optional<String> main, List<String> arguments) {
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.node.TestCluster;
@@ -164,7 +165,7 @@ class ServiceServersTest {
     bench.awaitStatus(0, Status.RUNNING);
     try (Socket socket = connect()) {
       awaitRequest(socket);
-      bench.stop(Ranks.of(0), PATIENCE.multipliedBy(5));
+      bench.stop(Ranks.of(0), Deadlines.toAnswerFor(Duration.ofSeconds(1)));
       assertThat(bench.awaitStatus(0, Status.STOPPED).event().orElseThrow().cause().message())
           .endsWith("1 request was interrupted");
     }
