@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StopTimeoutsTest {
 
@@ -18,5 +20,22 @@ class StopTimeoutsTest {
     assertThat(Deadlines.forAnswers(below)).isLessThan(below);
     assertThat(Deadlines.forAnswers(Duration.ZERO)).isEqualTo(Duration.ZERO);
     assertThat(Deadlines.forThoseBelow(Duration.ZERO)).isEqualTo(Duration.ZERO);
+  }
+
+  @ParameterizedTest(name = "own {0} s, longest in use {1} s")
+  @CsvSource({"1, 1", "2, 40", "40, 40", "10, 1800"})
+  void aReplicaAnswersForTheLongestStopTimeoutInUse(int own, int longest) {
+    assertThat(
+            Deadlines.forRequests(
+                Duration.ofSeconds(own), Deadlines.toAnswerFor(Duration.ofSeconds(longest))))
+        .isBetween(
+            Duration.ofSeconds(longest).minusMillis(1), Duration.ofSeconds(longest).plusMillis(1));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0", "3"})
+  void aShorterDeadlineOfTheCommandWins(int deadline) {
+    assertThat(Deadlines.forRequests(Duration.ofSeconds(40), Duration.ofSeconds(deadline)))
+        .isEqualTo(Duration.ofSeconds(deadline));
   }
 }
