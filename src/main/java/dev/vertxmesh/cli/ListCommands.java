@@ -114,7 +114,7 @@ final class ListCommands {
                     silent.stream().map(String::valueOf).collect(Collectors.joining(", ")),
                     cluster.getBoolean("majority")
                         ? "have quorum, and take over their meshes"
-                        : "have no quorum, and cannot fail over or restart anything"));
+                        : "have no quorum, and cannot fail over or restart anything. Start those, or run `mesh hosts forget NAME` for each that is certainly down"));
       }
       for (Object id : cluster.getJsonArray("other-clusters", new JsonArray())) {
         console.remark(

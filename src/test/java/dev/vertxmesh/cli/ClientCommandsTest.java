@@ -86,6 +86,19 @@ final class ClientCommandsTest {
   }
 
   @Test
+  @DisplayName("hosts says how to regain quorum, and forget warns of a second one")
+  void lostQuorum() {
+    JsonObject cluster =
+        new JsonObject(api.answered("cluster"))
+            .put("silent", List.of("beta"))
+            .put("majority", false);
+    assertThat(api.answer("cluster", cluster.encode()).run("hosts")).isZero();
+    assertThat(api.stderr()).contains("Unreachable: beta", "mesh hosts forget NAME`");
+    assertThat(api.answer("hosts/beta/forget", "{}").run("hosts", "forget", "beta")).isZero();
+    assertThat(api.stderr()).contains("can form a second quorum", "state directories");
+  }
+
+  @Test
   @DisplayName("--json prints JSON alone")
   void json() {
     assertThat(api.run("meshes", "--json")).isZero();
