@@ -52,7 +52,8 @@ final class BudgetCheck {
         && before == Status.RUNNING
         && !world.instances.runs(instance.mesh, instance.rank)
         && !instance.isOrphaned
-        && world.coverage.count(Check.BUDGET, !hasLostItsSuccessor(instance))) {
+        && world.coverage.count(
+            Check.BUDGET, !hasLostItsSuccessor(instance) && !instance.isWrittenOff)) {
       absences.add(new Absence(instance, world.timeline.now(), accountOf(instance)));
       absences.removeIf(this::isExempt);
       check(world.intent(instance.mesh));
