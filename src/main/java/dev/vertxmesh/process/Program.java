@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -213,6 +214,22 @@ public record Program(
     for (Path element : classPath) {
       places.add(element.toUri().toURL());
     }
-    return new URLClassLoader(places.toArray(URL[]::new), null);
+    return new URLClassLoader(places.toArray(URL[]::new), null) {
+      /** Bypasses the JVM's cache of jars, which closing this loader would close for all. */
+      @Override
+      public InputStream getResourceAsStream(String name) {
+        URL found = getResource(name);
+        if (found == null) {
+          return null;
+        }
+        try {
+          URLConnection connection = found.openConnection();
+          connection.setUseCaches(false);
+          return connection.getInputStream();
+        } catch (IOException unreadable) {
+          return null;
+        }
+      }
+    };
   }
 }

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -118,6 +121,16 @@ class ProgramTest {
     assertThatThrownBy(() -> program(upload, "")).hasMessageContainingAll("--main", "lib/shop.jar");
     assertThatThrownBy(() -> program(upload, "../../shop.jar"))
         .hasMessageContaining("does not contain");
+  }
+
+  @Test
+  void deploymentsOfOneJarDoNotCloseItForEachOther() throws IOException {
+    Path jar = Jars.write(uploads.resolve("shop.jar"), EXECUTABLE, MAIN);
+    try (URLClassLoader loader = Program.loader(List.of(jar));
+        InputStream reading = loader.getResourceAsStream(MAIN)) {
+      program(jar, "");
+      assertThat(reading).hasContent(MAIN);
+    }
   }
 
   @Test
