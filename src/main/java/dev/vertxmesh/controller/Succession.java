@@ -187,9 +187,11 @@ final class Succession {
             });
   }
 
+  /** The actors of a service follow a stored deployment, which must wait instead of failing. */
   private Future<Void> notStored(Throwable failure, String outcome) {
     return Future.failedFuture(
         ErrorCode.of(failure)
+            .filter(any -> !mesh.registration.latest().isService())
             .orElse(ErrorCode.UNAVAILABLE)
             .because(
                 "mesh '%s' cannot be stored: %s%s"

@@ -71,6 +71,23 @@ class StoreScenariosTest extends Scenario {
     assertThat(running(Deployments.SERVICE)).hasSize(3);
   }
 
+  @Test
+  void storedDeploymentWaitsForDisksThatFailWhileItRuns() {
+    world.start("a", "b");
+    Deployments service = new Deployments(world);
+    world.await(
+        "a deployment", service.deploy(world.host("a"), Optional.of(V1), Optional.of(3))::isOver);
+    Deployments.Deployment second =
+        service.deploy(world.host("a"), Optional.of(V2), Optional.of(2));
+    world.run(ofSeconds(2));
+
+    faults.failDisk(world.machine("b"), Fault.FULL, ofMinutes(1));
+
+    service.awaitConvergence();
+    assertThat(second.result()).isEqualTo("updated");
+    assertThat(running(Deployments.SERVICE)).hasSize(2);
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"FULL", "READ_ONLY"})
   void diskThatMissedAnUpdateDoesNotWinByStoppingLast(Fault fault) {
