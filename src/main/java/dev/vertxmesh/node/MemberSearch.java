@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +39,8 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
 
   /** A connection that takes longer is found by the next search. */
   private static final long CONNECT_MILLISECONDS = 2000;
+
+  private static final long HANDSHAKE_POLL_MILLISECONDS = 20;
 
   private final String type;
   private final MergeBackoff backoff = new MergeBackoff();
@@ -106,12 +109,25 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
           "it has lost members again soon after a merge, and waits %s s. Check the network"
               .formatted(remaining.toSeconds() + 1));
     }
-    Collection<Address> members = membersOf(target);
-    ServerConnectionManager connections = connectTo(members);
-    List<Address> missing = members.stream().filter(one -> connections.get(one) == null).toList();
+    List<Address> missing = unreachable(membersOf(target));
     return missing.isEmpty()
         ? Optional.empty()
         : Optional.of("it cannot reach %s. It merges once it can".formatted(missing));
+  }
+
+  /** A connection counts only after its handshake, of which Hazelcast gives no notice. */
+  private List<Address> unreachable(Collection<Address> members) {
+    ServerConnectionManager connections = connectTo(members);
+    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CONNECT_MILLISECONDS);
+    while (true) {
+      List<Address> missing = members.stream().filter(one -> connections.get(one) == null).toList();
+      if (missing.isEmpty()
+          || System.nanoTime() - end >= 0
+          || Thread.currentThread().isInterrupted()) {
+        return missing;
+      }
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(HANDSHAKE_POLL_MILLISECONDS));
+    }
   }
 
   /** If there is no answer, Hazelcast decides alone. */

@@ -68,7 +68,13 @@ class SeparateClustersIT {
         assertThat(listing(application).takeovers()).hasValue(0L);
 
         ForgetHost forget = new ForgetHost(id, "its only host is down");
-        eventually(() -> assertThat(await(Registry.of(application).hosts().get(HOST))).isPresent());
+        // Until the merge has completed, the name still belongs to the host that was killed.
+        Registry registry = Registry.of(application);
+        eventually(
+            () ->
+                assertThat(await(registry.hosts().get(HOST)))
+                    .get()
+                    .matches(host -> registry.membership().isPresent(host.node())));
         await(
             new EventBusClient(application)
                 .tell(Addresses.host(HOST), Action.FORGET_HOST, forget, RealCluster.GENEROUS));
