@@ -1,5 +1,6 @@
 package dev.vertxmesh.node;
 
+import dev.vertxmesh.agent.VertxVersion;
 import dev.vertxmesh.logging.LogSetup;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.metrics.ProcMetrics;
@@ -26,6 +27,8 @@ public final class ProcNode {
         CompletableFuture.supplyAsync(
             () -> ProcBootstrap.from(System.getenv()), task -> new Thread(task).start());
     StderrLogging.findProvider();
+    // The first check reads a jar, which the event loop of the agent must not do.
+    VertxVersion.requireSupported();
     ProcBootstrap bootstrap = read.join();
     Settings settings = settings(bootstrap.settings());
     LogSetup.applyToProc(settings);
