@@ -68,6 +68,7 @@ final class ControlledMesh implements Poller.Listener {
   private Optional<NodeMonitor> nodes = Optional.empty();
   private Phase phase;
   private boolean up;
+  private boolean handedOver;
   private boolean suspended;
   private long stopTimer = Scheduler.NO_TIMER;
 
@@ -124,6 +125,11 @@ final class ControlledMesh implements Poller.Listener {
   /** Whether the spawn has succeeded. */
   boolean isUp() {
     return up;
+  }
+
+  /** Whether only this controller has ended, and another one continues the mesh. */
+  boolean isHandedOver() {
+    return handedOver;
   }
 
   boolean isExhausted() {
@@ -376,6 +382,7 @@ final class ControlledMesh implements Poller.Listener {
 
   /** Another host takes over: whoever waits is to ask there. */
   void leave() {
+    handedOver |= phase != Phase.ENDED;
     phase = Phase.ENDED;
     Throwable elsewhere =
         ErrorCode.STALE_EPOCH.because("another host takes over mesh " + scope.mesh());

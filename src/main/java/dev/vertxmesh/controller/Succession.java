@@ -313,6 +313,11 @@ final class Succession {
 
   /** A mesh that has ended by itself may return until that is stored. */
   private Future<Void> requireStopStored() {
+    if (mesh.isHandedOver()) {
+      // The hand-over writes the state as it was, so the stop has to be repeated at the successor.
+      return Future.failedFuture(
+          ErrorCode.STALE_EPOCH.because("another host takes over mesh " + scope.mesh()));
+    }
     return stopStored || !scope.resident() || !mesh.isUp()
         ? Future.succeededFuture()
         : Future.failedFuture(

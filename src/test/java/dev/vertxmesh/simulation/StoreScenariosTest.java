@@ -104,6 +104,26 @@ class StoreScenariosTest extends Scenario {
     poolConvergesOn(2, V2);
   }
 
+  @ParameterizedTest(name = "the shutdown follows after {0} ms")
+  @ValueSource(ints = {0, 10, 100, 400})
+  void stopThatIsStoredWhileItsControllerHandsOverIsReferredToTheSuccessor(int delay) {
+    world.start("a", "b", "c");
+    world.spawn("b", Spec.pool(0).with("replicas", 1).persistent());
+    world.run(ofMinutes(2));
+    List.of("a", "c")
+        .forEach(name -> world.machine(name).disk.failMeshes(Fault.SLOW, ofSeconds(30)));
+
+    Command stop = operator.terminate(POOL);
+    world.run(ofMillis(delay));
+    shutDown(world.host("b"));
+
+    fails(stop);
+    assertThat(stop.toString()).as("clients repeat it").contains("another host takes over");
+    world.run(ofMinutes(2));
+    succeeds(operator.terminate(POOL));
+    assertThat(running(POOL)).isEmpty();
+  }
+
   @Test
   void commandThatOneOfTwoDisksRefusedDoesNotRunAfterACrash() {
     deployPersistent("a", "b");
