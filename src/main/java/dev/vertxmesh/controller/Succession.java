@@ -299,7 +299,11 @@ final class Succession {
     Runnable apply = () -> mesh.stop(stop, byOwner).onComplete(stopped);
     if (stopStored || !isStored()) {
       apply.run();
-      return stopped.future().compose(over -> requireStopStored());
+      // A mesh that has just ended by itself is still writing that.
+      return stopped
+          .future()
+          .compose(over -> stopStored ? Future.succeededFuture() : lastWrite.mapEmpty())
+          .compose(written -> requireStopStored());
     }
     return commit(() -> mesh.runner.save(stop, byOwner), apply)
         .recover(
