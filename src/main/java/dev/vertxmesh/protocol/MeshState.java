@@ -10,6 +10,7 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.model.ValueMesh;
+import dev.vertxmesh.verdict.Verdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -144,6 +145,7 @@ public record MeshState(
    * @param version the number of the desired version
    * @param waiting the ranks that are blocked, with the reason
    * @param versions the most recent versions, oldest first
+   * @param unhealthy the replicas of a service that run but fail a liveness check; absent if none
    */
   public record DesiredState(
       long generation,
@@ -152,7 +154,20 @@ public record MeshState(
       int updated,
       int version,
       List<Waiting> waiting,
-      List<VersionSummary> versions) {
+      List<VersionSummary> versions,
+      Optional<List<Waiting>> unhealthy) {
+
+    /** Describes a mesh whose ranks are not known to be unhealthy. */
+    public DesiredState(
+        long generation,
+        int ranks,
+        int ready,
+        int updated,
+        int version,
+        List<Waiting> waiting,
+        List<VersionSummary> versions) {
+      this(generation, ranks, ready, updated, version, waiting, versions, Optional.empty());
+    }
 
     public DesiredState {
       waiting = List.copyOf(Checks.orElse(waiting, List.of()));
@@ -170,6 +185,7 @@ public record MeshState(
    * @param outcome "rolling", "current", "replaced", "rolled back" or "failed"
    * @param cause why it failed; empty otherwise
    * @param ranks the ranks that have this version
+   * @param verdict how it compared with the version before it; absent if it was not compared
    */
   public record VersionSummary(
       int number,
@@ -177,7 +193,20 @@ public record MeshState(
       Instant createdAt,
       String outcome,
       String cause,
-      Ranks ranks) {}
+      Ranks ranks,
+      Optional<Verdict> verdict) {
+
+    /** Describes a version without a verdict. */
+    public VersionSummary(
+        int number,
+        String description,
+        Instant createdAt,
+        String outcome,
+        String cause,
+        Ranks ranks) {
+      this(number, description, createdAt, outcome, cause, ranks, Optional.empty());
+    }
+  }
 
   /** The state of a mesh that does not roll. */
   public MeshState(

@@ -1,0 +1,150 @@
+package dev.vertxmesh.verdict;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * What one or more replicas have served. A replica reports totals since it started; {@link #since}
+ * gives those of a period. Every list is bounded, and health probes are left out.
+ *
+ * @param millis how long the replicas were observed, summed over them
+ * @param exceptions grouped by type and frame
+ * @param holds the code that has held an event loop for 100 ms or more
+ */
+public record Evidence(long millis, List<Route> routes, List<Thrown> exceptions, List<Hold> holds) {
+
+  public static final Evidence NONE = new Evidence(0, List.of(), List.of(), List.of());
+
+  /** What {@link Route#name} begins with for an event-bus address. */
+  public static final String ADDRESS = "address ";
+
+  /**
+   * The requests of one route or address. Each is counted once, when its outcome is known.
+   *
+   * @param name {@code GET /items/:id}, or {@code address orders.new}
+   * @param requests all of them, whatever their outcome
+   * @param failed answered with 5xx or a failed reply, or their consumer threw
+   * @param rejected answered with 4xx
+   * @param dropped their connection or stream was closed before the response began
+   * @param unanswered no response had begun after 10 seconds
+   * @param latency until the response began; for those without one, until they were counted
+   */
+  public record Route(
+      String name,
+      long requests,
+      long failed,
+      long rejected,
+      long dropped,
+      long unanswered,
+      Latencies latency) {
+
+    /** A route without requests. */
+    public static Route idle(String name) {
+      return new Route(name, 0, 0, 0, 0, 0, Latencies.NONE);
+    }
+
+    public boolean isAddress() {
+      return name.startsWith(ADDRESS);
+    }
+
+    /** The requests that failed, were dropped or were left unanswered. */
+    public long errors() {
+      return failed + dropped + unanswered;
+    }
+
+    Route plus(Route other, int sign) {
+      return new Route(
+          name,
+          requests + sign * other.requests,
+          failed + sign * other.failed,
+          rejected + sign * other.rejected,
+          dropped + sign * other.dropped,
+          unanswered + sign * other.unanswered,
+          latency.plus(other.latency, sign));
+    }
+  }
+
+  /**
+   * Exceptions of one type from one place.
+   *
+   * @param type the name of the class
+   * @param frame the application's top frame, as in {@code Cart.total(Cart.java:88)}
+   * @param message of the latest one, shortened
+   * @param route the name of the latest route or address that it failed; empty if none is known
+   */
+  public record Thrown(String type, String frame, String message, String route, long count) {
+
+    /** As in {@code NullPointerException at Cart.total(Cart.java:88)}. */
+    public String summary() {
+      return type.substring(type.lastIndexOf('.') + 1) + (frame.isEmpty() ? "" : " at " + frame);
+    }
+
+    Thrown plus(Thrown other, int sign) {
+      return new Thrown(type, frame, message, route, count + sign * other.count);
+    }
+  }
+
+  /**
+   * The times that code at one place has held an event loop.
+   *
+   * @param frame the application's top frame
+   * @param millis their sum
+   * @param longestMillis the longest since the replica started
+   */
+  public record Hold(String frame, long count, long millis, long longestMillis) {
+
+    Hold plus(Hold other, int sign) {
+      return new Hold(
+          frame,
+          count + sign * other.count,
+          millis + sign * other.millis,
+          Math.max(longestMillis, other.longestMillis));
+    }
+  }
+
+  public Evidence {
+    routes = List.copyOf(routes);
+    exceptions = List.copyOf(exceptions);
+    holds = List.copyOf(holds);
+  }
+
+  /** The evidence of both together. */
+  public Evidence plus(Evidence other) {
+    return combine(other, 1);
+  }
+
+  /** What the same replica has added since {@code earlier}. */
+  public Evidence since(Evidence earlier) {
+    return combine(earlier, -1);
+  }
+
+  private Evidence combine(Evidence other, int sign) {
+    return new Evidence(
+        millis + sign * other.millis,
+        merge(routes, other.routes, sign, Route::name, (a, b) -> a.plus(b, sign)).stream()
+            .filter(route -> route.requests > 0)
+            .toList(),
+        merge(exceptions, other.exceptions, sign, a -> a.type + a.frame, (a, b) -> a.plus(b, sign))
+            .stream()
+            .filter(thrown -> thrown.count > 0)
+            .toList(),
+        merge(holds, other.holds, sign, Hold::frame, (a, b) -> a.plus(b, sign)).stream()
+            .filter(hold -> hold.count > 0)
+            .toList());
+  }
+
+  private static <T> List<T> merge(
+      List<T> first, List<T> second, int sign, Function<T, String> key, BiFunction<T, T, T> sum) {
+    Map<String, T> all = new LinkedHashMap<>();
+    first.forEach(one -> all.put(key.apply(one), one));
+    for (T one : second) {
+      if (sign > 0 || all.containsKey(key.apply(one))) {
+        all.merge(key.apply(one), one, sum);
+      }
+    }
+    return List.copyOf(all.values());
+  }
+}

@@ -1,0 +1,69 @@
+package dev.vertxmesh.verdict;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The occupied buckets of a latency histogram.
+ *
+ * @param micros the upper bound of each bucket, ascending
+ * @param counts how many values each bucket has
+ */
+public record Latencies(List<Long> micros, List<Long> counts) {
+
+  public static final Latencies NONE = new Latencies(List.of(), List.of());
+
+  public Latencies {
+    micros = List.copyOf(micros);
+    counts = List.copyOf(counts);
+    if (micros.size() != counts.size()) {
+      throw new IllegalArgumentException("each bucket needs one count");
+    }
+  }
+
+  /** The histogram with the given count for each upper bound. */
+  public static Latencies of(Map<Long, Long> buckets) {
+    Map<Long, Long> occupied = new TreeMap<>(buckets);
+    occupied.values().removeIf(count -> count <= 0);
+    return new Latencies(List.copyOf(occupied.keySet()), List.copyOf(occupied.values()));
+  }
+
+  public long total() {
+    return above(-1);
+  }
+
+  /** How many values are greater than {@code bound} microseconds. */
+  public long above(long bound) {
+    long sum = 0;
+    for (int bucket = 0; bucket < micros.size(); bucket++) {
+      sum += micros.get(bucket) > bound ? counts.get(bucket) : 0;
+    }
+    return sum;
+  }
+
+  /** The microseconds that {@code share} of the values do not exceed; 0 if there are none. */
+  public long quantile(double share) {
+    double missing = share * total();
+    for (int bucket = 0; bucket < micros.size(); bucket++) {
+      missing -= counts.get(bucket);
+      if (missing <= 0) {
+        return micros.get(bucket);
+      }
+    }
+    return 0;
+  }
+
+  Latencies plus(Latencies other, int sign) {
+    Map<Long, Long> buckets = new TreeMap<>();
+    addTo(buckets, 1);
+    other.addTo(buckets, sign);
+    return of(buckets);
+  }
+
+  private void addTo(Map<Long, Long> buckets, int sign) {
+    for (int bucket = 0; bucket < micros.size(); bucket++) {
+      buckets.merge(micros.get(bucket), sign * counts.get(bucket), Long::sum);
+    }
+  }
+}
