@@ -39,6 +39,7 @@ public enum Action {
   OPEN_LINK,
   DELIVER,
   DESCRIBE_PROC,
+  EXAMINE_PROC,
   // to both
   DUMP_THREADS,
   GET_STATES,

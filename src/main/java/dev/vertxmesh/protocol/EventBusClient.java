@@ -2,6 +2,7 @@ package dev.vertxmesh.protocol;
 
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
+import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -52,11 +53,21 @@ public final class EventBusClient implements Transport {
         .map(answer -> read(address, action, reply, answer.body()))
         .recover(
             failure ->
+                message instanceof DescribeProc question && isTooNew(question, failure)
+                    ? ask(address, action, new DescribeProc(question.metrics()), reply, timeout)
+                    : Future.failedFuture(failure))
+        .recover(
+            failure ->
                 isOlder(failure)
                     ? new OlderControllers(vertx, this, address)
                         .answer(message, failure)
                         .map(reply::cast)
                     : Future.failedFuture(failure));
+  }
+
+  /** The agents of earlier releases refuse the fields that they do not know. */
+  private static boolean isTooNew(DescribeProc question, Throwable failure) {
+    return (question.evidence() || question.shed() > 0) && isOlder(failure);
   }
 
   /**

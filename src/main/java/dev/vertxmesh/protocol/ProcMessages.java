@@ -1,5 +1,8 @@
 package dev.vertxmesh.protocol;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshEvent;
@@ -9,6 +12,7 @@ import dev.vertxmesh.model.UpdateOrder;
 import dev.vertxmesh.protocol.Audit.Order;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.settings.EscapeAction;
+import dev.vertxmesh.verdict.Evidence;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -155,8 +159,61 @@ public final class ProcMessages {
     }
   }
 
-  /** Anyone → proc agent: tell what waits for your actors, and your metrics if they are wanted. */
-  public record DescribeProc(boolean metrics) {}
+  /**
+   * Anyone → proc agent: tell what waits for your actors, and what they serve.
+   *
+   * <p>The last two fields are sent only if they are set. An agent of an earlier release refuses
+   * them; {@link EventBusClient} then asks it again without them, and gets no evidence.
+   *
+   * @param evidence whether {@link ProcState.Traffic#evidence} is wanted
+   * @param shed the share, from 0 to 1 and rounded up, of the open HTTP connections that are asked
+   *     to close with their next response; it replaces what is left of an earlier share
+   */
+  public record DescribeProc(
+      boolean metrics,
+      @JsonInclude(Include.NON_DEFAULT) boolean evidence,
+      @JsonInclude(Include.NON_DEFAULT) double shed) {
+
+    public DescribeProc {
+      if (!(shed >= 0 && shed <= 1)) {
+        throw new IllegalArgumentException("field 'shed' must be from 0 to 1, not " + shed);
+      }
+    }
+
+    /** Asks for no evidence, and sheds no connection. */
+    public DescribeProc(boolean metrics) {
+      this(metrics, false, 0);
+    }
+
+    @JsonCreator
+    static DescribeProc read(
+        @JsonProperty("metrics") boolean metrics,
+        @JsonProperty("evidence") Optional<Boolean> evidence,
+        @JsonProperty("shed") Optional<Double> shed) {
+      return new DescribeProc(metrics, evidence.orElse(false), shed.orElse(0.0));
+    }
+  }
+
+  /**
+   * Anyone → proc agent: record what this JVM is doing.
+   *
+   * @param withdraw whether it then stops taking traffic; it keeps running until it is stopped
+   */
+  public record ExamineProc(boolean withdraw) {}
+
+  /**
+   * Proc agent → who asked it to examine itself: two texts for people, of about 24 KB at most.
+   *
+   * @param threads a thread dump, busy and blocked application threads first
+   * @param histogram the classes that take most of the heap, or why they are unknown
+   */
+  public record Examination(String threads, String histogram) {
+
+    public Examination {
+      threads = Checks.orElse(threads, "");
+      histogram = Checks.orElse(histogram, "");
+    }
+  }
 
   /**
    * Proc agent → who asked it to describe itself.
@@ -185,6 +242,10 @@ public final class ProcMessages {
      * @param failures how many of the requests failed
      * @param unhealthy why the health path fails now
      * @param warnings what the Java agent has changed or cannot do in a standalone replica
+     * @param evidence the totals since this incarnation started; absent if not wanted
+     * @param heap the share of the maximum heap that was in use after the latest collection of the
+     *     old generation; absent before the first
+     * @param blocked for how long an event loop has been held now, if for more than a second
      */
     public record Traffic(
         String mesh,
@@ -193,7 +254,32 @@ public final class ProcMessages {
         long requests,
         long failures,
         Optional<String> unhealthy,
-        Optional<List<String>> warnings) {
+        Optional<List<String>> warnings,
+        Optional<Evidence> evidence,
+        Optional<Double> heap,
+        @JsonProperty("blocked-ms") Optional<Duration> blocked) {
+
+      /** Describes traffic without evidence. */
+      public Traffic(
+          String mesh,
+          List<Integer> ports,
+          List<String> addresses,
+          long requests,
+          long failures,
+          Optional<String> unhealthy,
+          Optional<List<String>> warnings) {
+        this(
+            mesh,
+            ports,
+            addresses,
+            requests,
+            failures,
+            unhealthy,
+            warnings,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
+      }
 
       /** Describes traffic without warnings. */
       public Traffic(
