@@ -17,6 +17,9 @@ public final class RollOptions {
   private Optional<String> jvmOptions = Optional.empty();
   private Optional<String> type = Optional.empty();
   private Optional<JsonObject> config = Optional.empty();
+  private Optional<Duration> minHealthy = Optional.empty();
+  private Optional<List<String>> accept = Optional.empty();
+  private Optional<Duration> watch = Optional.empty();
   private boolean back;
   private int atMost = 1;
   private String reason = "a new version";
@@ -57,6 +60,24 @@ public final class RollOptions {
     return this;
   }
 
+  /** Sets how long each updated rank must stay healthy, as {@link MeshSpec#minHealthy}. */
+  public RollOptions minHealthy(Duration time) {
+    minHealthy = Optional.of(time);
+    return this;
+  }
+
+  /** Exempts routes, addresses and ports from the comparison, as {@link ServiceSpec#accept}. */
+  public RollOptions accept(String... routes) {
+    accept = Optional.of(List.of(routes));
+    return this;
+  }
+
+  /** Sets how long the new version is watched after this update, as {@link ServiceSpec#watch}. */
+  public RollOptions watch(Duration time) {
+    watch = Optional.of(time);
+    return this;
+  }
+
   /** Sets the reason that events and logs show. */
   public RollOptions reason(String text) {
     reason = text;
@@ -74,6 +95,11 @@ public final class RollOptions {
         atMost,
         back,
         reason,
-        deadline);
+        deadline,
+        Optional.empty(),
+        minHealthy,
+        Optional.empty(),
+        accept,
+        watch);
   }
 }

@@ -36,6 +36,8 @@ public final class ServiceSpec {
   private Optional<UpdateOrder> updateOrder = Optional.empty();
   private Optional<Duration> startTimeout = Optional.empty();
   private Optional<Duration> stopTimeout = Optional.empty();
+  private Optional<List<String>> accept = Optional.empty();
+  private Optional<Duration> watch = Optional.empty();
   private final Map<String, String> env = new HashMap<>();
   private final List<String> unsetEnv = new ArrayList<>();
 
@@ -111,9 +113,27 @@ public final class ServiceSpec {
     return this;
   }
 
-  /** Sets how long an updated replica must stay healthy; 5 seconds by default. */
+  /**
+   * Sets how long an updated replica must stay healthy; 5 seconds by default. Zero turns the
+   * comparison with the old version off.
+   */
   public ServiceSpec minHealthy(Duration time) {
     minHealthy = Optional.of(time);
+    return this;
+  }
+
+  /**
+   * Exempts routes ("GET /items/:id", or "/items/:id" for all methods), event-bus addresses and
+   * ports from the comparison with the old version, for this deployment only.
+   */
+  public ServiceSpec accept(String... routes) {
+    accept = Optional.of(List.of(routes));
+    return this;
+  }
+
+  /** Sets how long the new version is watched after this deployment; 2 minutes by default. */
+  public ServiceSpec watch(Duration time) {
+    watch = Optional.of(time);
     return this;
   }
 
@@ -191,6 +211,8 @@ public final class ServiceSpec {
         workdir,
         updateOrder,
         startTimeout,
-        stopTimeout);
+        stopTimeout,
+        accept,
+        watch);
   }
 }

@@ -1,5 +1,8 @@
 package dev.vertxmesh.cli;
 
+import static dev.vertxmesh.protocol.Json.read;
+import static dev.vertxmesh.protocol.Json.toJson;
+
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import io.vertx.core.json.JsonObject;
@@ -45,6 +48,8 @@ final class DeployCommand extends ClientCommand {
   @Mixin(name = "service")
   private ServiceOptions options;
 
+  @Mixin private VerdictOptions verdict;
+
   @Option(
       names = "--unset-env",
       paramLabel = "<name>",
@@ -61,6 +66,7 @@ final class DeployCommand extends ClientCommand {
                 () -> CliException.usage("give a jar, or the --name of a deployed service."));
     DeployService request =
         options.request(service, Optional.ofNullable(conf).map(Json::configuration), unsetEnv);
+    request = read(DeployService.class, verdict.addTo(toJson(request)));
     Rollout rollout = new Rollout(console, await, connect());
     JsonObject result = rollout.deploy(request, file);
     if (json) {

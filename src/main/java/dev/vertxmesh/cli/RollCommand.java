@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -76,9 +77,12 @@ final class RollCommand extends ClientCommand {
 
   @Option(
       names = "--min-healthy",
+      converter = VerdictOptions.DurationOrZero.class,
       paramLabel = "<duration>",
-      description = "How long each updated rank must stay healthy.")
+      description = "How long each updated rank must stay healthy; 0s turns the comparison off.")
   private Duration minHealthy;
+
+  @Mixin private VerdictOptions verdict;
 
   @Option(
       names = "--reason",
@@ -109,6 +113,7 @@ final class RollCommand extends ClientCommand {
     if (minHealthy != null) {
       order.put("min-healthy-ms", minHealthy.toMillis());
     }
+    verdict.addTo(order);
     if (back) {
       order.put("back", true);
     }

@@ -60,8 +60,10 @@ final class ServiceOptions {
 
   @Option(
       names = "--min-healthy",
+      converter = VerdictOptions.DurationOrZero.class,
       paramLabel = "<duration>",
-      description = "How long each updated replica must stay healthy. Initially 5s.")
+      description =
+          "How long each updated replica must stay healthy. Initially 5s; 0s turns the comparison off.")
   private Duration minHealthy;
 
   @Option(
@@ -169,7 +171,9 @@ final class ServiceOptions {
           Optional.ofNullable(workdir),
           Optional.ofNullable(updateOrder).map(ServiceOptions::updateOrder),
           timeout("--start-timeout", startTimeout),
-          timeout("--stop-timeout", stopTimeout));
+          timeout("--stop-timeout", stopTimeout),
+          Optional.empty(),
+          Optional.empty());
     } catch (IllegalArgumentException invalid) {
       throw new CliException(
           ExitCode.USAGE,

@@ -148,6 +148,9 @@ public final class ControllerMessages {
    * @param service replaces the whole definition
    * @param minHealthy as {@link SpawnMesh#minHealthy}, for this and later updates
    * @param stopDeadline how long each old instance may take to finish its requests
+   * @param accept the routes, event-bus addresses and ports that this update does not compare with
+   *     the old version: "GET /items/:id", "/items/:id" for all methods, "orders", "8081"
+   * @param watch how long the new version is watched after this update; zero for not at all
    */
   public record RollMesh(
       String mesh,
@@ -162,10 +165,13 @@ public final class ControllerMessages {
       @JsonProperty("deadline-ms") Duration deadline,
       Optional<ServiceDefinition> service,
       @JsonProperty("min-healthy-ms") Optional<Duration> minHealthy,
-      @JsonProperty("stop-deadline-ms") Optional<Duration> stopDeadline)
+      @JsonProperty("stop-deadline-ms") Optional<Duration> stopDeadline,
+      Optional<List<String>> accept,
+      @JsonProperty("watch-ms") Optional<Duration> watch)
       implements Order {
 
     public RollMesh {
+      accept = Checks.accepted(accept);
       NameRules.require("mesh", mesh);
       atMost = Checks.atLeast(1, "at-most", Checks.orElse(atMost, 1));
       back = Checks.orElse(back, false);
@@ -182,6 +188,39 @@ public final class ControllerMessages {
         throw new IllegalArgumentException(
             "field 'back' returns to what the ranks had before: name no change beside it");
       }
+    }
+
+    /** Creates a request that compares everything, and is watched for the default time. */
+    public RollMesh(
+        String mesh,
+        Optional<List<String>> classPath,
+        Optional<String> jar,
+        Optional<String> jvmOptions,
+        Optional<String> type,
+        Optional<JsonObject> config,
+        Integer atMost,
+        Boolean back,
+        String reason,
+        Duration deadline,
+        Optional<ServiceDefinition> service,
+        Optional<Duration> minHealthy,
+        Optional<Duration> stopDeadline) {
+      this(
+          mesh,
+          classPath,
+          jar,
+          jvmOptions,
+          type,
+          config,
+          atMost,
+          back,
+          reason,
+          deadline,
+          service,
+          minHealthy,
+          stopDeadline,
+          Optional.empty(),
+          Optional.empty());
     }
 
     /** Creates a request with only the fields that every release reads. */

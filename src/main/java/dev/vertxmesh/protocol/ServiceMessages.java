@@ -81,6 +81,8 @@ public final class ServiceMessages {
    * @param updateOrder start-first for a new service, if absent
    * @param startTimeout zero restores the default
    * @param stopTimeout zero restores the default
+   * @param accept what this deployment does not compare with the old version; not remembered
+   * @param watch how long the version is watched after this deployment; not remembered
    */
   public record DeployService(
       String service,
@@ -101,7 +103,9 @@ public final class ServiceMessages {
       Optional<String> workdir,
       Optional<UpdateOrder> updateOrder,
       @JsonProperty("start-timeout-ms") Optional<Duration> startTimeout,
-      @JsonProperty("stop-timeout-ms") Optional<Duration> stopTimeout)
+      @JsonProperty("stop-timeout-ms") Optional<Duration> stopTimeout,
+      Optional<List<String>> accept,
+      @JsonProperty("watch-ms") Optional<Duration> watch)
       implements Audit.Order {
 
     /** How long a sender should wait for the answer. */
@@ -121,6 +125,7 @@ public final class ServiceMessages {
       unsetEnv = List.copyOf(Checks.orElse(unsetEnv, List.of()));
       unlessNone(memory).ifPresent(ServiceDefinition::checkMemory);
       unlessNone(health).ifPresent(ServiceDefinition::checkHealth);
+      accept = Checks.accepted(accept);
       main = main.map(name -> Checks.line("main", name));
       arguments = arguments.map(ServiceDefinition::checkArguments);
       jvmOptions = jvmOptions.map(ServiceDefinition::checkJvmOptions);
@@ -156,6 +161,8 @@ public final class ServiceMessages {
           memory,
           health,
           minHealthy,
+          Optional.empty(),
+          Optional.empty(),
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),

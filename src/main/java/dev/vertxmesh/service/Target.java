@@ -50,7 +50,9 @@ record Target(
             null,
             Optional.of(resolved.definition()),
             request.minHealthy(),
-            Optional.empty());
+            Optional.empty(),
+            request.accept(),
+            request.watch());
     SpawnMesh spec =
         current
             .map(old -> old.with(version).with(order).withReplicas(replicas))

@@ -40,7 +40,7 @@ public final class DurationText {
   }
 
   /** As {@link #parse}, and {@code 0}, with or without a unit, which means off. */
-  static Duration parseOrZero(String text) {
+  public static Duration parseOrZero(String text) {
     String plain = UserText.compact(text);
     if (plain.equals("0") || plain.equals("off")) {
       return Duration.ZERO;

@@ -108,6 +108,19 @@ class DeployCommandTest {
   }
 
   @Test
+  void theOptionsOfTheVerdictReachTheHost() {
+    String options = " --accept /items/:id --accept 8081 --watch 0s --min-healthy 0s";
+    String fields =
+        "{\"accept\": [\"/items/:id\", \"8081\"], \"watch-ms\": 0, \"min-healthy-ms\": 0}";
+    assertThat(api.run(("deploy --name shop" + options).split(" "))).as(api::stderr).isZero();
+    assertThat(lastDeployment().getMap()).containsAllEntriesOf(new JsonObject(fields).getMap());
+    api.answer("meshes/shop/roll", "{\"message\": \"done\"}");
+    assertThat(api.run(("roll shop" + options).split(" "))).as(api::stderr).isZero();
+    assertThat(api.requests.get(1))
+        .contains("\"accept\":[\"/items/:id\",\"8081\"]", "\"watch-ms\":0", "\"min-healthy-ms\":0");
+  }
+
+  @Test
   void argumentsAreNotTakenForTheJar() {
     assertThat(api.run("deploy", "--name", "shop", "--", "serve")).isZero();
     assertThat(lastDeployment().getJsonArray("arguments")).containsExactly("serve");

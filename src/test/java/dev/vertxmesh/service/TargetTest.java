@@ -3,6 +3,7 @@ package dev.vertxmesh.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ServiceControl.ServiceState;
@@ -11,6 +12,7 @@ import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.service.VersionResolver.Resolved;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +39,19 @@ class TargetTest {
     assertThat(scaled.spec()).isEqualTo(running.withReplicas(3));
     assertThat(scaled.outcome(state(true))).isEqualTo("scaled");
     assertThat(scaled.edit("id", state(true)).update()).isEmpty();
+  }
+
+  @Test
+  void acceptAndWatchTravelWithAnUpdateButMakeNone() {
+    String once = "\"accept\": [\"GET /items/:id\"], \"watch-ms\": 0";
+    assertThat(standalone(Optional.of(running), once).outcome(state(true))).isEqualTo("unchanged");
+    RollMesh update =
+        standalone(Optional.of(running), once + ", \"memory\": \"64m\"")
+            .edit("id", state(true))
+            .update()
+            .orElseThrow();
+    assertThat(update.accept()).contains(List.of("GET /items/:id"));
+    assertThat(update.watch()).contains(Duration.ZERO);
   }
 
   @Test
