@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.bench.MeasuredRuns.Measured;
 import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +32,7 @@ class PerformanceDocTest {
   private static final String PEERS_HEAD =
       """
 
-      | median | vertx-mesh | Pekko |
+      | median | Pekko | ratio |
       | --- | ---: | ---: |
       """;
   private static final String REPLICA_HEAD =
@@ -94,7 +96,7 @@ class PerformanceDocTest {
           FOR_USERS.stream().map(figure -> figure.row(runs)).collect(joining("", HEAD, "\n"));
       case "PEERS" ->
           runs.of("PEERS").stream()
-              .map(PerformanceDocTest::besideFloor)
+              .map(PerformanceDocTest::ratioToPeer)
               .reduce((above, below) -> above + below)
               .map(rows -> PEERS_HEAD + rows + "\n")
               .orElse("");
@@ -143,6 +145,15 @@ class PerformanceDocTest {
         rate / figures.get(0).floor(),
         text(side.applyAsDouble(figures.get(1)), "µs"),
         text(side.applyAsDouble(figures.get(2)), "µs"));
+  }
+
+  /** Our own times are in the first table, from another run; here only their ratio is shown. */
+  private static String ratioToPeer(Measured figure) {
+    return "| %s | %s | %s |%n"
+        .formatted(
+            figure.metric().replace(PeersJob.BESIDE, ""),
+            text(figure.floor(), figure.unit()),
+            new BigDecimal(figure.value() / figure.floor(), new MathContext(2)).toPlainString());
   }
 
   private static String besideFloor(Measured figure) {

@@ -1,7 +1,7 @@
 /**
- * The messages on the event bus: a record for each, whose fields {@code docs/event-bus.md} and
- * {@code docs/agent-messages.md} explain, its JSON, and the addresses. Bad requests are refused
- * with a sentence that names the field.
+ * The messages on the event bus: a record for each, its JSON, and the addresses. {@code
+ * docs/event-bus.md} explains the public ones, and {@code docs/agent-messages.md} lists the others.
+ * Bad requests are refused with a sentence that names the field.
  *
  * <p><b>Not API</b>, but for the types that signatures of {@link dev.vertxmesh} name: it may change
  * with any version.

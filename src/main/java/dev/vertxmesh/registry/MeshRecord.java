@@ -16,7 +16,7 @@ import java.util.Optional;
  * The registry entry of a mesh.
  *
  * @param name unique in the cluster
- * @param epoch the term of its controller
+ * @param epoch identifies this spawn of the mesh; a failover keeps it
  * @param node where its controller runs
  * @param owner the node or the address of its owner, for display; "" if it is resident
  * @param on the mesh below, "" for none

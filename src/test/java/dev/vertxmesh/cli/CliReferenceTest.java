@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -27,7 +28,7 @@ final class CliReferenceTest {
       """
       # The mesh command
 
-      This page has the same content as `mesh COMMAND --help`. `mesh` is `launcher/mesh` in a checkout. Results go to stdout, and everything else to stderr;
+      `mesh COMMAND --help` also explains the arguments, and has examples. `mesh` is `launcher/mesh` in a checkout. Results go to stdout, and everything else to stderr;
       with `--json` stdout contains only JSON. Colours appear on a terminal only, and not if `NO_COLOR` is set.
 
       `up`, `run` and `demo` start nodes; `keys`, `config`, `explain`, `doctor`, `completion` and `version` need none.
@@ -70,7 +71,8 @@ final class CliReferenceTest {
             .flatMap(List::stream)
             .map(ArgSpec::userObject)
             .collect(Collectors.toSet());
-    Main.COMMANDS.forEach(name -> append(page, spec(mesh, name), common));
+    Set<String> explained = new HashSet<>();
+    Main.COMMANDS.forEach(name -> append(page, spec(mesh, name), common, explained));
     return page.toString();
   }
 
@@ -91,23 +93,35 @@ final class CliReferenceTest {
         .toList();
   }
 
-  private static void append(StringBuilder page, CommandSpec command, Set<Object> common) {
-    page.append("\n## ").append(command.qualifiedName()).append("\n\n");
-    page.append(String.join(" ", command.usageMessage().description())).append("\n\n```text\n");
-    for (String example : command.usageMessage().footer()) {
-      String line = example.replace("${COMMAND-FULL-NAME}", command.qualifiedName());
-      page.append(line.strip()).append("\n");
+  /** Appends a command. Options that an earlier command has explained are only named. */
+  private static void append(
+      StringBuilder page, CommandSpec command, Set<Object> common, Set<String> explained) {
+    if (!command.subcommands().isEmpty()) {
+      command
+          .subcommands()
+          .values()
+          .forEach(part -> append(page, part.getCommandSpec(), common, explained));
+      return;
     }
-    page.append("```\n");
-    List<ArgSpec> own = new ArrayList<>(command.positionalParameters());
-    command.options().stream().filter(one -> !common.contains(one.userObject())).forEach(own::add);
-    if (!own.isEmpty()) {
-      page.append("\n");
-      own.forEach(one -> page.append("- `%s`: %s\n".formatted(name(one), meaning(one))));
+    page.append("\n## ").append(command.qualifiedName());
+    command.positionalParameters().forEach(one -> page.append(" `" + one.paramLabel() + "`"));
+    page.append("\n\n").append(String.join(" ", command.usageMessage().description())).append("\n");
+    StringBuilder options = new StringBuilder();
+    List<String> repeated = new ArrayList<>();
+    for (OptionSpec option : command.options()) {
+      if (common.contains(option.userObject())) {
+        continue;
+      }
+      if (explained.add(name(option) + meaning(option))) {
+        options.append("- `%s`: %s\n".formatted(name(option), meaning(option)));
+      } else {
+        repeated.add("`" + option.longestName() + "`");
+      }
     }
-    for (CommandLine part : command.subcommands().values()) {
-      append(page, part.getCommandSpec(), common);
+    if (!repeated.isEmpty()) {
+      options.append("- As above: ").append(String.join(", ", repeated)).append(".\n");
     }
+    page.append(options.isEmpty() ? "" : "\n" + options);
   }
 
   private static String table(List<ArgSpec> arguments) {

@@ -111,7 +111,7 @@ class ReadmeTest {
     "graceful, graceful-shutdown",
     "backpressure, messaging",
     "mutual TLS, security",
-    "cluster singleton, cluster-singleton"
+    "cluster singleton, supervision"
   })
   @DisplayName("a standard term leads from the README to its page")
   void terms(String term, String name) {

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
@@ -37,32 +38,37 @@ class EventBusDocTest {
   private static final int WIDTH = 140;
   private static final Set<String> OF_USERS = Set.of("config", "settings", "value");
 
-  static List<MessageExamples.Example> examples() {
-    return MessageExamples.all();
+  /** Examples of messages that applications never see; their records explain their fields. */
+  private static final Pattern NOT_PUBLIC =
+      Pattern.compile(
+          "get-states|report.*|wait-status|stream-states|spawn-(procs|actors)"
+              + "|stop-(ranks|moving|all-moving)|(list|follow)-procs|follow-progress|leave-host"
+              + "|take-over|proc-bootstrap|hang-report");
+
+  /** The examples that show an event in full; the others abbreviate it. */
+  private static final Set<String> WITH_EVENT = Set.of("notice", "notices");
+
+  static List<String> shownExamples() {
+    return examplesOnPages().stream().map(Block::name).toList();
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("examples")
-  @DisplayName("each example is on the page as it is on the wire (-Dgolden.update=true)")
-  void examplesAreThere(MessageExamples.Example example) {
-    String golden = golden(example);
+  @MethodSource("shownExamples")
+  @DisplayName("each JSON block is an example as it is on the wire (-Dgolden.update=true)")
+  void examplesAreTrue(String name) {
+    String golden =
+        MessageExamples.all().stream()
+            .filter(example -> example.name().equals(name))
+            .map(EventBusDocTest::golden)
+            .findFirst()
+            .orElseThrow(() -> new AssertionError("there is no example '" + name + "'"));
     if (Boolean.getBoolean("golden.update")) {
-      pages().forEach(page -> page.replace(example.name(), golden));
+      pages().forEach(page -> page.replace(name, golden));
     }
     assertThat(examplesOnPages())
-        .filteredOn(block -> block.name().equals(example.name()))
-        .as("<!-- example: %s -->", example.name())
-        .isNotEmpty()
+        .filteredOn(block -> block.name().equals(name))
         .extracting(Block::text)
         .containsOnly(golden);
-  }
-
-  @Test
-  @DisplayName("no JSON block is anything but an example")
-  void nothingElse() {
-    assertThat(examplesOnPages())
-        .extracting(Block::name)
-        .isSubsetOf(examples().stream().map(MessageExamples.Example::name).toList());
   }
 
   @Test
@@ -95,10 +101,12 @@ class EventBusDocTest {
   }
 
   @Test
-  @DisplayName("each field of each message is explained")
+  @DisplayName("each field of each public message is explained")
   void fields() {
     Set<String> fields = new TreeSet<>();
-    examples().forEach(example -> collect(Json.toJson(example.message()), fields));
+    MessageExamples.all().stream()
+        .filter(example -> !NOT_PUBLIC.matcher(example.name()).matches())
+        .forEach(example -> collect(Json.toJson(example.message()), fields));
     assertNamed(fields);
   }
 
@@ -132,7 +140,22 @@ class EventBusDocTest {
   }
 
   private static String golden(MessageExamples.Example example) {
-    return written(Json.toJson(example.message()), "") + "\n";
+    JsonObject message = Json.toJson(example.message());
+    if (!WITH_EVENT.contains(example.name())) {
+      abbreviateEvents(message);
+    }
+    return written(message, "").replace("\"…\"", "{…}") + "\n";
+  }
+
+  private static void abbreviateEvents(Object value) {
+    if (value instanceof JsonObject object) {
+      if (object.containsKey("event")) {
+        object.put("event", "…");
+      }
+      object.forEach(entry -> abbreviateEvents(entry.getValue()));
+    } else if (value instanceof JsonArray list) {
+      list.forEach(EventBusDocTest::abbreviateEvents);
+    }
   }
 
   /** JSON in few lines: as many entries on each as fit. */

@@ -26,7 +26,7 @@ class HowToIT {
   @TempDir Path folder;
 
   static List<Path> pages() {
-    return List.of(Path.of("docs", "getting-started.md"), Path.of("docs", "http-tutorial.md"));
+    return List.of(Path.of("docs", "java-tutorial.md"));
   }
 
   @ParameterizedTest(name = "{0}")

@@ -20,19 +20,14 @@ class SettingsReferenceTest {
   private static final Path DECLARATIONS =
       Path.of("src/main/java/dev/vertxmesh/settings/MeshSettings.java");
   private static final Pattern NAME = Pattern.compile("\"(mesh\\.[a-z.-]+)\"");
+  private static final Pattern NUMERIC = Pattern.compile("(Short|Low|Small):");
 
   private static final String INTRODUCTION =
       """
       # Settings
 
-      A setting can be given in six places; the later one wins:
-
-      1. the default
-      2. a configuration file: Java `.properties`, in UTF-8 or UTF-16
-      3. the environment: `MESH_ORPHAN_TIMEOUT` is `mesh.orphan-timeout`
-      4. system properties: `-Dmesh.orphan-timeout=30s`
-      5. the configuration of a verticle
-      6. the command line: `--set mesh.orphan-timeout=30s`
+      Later sources win: a `.properties` file in UTF-8 or UTF-16; the environment (`MESH_ORPHAN_TIMEOUT` is `mesh.orphan-timeout`); system properties; the configuration of a verticle; `--set`.
+      `mesh config` shows the result, and `mesh explain` the detection times that follow from it. The declarations in `MeshSettings` also state what low and high values cost.
 
       An unknown name is an error that suggests the closest one. It is only a warning in the environment, or for a system property that resembles no setting.
       An empty variable sets nothing.
@@ -55,15 +50,27 @@ class SettingsReferenceTest {
     Map<String, String> groups = groups();
     for (Setting<?> each : MeshSettings.all()) {
       heading(page, groups.getOrDefault(each.name(), "The HTTP API"));
-      String value = each.accepts().replaceFirst(", as [^;]*", "").replace(", or nothing", "");
       String given = each.defaultText().isEmpty() ? "nothing" : "`" + each.defaultText() + "`";
-      row(page, List.of("`" + each.name() + "`", value, given, each.meaning(), each.extremes()));
+      String notes = NUMERIC.matcher(each.extremes()).lookingAt() ? "" : " " + each.extremes();
+      row(page, List.of("`" + each.name() + "`", given + values(each), each.meaning() + notes));
     }
     for (PrefixSetting each : MeshSettings.prefixes()) {
       heading(page, groups.get(each.prefix()));
-      row(page, List.of("`" + each + "`", "a text", "no entry", each.meaning(), each.extremes()));
+      row(page, List.of("`" + each + "`", "no entry", each.meaning() + " " + each.extremes()));
     }
     return page.toString();
+  }
+
+  /** The values that a setting accepts, unless its default makes them evident. */
+  private static String values(Setting<?> setting) {
+    String values =
+        setting
+            .accepts()
+            .replaceFirst(", as [^;]*", "")
+            .replaceFirst("[,;] or nothing", "")
+            .replaceFirst("^(a duration|a size|true or false|a name)(; |$)", "")
+            .replaceFirst("^a whole number from (\\d+) to ", "$1–");
+    return values.isEmpty() ? "" : " (" + values + ")";
   }
 
   /** Name of a setting → the comment in the source above it and its neighbours. */
@@ -84,8 +91,8 @@ class SettingsReferenceTest {
   private static void heading(StringBuilder page, String group) {
     if (page.indexOf("\n## " + group + "\n") < 0) {
       page.append("\n## ").append(group).append("\n\n");
-      row(page, List.of("setting", "value", "default", "meaning", "trade-offs"));
-      row(page, List.of("---", "---", "---", "---", "---"));
+      row(page, List.of("setting", "default (values)", "meaning"));
+      row(page, List.of("---", "---", "---"));
     }
   }
 
