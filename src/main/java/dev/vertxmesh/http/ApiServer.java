@@ -85,6 +85,7 @@ public class ApiServer extends VerticleBase {
   private AccessCheck access;
   private WriteRoutes writes;
   private EventStream events;
+  private TrafficRecorder traffic;
   private ClientConnections connections;
   final SseResponse.Streams streams = new SseResponse.Streams(MAX_STREAMS, MAX_STREAMS_OF_ONE);
   private volatile Optional<KeyFile> keys = Optional.empty();
@@ -221,9 +222,13 @@ public class ApiServer extends VerticleBase {
         new JsonResponses(
             new JsonResponses.Limit(MAX_CHANGES, "changes"),
             Parameters.MAX_DURATION.plusMinutes(1));
+    traffic = new TrafficRecorder(vertx, cluster);
+    if (servedHost.isPresent()) {
+      traffic.start();
+    }
     reads =
         new ReadRoutes(
-            cluster, new MeshDetails(vertx, cluster), host, settings, responses, streams);
+            cluster, new MeshDetails(vertx, cluster), traffic, host, settings, responses, streams);
     access = new AccessCheck(settings);
     writes = new WriteRoutes(cluster, access, changes, jars);
     events = new EventStream(vertx, cluster, host, streams);
@@ -478,6 +483,7 @@ public class ApiServer extends VerticleBase {
   /** Answers that are under way have a second; idle connections would be waited for otherwise. */
   private Future<?> end() {
     streams.close();
+    traffic.stop();
     return Future.join(servers.stream().map(server -> server.shutdown(SHUTDOWN_GRACE)).toList())
         .transform(
             closed ->

@@ -7,10 +7,12 @@ import dev.vertxmesh.LogReader.LogFollowing;
 import dev.vertxmesh.LogStream;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshHandle;
+import dev.vertxmesh.http.TrafficReport.Query;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.EventPage;
 import dev.vertxmesh.protocol.ControllerMessages.EventsQuery;
@@ -26,6 +28,7 @@ import dev.vertxmesh.protocol.HostMessages.HostStopped;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
+import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.protocol.ServiceMessages.Deployed;
 import dev.vertxmesh.registry.ControllerClient;
@@ -50,8 +53,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Looks up the parts of the cluster by the names in requests. Tests replace it. */
 class Cluster {
@@ -59,8 +66,10 @@ class Cluster {
   /** In one page. */
   static final int MAX_EVENTS = 1000;
 
+  private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
   private static final Duration EVENTS_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration PROC_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration TRAFFIC_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration SOON = Duration.ofMillis(500);
 
   private final Vertx vertx;
@@ -154,22 +163,74 @@ class Cluster {
     if (of.kind() != MeshKind.ACTORS && !of.isStandalone()) {
       return Future.succeededFuture(List.of());
     }
-    List<Future<List<ProcState>>> asked =
-        state.agents().stream()
+    Stream<String> placed = state.agents().stream().map(MeshState.Place::agent);
+    return describeProcs(
+        Stream.concat(placed, of.serviceName().stream().flatMap(this::knownReplicas)),
+        of.serviceName().isPresent());
+  }
+
+  /** The same of a service's replicas, including those that an update runs beside the old ones. */
+  Future<List<ProcState>> replicaStates(String service) {
+    // The first read fills the cache, which the registry then keeps up to date.
+    Future<?> cached =
+        Registry.of(vertx).procs().cached().isEmpty() ? procs() : Future.succeededFuture();
+    return cached.compose(filled -> describeProcs(knownReplicas(service), true));
+  }
+
+  private Stream<String> knownReplicas(String service) {
+    String procs = ServiceMessages.procMesh(service);
+    return Registry.of(vertx).procs().cached().stream()
+        .filter(proc -> proc.mesh().equals(procs))
+        .map(ProcRecord::id);
+  }
+
+  private Future<List<ProcState>> describeProcs(Stream<String> procs, boolean evidence) {
+    DescribeProc question = new DescribeProc(false, evidence, 0);
+    List<Future<ProcState>> asked =
+        procs
+            .distinct()
+            .map(Addresses::proc)
             .map(
-                place ->
-                    client
-                        .ask(
-                            Addresses.proc(place.agent()),
-                            Action.DESCRIBE_PROC,
-                            new DescribeProc(false),
-                            ProcState.class,
-                            PROC_TIMEOUT)
-                        .map(List::of)
-                        .otherwise(List.of()))
+                at -> client.ask(at, Action.DESCRIBE_PROC, question, ProcState.class, PROC_TIMEOUT))
             .toList();
     return Future.join(asked)
-        .map(all -> asked.stream().flatMap(one -> one.result().stream()).toList());
+        .otherwiseEmpty()
+        .map(all -> asked.stream().filter(Future::succeeded).map(Future::result).toList());
+  }
+
+  /** Calls {@code listener} when a mesh's record is written, until the result is run. */
+  Runnable watchMeshes(Runnable listener) {
+    return Registry.of(vertx).meshes().watch(written -> listener.run(), removed -> {})::close;
+  }
+
+  /** The services whose procs this node controls; costs no request. */
+  List<String> ownServices() {
+    return Registry.of(vertx).meshes().cached().stream()
+        .filter(one -> one.kind() == MeshKind.PROCS && !one.hasEnded())
+        .filter(one -> one.node().equals(mesh.nodeId()))
+        .flatMap(one -> one.serviceName().stream())
+        .toList();
+  }
+
+  /** Answers {@link #askTraffic} of all nodes, until the result is run. */
+  Runnable serveTraffic(Function<Query, Future<?>> reports) {
+    ActionConsumer consumer =
+        ActionConsumer.at(vertx, Addresses.traffic(mesh.nodeId()))
+            .on(Action.GET_TRAFFIC, Query.class, reports);
+    consumer.open().onFailure(failure -> LOG.debug("others cannot ask for traffic", failure));
+    return () -> consumer.close().onFailure(failure -> LOG.debug("not unregistered", failure));
+  }
+
+  /** Asks the node that controls the mesh {@code procs}. */
+  Future<TrafficReport> askTraffic(String procs, Query query) {
+    return Registry.of(vertx)
+        .meshes()
+        .get(procs)
+        .map(found -> Addresses.traffic(found.orElseThrow().node()))
+        .compose(
+            address ->
+                client.ask(
+                    address, Action.GET_TRAFFIC, query, TrafficReport.class, TRAFFIC_TIMEOUT));
   }
 
   /**

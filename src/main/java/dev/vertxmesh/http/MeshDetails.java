@@ -1,7 +1,7 @@
 package dev.vertxmesh.http;
 
 import dev.vertxmesh.agent.PeriodicTask.Ticker;
-import dev.vertxmesh.http.TrafficMeter.Rates;
+import dev.vertxmesh.http.TrafficMeter.Reading;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
@@ -19,6 +19,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -102,19 +103,19 @@ final class MeshDetails {
     return rates(mesh, state, byProc)
         .map(
             rates -> {
+              Map<String, String> unhealthy = unhealthy(state, byProc);
               JsonObject traffic =
                   new JsonObject()
                       .put("ports", ports)
                       .put("addresses", addresses)
-                      .put("request-rate", rates.requests())
-                      .put("error-rate", rates.errors());
+                      .mergeIn(Json.toJson(rates.total()));
+              if (mesh.serviceName().isPresent()) {
+                traffic.put("replicas", replicas(rates, unhealthy));
+              }
               rates
+                  .total()
                   .problem()
-                  .or(
-                      () ->
-                          byProc.values().stream()
-                              .flatMap(one -> one.unhealthy().stream())
-                              .findFirst())
+                  .or(() -> unhealthy.values().stream().findFirst())
                   .ifPresent(
                       problem -> {
                         traffic.put("problem", problem);
@@ -124,8 +125,31 @@ final class MeshDetails {
             });
   }
 
+  /** Why the health paths fail, by proc. A replica that is still on trial is left out. */
+  private static Map<String, String> unhealthy(MeshState state, Map<String, Traffic> byProc) {
+    Map<String, String> reasons = new TreeMap<>();
+    for (MeshState.Place place : state.agents()) {
+      Optional.ofNullable(byProc.get(place.agent()))
+          .flatMap(Traffic::unhealthy)
+          .ifPresent(reason -> reasons.put(place.agent(), reason));
+    }
+    return reasons;
+  }
+
+  private static JsonArray replicas(Reading rates, Map<String, String> unhealthy) {
+    return ClusterJson.list(
+        rates.byProc().entrySet(),
+        one -> {
+          JsonObject row = JsonObject.of("proc", one.getKey()).mergeIn(Json.toJson(one.getValue()));
+          one.getValue().problem().ifPresent(problem -> row.put("problem", problem));
+          Optional.ofNullable(unhealthy.get(one.getKey()))
+              .ifPresent(reason -> row.put("unhealthy", reason));
+          return row;
+        });
+  }
+
   /** Takes a second sample if there is no recent one. */
-  private Future<Rates> rates(MeshRecord mesh, MeshState state, Map<String, Traffic> byProc) {
+  private Future<Reading> rates(MeshRecord mesh, MeshState state, Map<String, Traffic> byProc) {
     return meter
         .record(mesh.name(), byProc, Ticker.system().now())
         .map(Future::succeededFuture)
@@ -184,10 +208,15 @@ final class MeshDetails {
   }
 
   private static Map<String, Traffic> traffic(MeshRecord mesh, List<ProcState> procs) {
+    return traffic(mesh.serviceName().orElse(mesh.name()), procs);
+  }
+
+  /** What each proc reports of the service or actor mesh of that name. */
+  static Map<String, Traffic> traffic(String name, List<ProcState> procs) {
     Map<String, Traffic> byProc = new TreeMap<>();
     for (ProcState proc : procs) {
       proc.traffic().stream()
-          .filter(traffic -> traffic.mesh().equals(mesh.serviceName().orElse(mesh.name())))
+          .filter(traffic -> traffic.mesh().equals(name))
           .forEach(traffic -> byProc.put(proc.proc(), traffic));
     }
     return byProc;

@@ -3,6 +3,8 @@ package dev.vertxmesh.http;
 import dev.vertxmesh.LogStream;
 import dev.vertxmesh.http.Cluster.Followed;
 import dev.vertxmesh.protocol.ControllerMessages.EventPage;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.UserText;
 import io.vertx.core.Future;
@@ -33,6 +35,7 @@ final class ReadRoutes {
 
   private final Cluster cluster;
   private final MeshDetails details;
+  private final TrafficRecorder traffic;
   private final String host;
   private final Settings settings;
   private final JsonResponses responses;
@@ -46,12 +49,14 @@ final class ReadRoutes {
   ReadRoutes(
       Cluster cluster,
       MeshDetails details,
+      TrafficRecorder traffic,
       String host,
       Settings settings,
       JsonResponses responses,
       SseResponse.Streams streams) {
     this.cluster = cluster;
     this.details = details;
+    this.traffic = traffic;
     this.host = host;
     this.settings = settings;
     this.responses = responses;
@@ -75,6 +80,7 @@ final class ReadRoutes {
     JsonArray shown = ClusterJson.list(settings.shown(), ClusterJson::setting);
     JsonObject config = new JsonObject().put("settings", shown);
     get(router, "/config", request -> Future.succeededFuture(config));
+    router.get(ApiServer.BASE + "/meshes/:mesh/traffic").handler(responses.json(this::traffic));
     router.get(ApiServer.BASE + "/meshes/:mesh/logs").handler(responses.json(this::logs));
     router
         .get(ApiServer.BASE + "/meshes/:mesh/events")
@@ -184,12 +190,46 @@ final class ReadRoutes {
                                     details
                                         .describe(mesh, state)
                                         .map(json -> ClusterJson.withLease(json, state))),
-                        cluster.events(mesh.name(), Optional.empty(), EVENTS))
+                        cluster.events(mesh.name(), Optional.empty(), EVENTS),
+                        evidence(mesh))
                     .map(
                         found ->
                             found
                                 .<JsonObject>resultAt(0)
-                                .mergeIn(ClusterJson.events(found.resultAt(1)))));
+                                .mergeIn(ClusterJson.events(found.resultAt(1)))
+                                .mergeIn(found.resultAt(2))));
+  }
+
+  /** The field {@code evidence} of a service's replicas; no field for any other mesh. */
+  private Future<JsonObject> evidence(MeshRecord mesh) {
+    JsonObject fields = new JsonObject();
+    if (!mesh.isService() && !mesh.isStandalone()) {
+      return Future.succeededFuture(fields);
+    }
+    return traffic
+        .report(mesh.serviceName().orElseThrow(), 0)
+        .map(report -> report.evidence().map(found -> fields.put("evidence", Json.toJson(found))))
+        .otherwiseEmpty()
+        .map(fields);
+  }
+
+  private Future<JsonObject> traffic(RoutingContext request) {
+    int minutes =
+        Parameters.ofQuery(request, "minutes")
+            .number("minutes", 0, TrafficHistory.MINUTES)
+            .orElse(TrafficHistory.MINUTES);
+    return cluster
+        .mesh(request.pathParam("mesh"))
+        .map(
+            mesh ->
+                mesh.serviceName()
+                    .orElseThrow(
+                        () ->
+                            HttpProblem.Kind.BAD_REQUEST.because(
+                                "mesh %s is not a service: only services have a traffic history"
+                                    .formatted(mesh.name()))))
+        .compose(service -> traffic.report(service, minutes))
+        .map(Json::toJson);
   }
 
   private Future<JsonObject> rank(RoutingContext request) {

@@ -1,63 +1,67 @@
 package dev.vertxmesh.http;
 
+import dev.vertxmesh.http.Served.Rates;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
-/** Derives request and error rates from the totals that procs report. Used on one context. */
+/** Derives current rates from the totals that procs report. Used on one context. */
 final class TrafficMeter {
 
   /** The shortest time over which a rate is computed. */
   static final Duration MIN_WINDOW = Duration.ofMillis(500);
 
+  /** Frequent samples do not shorten the window below this, or the rates would jump. */
+  private static final Duration WINDOW = Duration.ofSeconds(4);
+
   private static final Duration MAX_WINDOW = Duration.ofSeconds(15);
 
-  /** The share of failed requests from which a mesh counts as degraded. */
-  private static final double DEGRADED = 0.05;
+  /** By mesh, oldest first. */
+  private final Map<String, List<Sample>> samples = new HashMap<>();
 
-  private final Map<String, Sample> samples = new HashMap<>();
+  private record Sample(Duration time, Map<String, Served> byProc, Optional<Reading> reading) {
 
-  private record Sample(Duration time, Map<String, Traffic> byProc, Optional<Rates> rates) {}
-
-  /** Requests and failed requests per second. */
-  record Rates(double requests, double errors) {
-
-    /** Describes the failures if there are enough to need attention. */
-    Optional<String> problem() {
-      return errors > 0 && errors >= DEGRADED * requests
-          ? Optional.of(
-              Math.round(100 * errors / Math.max(errors, requests)) + "% of requests fail")
-          : Optional.empty();
+    boolean isOlderThan(Duration age, Duration now) {
+      return now.minus(time).compareTo(age) >= 0;
     }
   }
+
+  /** The rates of a mesh, and of each of its procs. */
+  record Reading(Rates total, Map<String, Rates> byProc) {}
 
   /** Records a mesh's totals, and returns its rates if there is a recent sample to compare. */
-  Optional<Rates> record(String mesh, Map<String, Traffic> byProc, Duration now) {
-    samples.values().removeIf(sample -> now.minus(sample.time()).compareTo(MAX_WINDOW) > 0);
-    Sample last = samples.get(mesh);
-    if (last != null && now.minus(last.time()).compareTo(MIN_WINDOW) < 0) {
-      return last.rates();
+  Optional<Reading> record(String mesh, Map<String, Traffic> byProc, Duration now) {
+    samples.values().forEach(all -> all.removeIf(one -> one.isOlderThan(MAX_WINDOW, now)));
+    samples.values().removeIf(List::isEmpty);
+    List<Sample> recent = samples.computeIfAbsent(mesh, first -> new ArrayList<>());
+    if (!recent.isEmpty() && !recent.get(recent.size() - 1).isOlderThan(MIN_WINDOW, now)) {
+      return recent.get(recent.size() - 1).reading();
     }
-    Optional<Rates> rates = Optional.ofNullable(last).map(earlier -> rates(earlier, byProc, now));
-    samples.put(mesh, new Sample(now, byProc, rates));
-    return rates;
+    while (recent.size() > 1 && recent.get(1).isOlderThan(WINDOW, now)) {
+      recent.remove(0);
+    }
+    Map<String, Served> totals = new TreeMap<>();
+    byProc.forEach((proc, traffic) -> totals.put(proc, Served.of(traffic)));
+    Optional<Reading> reading = recent.stream().findFirst().map(first -> read(first, totals, now));
+    recent.add(new Sample(now, totals, reading));
+    return reading;
   }
 
-  private static Rates rates(Sample earlier, Map<String, Traffic> byProc, Duration now) {
-    long requests = 0;
-    long errors = 0;
-    for (Map.Entry<String, Traffic> proc : byProc.entrySet()) {
-      Traffic after = proc.getValue();
-      Traffic before = earlier.byProc().getOrDefault(proc.getKey(), after);
-      boolean restarted =
-          after.requests() < before.requests() || after.failures() < before.failures();
-      requests += after.requests() - (restarted ? 0 : before.requests());
-      errors += after.failures() - (restarted ? 0 : before.failures());
+  private static Reading read(Sample earlier, Map<String, Served> totals, Duration now) {
+    long millis = now.minus(earlier.time()).toMillis();
+    Served sum = Served.NOTHING;
+    Map<String, Rates> byProc = new TreeMap<>();
+    for (Map.Entry<String, Served> proc : totals.entrySet()) {
+      Served after = proc.getValue();
+      Served added = after.since(earlier.byProc().getOrDefault(proc.getKey(), after));
+      byProc.put(proc.getKey(), added.over(millis));
+      sum = sum.plus(added);
     }
-    double seconds = now.minus(earlier.time()).toMillis() / 1000.0;
-    return new Rates(
-        Math.round(10 * requests / seconds) / 10.0, Math.round(10 * errors / seconds) / 10.0);
+    return new Reading(sum.over(millis), byProc);
   }
 }

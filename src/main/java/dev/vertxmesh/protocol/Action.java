@@ -73,6 +73,7 @@ public enum Action {
   TAKE_OVER,
   // between hosts
   CONFIRM_QUORUM,
+  GET_TRAFFIC,
   // to subscribers and owners
   NOTICE;
 

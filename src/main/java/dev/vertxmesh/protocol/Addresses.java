@@ -62,6 +62,11 @@ public final class Addresses {
     return ROOT + "store." + node;
   }
 
+  /** Where the host on that node reports the recent traffic of the services that it controls. */
+  public static String traffic(String node) {
+    return ROOT + "traffic." + node;
+  }
+
   /** Whether a message there is for a host, or for another proc than the one with that id. */
   public static boolean isForOthers(String proc, String address) {
     return address.startsWith(spawn())
@@ -69,6 +74,7 @@ public final class Addresses {
         || address.startsWith(host(""))
         || address.startsWith(registry(""))
         || address.startsWith(quorum(""))
+        || address.startsWith(traffic(""))
         || (address.startsWith(proc("")) && !address.equals(proc(proc)));
   }
 

@@ -3,6 +3,7 @@ package dev.vertxmesh.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.http.MonitoringRoutes.Check;
+import dev.vertxmesh.protocol.Json;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
@@ -115,6 +116,9 @@ final class ContractTest {
   void service() throws IOException {
     api.cluster.meshes = List.of(FakeCluster.SHOP);
     JsonObject shop = api.get("/api/v1/meshes/shop").json();
+    JsonObject evidence = shop.getJsonObject("evidence");
+    assertThat(evidence.getLong("period-ms")).isGreaterThanOrEqualTo(60_000);
+    evidence.put("period-ms", 60_000);
     assertGolden("service", shop);
     assertFits(shop, "MeshDetail");
     assertThat(shop.encode()).contains("PASSWORD", "orders").doesNotContain("hunter2");
@@ -127,6 +131,30 @@ final class ContractTest {
     assertThat(api.get("/api/v1/meshes/shop").json().getString("sentence"))
         .endsWith("; /health answers 503");
     assertThat(api.get("/api/v1/meshes/shop/endpoints").json().getJsonArray("endpoints")).isEmpty();
+  }
+
+  @Test
+  @DisplayName("the traffic history comes from the host that records it, and only of a service")
+  void trafficHistory() {
+    api.cluster.meshes = List.of(FakeCluster.STANDALONE_SHOP, FakeCluster.SCORES);
+    TrafficReport.Point point =
+        TrafficReport.Point.of(
+            FakeCluster.NOON,
+            new Served(50, 5, Optional.of(10L)).over(5000),
+            FakeCluster.EVIDENCE.routes().get(1).latency());
+    TrafficReport sent =
+        new TrafficReport(
+            5000, List.of(point), Optional.of(TrafficReport.Recent.of(FakeCluster.EVIDENCE, 7)));
+    api.cluster.recorded = Optional.of(Json.readNews(TrafficReport.class, Json.toBuffer(sent)));
+    JsonObject history = api.get("/api/v1/meshes/shop/traffic?minutes=15").json();
+    assertFits(history, "TrafficHistory");
+    assertThat(history.encode())
+        .isEqualTo(Json.toJson(sent).encode())
+        .contains("\"http-rate\":8.0,\"message-rate\":2.0,\"p50-ms\":14.0");
+    assertThat(api.cluster.sampled).isEmpty();
+    assertThat(api.get("/api/v1/meshes/shop/traffic?minutes=61").status()).isEqualTo(400);
+    assertThat(api.get("/api/v1/meshes/scores/traffic").error().getString("message"))
+        .contains("not a service");
   }
 
   @Test

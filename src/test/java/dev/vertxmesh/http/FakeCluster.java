@@ -34,6 +34,8 @@ import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.service.Service;
+import dev.vertxmesh.verdict.Evidence;
+import dev.vertxmesh.verdict.Latencies;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
@@ -49,6 +51,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -66,7 +69,37 @@ final class FakeCluster extends Cluster {
   static final String JAR = "shop.jar@0123456789abcdef";
   static final MeshRecord WORKERS = mesh("workers", MeshKind.PROCS, "", "");
 
+  static final Evidence EVIDENCE =
+      new Evidence(
+          60_000,
+          List.of(
+              new Evidence.Route("address orders", 3, 0, 0, 0, 0, Latencies.of(Map.of(800L, 3L))),
+              new Evidence.Route(
+                  "POST /checkout",
+                  6,
+                  2,
+                  1,
+                  0,
+                  0,
+                  Latencies.of(Map.of(14_000L, 5L, 610_000L, 1L)))),
+          List.of(
+              new Evidence.Thrown(
+                  "java.lang.IllegalStateException",
+                  "Cart.total(Cart.java:88)",
+                  "no coupon",
+                  "POST /checkout",
+                  2)),
+          List.of(new Evidence.Hold("Cart.tax(Cart.java:12)", 1, 600, 600)));
+
   final String name;
+  final List<String> sampled = new CopyOnWriteArrayList<>();
+  volatile List<String> ownServices = List.of();
+  volatile Runnable onMeshWritten = () -> {};
+  volatile boolean servesTraffic;
+
+  /** What the host that controls a service reports; empty if it does not answer. */
+  volatile Optional<TrafficReport> recorded = Optional.empty();
+
   final AtomicInteger polls = new AtomicInteger();
   final List<Follower> followers = new ArrayList<>();
   final List<String> orders = new CopyOnWriteArrayList<>();
@@ -180,7 +213,45 @@ final class FakeCluster extends Cluster {
 
   private List<ProcState.Traffic> traffic(int port) {
     return List.of(
-        new ProcState.Traffic("shop", List.of(port), List.of("orders"), 9, 0, unhealthy));
+        new ProcState.Traffic(
+            "shop",
+            List.of(port),
+            List.of("orders"),
+            9,
+            0,
+            unhealthy,
+            Optional.empty(),
+            Optional.of(EVIDENCE),
+            Optional.empty(),
+            Optional.empty()));
+  }
+
+  @Override
+  Future<List<ProcState>> replicaStates(String service) {
+    sampled.add(service);
+    return procStates(SHOP, null);
+  }
+
+  @Override
+  Runnable watchMeshes(Runnable listener) {
+    onMeshWritten = listener;
+    return () -> onMeshWritten = () -> {};
+  }
+
+  @Override
+  List<String> ownServices() {
+    return ownServices;
+  }
+
+  @Override
+  Runnable serveTraffic(Function<TrafficReport.Query, Future<?>> reports) {
+    servesTraffic = true;
+    return () -> servesTraffic = false;
+  }
+
+  @Override
+  Future<TrafficReport> askTraffic(String procs, TrafficReport.Query query) {
+    return recorded.map(Future::succeededFuture).orElseGet(() -> Future.failedFuture("nobody"));
   }
 
   @Override

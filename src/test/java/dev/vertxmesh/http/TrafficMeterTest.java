@@ -2,7 +2,7 @@ package dev.vertxmesh.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vertxmesh.http.TrafficMeter.Rates;
+import dev.vertxmesh.http.Served.Rates;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import java.time.Duration;
 import java.util.List;
@@ -15,28 +15,35 @@ class TrafficMeterTest {
   private final TrafficMeter meter = new TrafficMeter();
 
   private Optional<Rates> at(long millis, String proc, long requests, long failures) {
-    return meter.record(
-        "shop",
-        Map.of(
-            proc,
-            new Traffic("shop", List.of(80), List.of(), requests, failures, Optional.empty())),
-        Duration.ofMillis(millis));
+    return meter
+        .record(
+            "shop",
+            Map.of(
+                proc,
+                new Traffic("shop", List.of(80), List.of(), requests, failures, Optional.empty())),
+            Duration.ofMillis(millis))
+        .map(TrafficMeter.Reading::total);
+  }
+
+  private static Rates rates(double requests, double errors) {
+    return new Rates(requests, errors, Optional.empty(), Optional.empty());
   }
 
   @Test
   void ratesComeFromTwoRecentSamples() {
     assertThat(at(0, "a", 1000, 500)).isEmpty();
-    assertThat(at(2000, "a", 1200, 501)).contains(new Rates(100, 0.5));
-    assertThat(at(2001, "a", 1201, 501)).as("too soon").contains(new Rates(100, 0.5));
-    assertThat(at(3000, "a", 7, 0)).as("restarted").contains(new Rates(7, 0));
-    assertThat(at(4000, "b", 9000, 0)).as("unknown before").contains(new Rates(0, 0));
+    assertThat(at(2000, "a", 1200, 501)).contains(rates(100, 0.5));
+    assertThat(at(2001, "a", 1201, 501)).as("too soon").contains(rates(100, 0.5));
+    assertThat(at(2500, "a", 1200, 501)).as("a pause is smoothed").contains(rates(80, 0.4));
+    assertThat(at(7500, "a", 35, 0)).as("restarted").contains(rates(7, 0));
+    assertThat(at(12_000, "b", 9000, 0)).as("unknown before").contains(rates(0, 0));
     assertThat(at(60_000, "b", 9001, 0)).as("stale").isEmpty();
   }
 
   @Test
   void onlyManyFailuresAreAProblem() {
-    assertThat(new Rates(0, 0).problem()).isEmpty();
-    assertThat(new Rates(100, 1).problem()).isEmpty();
-    assertThat(new Rates(40, 40).problem()).contains("100% of requests fail");
+    assertThat(rates(0, 0).problem()).isEmpty();
+    assertThat(rates(100, 1).problem()).isEmpty();
+    assertThat(rates(40, 40).problem()).contains("100% of requests fail");
   }
 }

@@ -1,0 +1,91 @@
+package dev.vertxmesh.http;
+
+import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
+import dev.vertxmesh.verdict.Evidence;
+import dev.vertxmesh.verdict.Evidence.Route;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * How much one or more replicas have served.
+ *
+ * @param requests HTTP requests and messages
+ * @param messages how many of them were messages; empty if a replica reports no evidence
+ */
+record Served(long requests, long errors, Optional<Long> messages) {
+
+  static final Served NOTHING = new Served(0, 0, Optional.of(0L));
+
+  /** The share of failed requests from which a mesh counts as degraded. */
+  private static final double DEGRADED = 0.05;
+
+  /**
+   * The same per second.
+   *
+   * @param requestRate the sum of {@code httpRate} and {@code messageRate}
+   */
+  record Rates(
+      double requestRate,
+      double errorRate,
+      Optional<Double> httpRate,
+      Optional<Double> messageRate) {
+
+    /** Describes the failures if there are enough to need attention. */
+    Optional<String> problem() {
+      return errorRate > 0 && errorRate >= DEGRADED * requestRate
+          ? Optional.of(
+              Math.round(100 * errorRate / Math.max(errorRate, requestRate)) + "% of requests fail")
+          : Optional.empty();
+    }
+  }
+
+  /** The totals of a replica. Only evidence counts dropped and unanswered requests as errors. */
+  static Served of(Traffic traffic) {
+    if (traffic.evidence().isEmpty()) {
+      return new Served(traffic.requests(), traffic.failures(), Optional.empty());
+    }
+    List<Route> routes = traffic.evidence().map(Evidence::routes).orElseThrow();
+    return new Served(
+        routes.stream().mapToLong(Route::requests).sum(),
+        Math.max(traffic.failures(), routes.stream().mapToLong(Route::errors).sum()),
+        Optional.of(routes.stream().filter(Route::isAddress).mapToLong(Route::requests).sum()));
+  }
+
+  /** Whether these totals cannot be a continuation of {@code earlier}. */
+  boolean restartedSince(Served earlier) {
+    return requests < earlier.requests
+        || errors < earlier.errors
+        || messages.orElse(0L) < earlier.messages.orElse(0L);
+  }
+
+  /** What the same replica has added; everything if it has restarted. */
+  Served since(Served earlier) {
+    return restartedSince(earlier) ? this : plus(earlier.times(-1));
+  }
+
+  Served plus(Served other) {
+    return new Served(
+        requests + other.requests,
+        errors + other.errors,
+        messages.flatMap(own -> other.messages.map(more -> own + more)));
+  }
+
+  Served times(double factor) {
+    return new Served(
+        Math.round(requests * factor),
+        Math.round(errors * factor),
+        messages.map(count -> Math.round(count * factor)));
+  }
+
+  Rates over(long millis) {
+    return new Rates(
+        rate(requests, millis),
+        rate(errors, millis),
+        messages.map(count -> rate(Math.max(0, requests - count), millis)),
+        messages.map(count -> rate(count, millis)));
+  }
+
+  private static double rate(long count, long millis) {
+    return Math.round(10_000.0 * count / millis) / 10.0;
+  }
+}

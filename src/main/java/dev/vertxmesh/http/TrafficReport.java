@@ -1,0 +1,116 @@
+package dev.vertxmesh.http;
+
+import dev.vertxmesh.http.Served.Rates;
+import dev.vertxmesh.verdict.Evidence;
+import dev.vertxmesh.verdict.Evidence.Hold;
+import dev.vertxmesh.verdict.Evidence.Route;
+import dev.vertxmesh.verdict.Evidence.Thrown;
+import dev.vertxmesh.verdict.Latencies;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+
+/**
+ * What a service has served recently, as the API shows it and hosts send it to each other.
+ *
+ * @param stepMs the usual time between two points
+ * @param points oldest first
+ * @param evidence absent if no replica reports any
+ */
+record TrafficReport(long stepMs, List<Point> points, Optional<Recent> evidence) {
+
+  private static final int MAX_ROUTES = 200;
+  private static final int MAX_OTHERS = 50;
+
+  /** Asks for the report of a service, with the points of the last {@code minutes}. */
+  record Query(String service, int minutes) {}
+
+  /** The rates and latencies of the step before {@code time}; no latencies without requests. */
+  record Point(
+      Instant time,
+      double requestRate,
+      double errorRate,
+      Optional<Double> httpRate,
+      Optional<Double> messageRate,
+      Optional<Double> p50Ms,
+      Optional<Double> p90Ms,
+      Optional<Double> p99Ms) {
+
+    static Point of(Instant time, Rates rates, Latencies latency) {
+      Optional<Latencies> known = Optional.of(latency).filter(all -> all.total() > 0);
+      return new Point(
+          time,
+          rates.requestRate(),
+          rates.errorRate(),
+          rates.httpRate(),
+          rates.messageRate(),
+          known.map(all -> millis(all, 0.5)),
+          known.map(all -> millis(all, 0.9)),
+          known.map(all -> millis(all, 0.99)));
+    }
+  }
+
+  /**
+   * {@link Evidence} with quantiles instead of histograms. Each list begins with its worst entries.
+   *
+   * @param periodMs how far it reaches back
+   */
+  record Recent(
+      long periodMs,
+      long millis,
+      List<RouteRow> routes,
+      List<Thrown> exceptions,
+      List<Hold> holds) {
+
+    static Recent of(Evidence evidence, long periodMs) {
+      Comparator<Route> worst = most(Route::errors).thenComparing(most(Route::requests));
+      return new Recent(
+          periodMs,
+          evidence.millis(),
+          first(evidence.routes(), worst, MAX_ROUTES).map(RouteRow::of).toList(),
+          first(evidence.exceptions(), most(Thrown::count), MAX_OTHERS).toList(),
+          first(evidence.holds(), most(Hold::longestMillis), MAX_OTHERS).toList());
+    }
+  }
+
+  record RouteRow(
+      String name,
+      long requests,
+      long failed,
+      long rejected,
+      long dropped,
+      long unanswered,
+      double p50Ms,
+      double p90Ms,
+      double p99Ms) {
+
+    /** A difference is negative if a restart between two samples went unnoticed. */
+    static RouteRow of(Route route) {
+      return new RouteRow(
+          route.name(),
+          route.requests(),
+          Math.max(0, route.failed()),
+          Math.max(0, route.rejected()),
+          Math.max(0, route.dropped()),
+          Math.max(0, route.unanswered()),
+          millis(route.latency(), 0.5),
+          millis(route.latency(), 0.9),
+          millis(route.latency(), 0.99));
+    }
+  }
+
+  private static <T> Comparator<T> most(ToLongFunction<T> count) {
+    return Comparator.comparingLong(count).reversed();
+  }
+
+  private static <T> Stream<T> first(List<T> all, Comparator<T> order, int limit) {
+    return all.stream().sorted(order).limit(limit);
+  }
+
+  private static double millis(Latencies latency, double share) {
+    return Math.round(latency.quantile(share) / 10.0) / 100.0;
+  }
+}
