@@ -55,6 +55,7 @@
     <micrometer.version>1.16.9</micrometer.version>
     <opentelemetry.version>1.46.0</opentelemetry.version>
     <pekko.version>1.7.1</pekko.version>
+    <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <bench.classes>${project.build.directory}/bench-classes</bench.classes>
@@ -170,6 +171,12 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
       <version>${picocli.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.snakeyaml</groupId>
+      <artifactId>snakeyaml-engine</artifactId>
+      <version>${snakeyaml-engine.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>

@@ -38,6 +38,7 @@ public final class ServiceSpec {
   private Optional<Duration> stopTimeout = Optional.empty();
   private Optional<List<String>> accept = Optional.empty();
   private Optional<Duration> watch = Optional.empty();
+  private boolean replace;
   private final Map<String, String> env = new HashMap<>();
   private final List<String> unsetEnv = new ArrayList<>();
 
@@ -191,6 +192,12 @@ public final class ServiceSpec {
     return this;
   }
 
+  /** Returns all options and variables that are not set to their defaults, as mesh.yaml does. */
+  public ServiceSpec replace() {
+    replace = true;
+    return this;
+  }
+
   DeployService request(Optional<String> uploaded) {
     return new DeployService(
         name,
@@ -213,6 +220,8 @@ public final class ServiceSpec {
         startTimeout,
         stopTimeout,
         accept,
-        watch);
+        watch,
+        Optional.of(true).filter(any -> replace),
+        Optional.empty());
   }
 }

@@ -5,16 +5,22 @@ import static dev.vertxmesh.protocol.Json.toJson;
 
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
 
 /** {@code mesh deploy}. */
 @Command(
@@ -22,10 +28,12 @@ import picocli.CommandLine.Parameters;
     preprocessor = ServiceOptions.ProgramArguments.class,
     description = {
       "Deploys an application as a service, or updates it without downtime.",
-      "A version that fails is rolled back. Options that are left out keep their values.",
+      "Without a jar and a name it deploys the services of mesh.yaml, exactly as the file has them.",
+      "Otherwise, options that are left out keep their values. A version that fails is rolled back.",
       "Words after -- replace the program arguments of a standalone service; -- alone removes them."
     },
     footer = {
+      "  ${COMMAND-FULL-NAME} --dry-run",
       "  ${COMMAND-FULL-NAME} target/shop-fat.jar --replicas 3 --health /health",
       "  ${COMMAND-FULL-NAME} target/shop-fat.jar",
       "  ${COMMAND-FULL-NAME} --name shop --env-file production.env"
@@ -39,7 +47,9 @@ final class DeployCommand extends ClientCommand {
           "A jar, a directory or an archive. Without it, the service of --name keeps its jar.")
   private Path jar;
 
-  @Option(names = "--name", description = "The service. Default: the jar's name without version.")
+  @Option(
+      names = "--name",
+      description = "The service. Default: the jar's name without version; with --file, all.")
   private String name;
 
   @Option(names = "--conf", description = "The verticle's config(), as JSON or a file.")
@@ -56,26 +66,152 @@ final class DeployCommand extends ClientCommand {
       description = "Removes an environment variable.")
   private final List<String> unsetEnv = new ArrayList<>();
 
+  @Option(
+      names = "--file",
+      description = "The service file. Default: mesh.yaml, if neither a jar nor a name is given.")
+  private Path file;
+
+  @Option(names = "--dry-run", description = "Prints what would change, and changes nothing.")
+  private boolean dryRun;
+
+  @Spec private CommandSpec spec;
+
   @Override
   ExitCode run() {
-    Optional<Path> file = Optional.ofNullable(jar).map(DeployCommand::requireFile);
-    String service =
-        Optional.ofNullable(name)
-            .or(() -> file.map(ServiceMessages::defaultName))
-            .orElseThrow(
-                () -> CliException.usage("give a jar, or the --name of a deployed service."));
-    DeployService request =
-        options.request(service, Optional.ofNullable(conf).map(Json::configuration), unsetEnv);
-    request = read(DeployService.class, verdict.addTo(toJson(request)));
-    Rollout rollout = new Rollout(console, await, connect());
-    JsonObject result = rollout.deploy(request, file);
-    if (json) {
-      console.json(result);
+    if (file != null || (jar == null && name == null)) {
+      deployFile();
     } else {
-      rollout.announce(result);
-      console.line("Details:  " + hint(" describe " + service));
+      deployOne();
     }
     return ExitCode.OK;
+  }
+
+  private void deployOne() {
+    Optional<Path> application = Optional.ofNullable(jar).map(DeployCommand::requireFile);
+    String service = name == null ? ServiceMessages.defaultName(jar) : name;
+    DeployService request =
+        complete(
+            toJson(
+                options.request(
+                    service, Optional.ofNullable(conf).map(Json::configuration), unsetEnv)));
+    Rollout rollout = new Rollout(console, await, connect());
+    JsonObject result = deploy(rollout, request, application);
+    if (options.hasEnvFile() && !result.getString("outcome").equals("created")) {
+      warnOfOtherVariables(rollout, request);
+    }
+    if (json) {
+      console.json(dryRun ? result.put("changed", isChange(result)) : result);
+    }
+  }
+
+  /** A line that was deleted from an env file does not remove its variable. */
+  private void warnOfOtherVariables(Rollout rollout, DeployService request) {
+    List<String> others =
+        rollout.read(ClusterSession.path("meshes", request.service())).stream()
+            .flatMap(mesh -> Stream.ofNullable(mesh.getJsonObject("service")))
+            .flatMap(service -> service.getJsonArray("env").stream().map(String::valueOf))
+            .filter(
+                variable -> !request.env().containsKey(variable) && !unsetEnv.contains(variable))
+            .toList();
+    if (!others.isEmpty()) {
+      console.remark(
+          "Warning: %s still has %s from an earlier deployment, which --env-file does not remove. Use --unset-env, or mesh.yaml."
+              .formatted(request.service(), String.join(", ", others)));
+    }
+  }
+
+  private void deployFile() {
+    ServiceFile services = openFile();
+    List<ServiceFile.Service> all = services.services();
+    List<ServiceFile.Service> chosen =
+        all.stream().filter(one -> name == null || one.name().equals(name)).toList();
+    if (chosen.isEmpty()) {
+      throw CliException.usage(
+          "%s has no service '%s', only %s.".formatted(file, name, names(all)));
+    }
+    List<DeployService> requests = chosen.stream().map(one -> complete(one.request())).toList();
+    Rollout rollout = new Rollout(console, await, connect());
+    List<JsonObject> results = new ArrayList<>();
+    try {
+      for (int at = 0; at < chosen.size(); at++) {
+        results.add(deploy(rollout, requests.get(at), Optional.of(chosen.get(at).jar())));
+      }
+    } finally {
+      if (results.size() + 1 < chosen.size() && !dryRun) {
+        console.remark(
+            "Not deployed: " + names(chosen.subList(results.size() + 1, chosen.size())) + ".");
+      }
+    }
+    if (json) {
+      boolean changed = results.stream().anyMatch(DeployCommand::isChange);
+      console.json(JsonObject.of("changed", changed, "services", new JsonArray(results)));
+    }
+  }
+
+  private static String names(List<ServiceFile.Service> services) {
+    return services.stream().map(ServiceFile.Service::name).collect(Collectors.joining(", "));
+  }
+
+  private ServiceFile openFile() {
+    Path path = file == null ? Path.of(ServiceFile.NAME) : file;
+    if (file == null && !Files.exists(path)) {
+      throw CliException.usage(
+          "give a jar, or the --name of a deployed service, or write a mesh.yaml here"
+              + (Files.exists(Path.of("mesh.yml"))
+                  ? ": rename mesh.yml, or add --file mesh.yml."
+                  : "."));
+    }
+    ParseResult given = spec.commandLine().getParseResult();
+    Stream.concat(
+            Stream.of(ServiceKey.values())
+                .filter(key -> key != ServiceKey.ACCEPT && key != ServiceKey.WATCH)
+                .flatMap(key -> key.options().stream()),
+            Stream.of("--unset-env"))
+        .filter(option -> isGiven(option, given))
+        .findFirst()
+        .ifPresent(
+            option -> {
+              throw CliException.usage(
+                  "%s has all options of its services: edit it instead of giving %s."
+                      .formatted(path, option));
+            });
+    return new ServiceFile(path, variable -> Optional.ofNullable(System.getenv(variable)));
+  }
+
+  private boolean isGiven(String option, ParseResult given) {
+    return switch (option) {
+      case "<jar>" -> jar != null;
+      case "--" -> options.hasArguments();
+      default -> given.hasMatchedOption(option);
+    };
+  }
+
+  private DeployService complete(JsonObject request) {
+    return read(
+        DeployService.class, verdict.addTo(dryRun ? request.put("dry-run", true) : request));
+  }
+
+  private JsonObject deploy(Rollout rollout, DeployService request, Optional<Path> application) {
+    JsonObject result =
+        dryRun ? rollout.preview(request, application) : rollout.deploy(request, application);
+    if (json) {
+      return result;
+    }
+    if (!dryRun) {
+      rollout.announce(result);
+      console.line("Details:  " + hint(" describe " + request.service()));
+    } else if (isChange(result)) {
+      console.line(
+          "Service %s would be %s:".formatted(request.service(), result.getString("outcome")));
+      result.getJsonArray("changes").forEach(change -> console.line("  " + change));
+    } else {
+      console.line("Service " + request.service() + " is up to date.");
+    }
+    return result;
+  }
+
+  private static boolean isChange(JsonObject result) {
+    return !result.getString("outcome").equals("unchanged");
   }
 
   static Path requireFile(Path jar) {

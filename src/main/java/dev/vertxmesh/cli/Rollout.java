@@ -40,10 +40,15 @@ record Rollout(Console console, Await await, ClusterSession session) {
 
   /** Uploads a jar, a directory or an archive, and returns the name that the host gave it. */
   String upload(Path application) {
+    return pack(application, true);
+  }
+
+  private String pack(Path application, boolean sends) {
     try {
       Path scratch = Files.createTempDirectory("mesh-upload-");
       try {
-        return send(ApplicationArchive.pack(application, scratch));
+        Path file = ApplicationArchive.pack(application, scratch);
+        return sends ? send(file) : ApplicationArchive.uploadName(file);
       } finally {
         UserDirectory.delete(scratch);
       }
@@ -71,6 +76,13 @@ record Rollout(Console console, Await await, ClusterSession session) {
     JsonObject result = follow(request.service(), session.post("services", body));
     result.getJsonArray("warnings").forEach(warning -> console.remark("Warning: " + warning + "."));
     return result;
+  }
+
+  /** Asks what a deployment would change, and uploads nothing. */
+  JsonObject preview(DeployService request, Optional<Path> jar) {
+    JsonObject body = toJson(request);
+    jar.ifPresent(file -> body.put("jar", pack(file, false)));
+    return session.post("comparing " + request.service(), Duration.ZERO, "services", body);
   }
 
   /** Prints the result of {@link #deploy}. */
@@ -148,7 +160,7 @@ record Rollout(Console console, Await await, ClusterSession session) {
   }
 
   /** Progress and logs are optional: only the answer to the request decides the outcome. */
-  private Optional<JsonObject> read(String path) {
+  Optional<JsonObject> read(String path) {
     try {
       return Optional.of(session.get("waiting for the host", path));
     } catch (CliException unavailable) {

@@ -139,6 +139,10 @@ final class ServiceOptions {
     return arguments.isPresent();
   }
 
+  boolean hasEnvFile() {
+    return !envFiles.isEmpty();
+  }
+
   boolean isStandalone() {
     return standalone;
   }
@@ -172,6 +176,8 @@ final class ServiceOptions {
           Optional.ofNullable(updateOrder).map(ServiceOptions::updateOrder),
           timeout("--start-timeout", startTimeout),
           timeout("--stop-timeout", stopTimeout),
+          Optional.empty(),
+          Optional.empty(),
           Optional.empty(),
           Optional.empty());
     } catch (IllegalArgumentException invalid) {

@@ -43,7 +43,9 @@ final class VerdictOptions {
   /** Adds the options that were given to {@code request}. */
   JsonObject addTo(JsonObject request) {
     if (!accept.isEmpty()) {
-      request.put("accept", new JsonArray(accept));
+      request.put(
+          "accept",
+          request.getJsonArray("accept", new JsonArray()).copy().addAll(new JsonArray(accept)));
     }
     if (watch != null) {
       request.put("watch-ms", watch.toMillis());

@@ -60,7 +60,7 @@ final class DeploymentCommands {
     Future<UnaryOperator<Intent>> update =
         request
             .update()
-            .map(roll -> update(roll, mesh.spec().with(roll).with(request.updateOrder())))
+            .map(roll -> update(roll, mesh.spec().deployed(roll, request.updateOrder())))
             .orElseGet(() -> Future.succeededFuture(UnaryOperator.identity()));
     return update
         .compose(change -> store(request.id(), seen, request.replicas(), change))

@@ -1,5 +1,6 @@
 package dev.vertxmesh.host;
 
+import dev.vertxmesh.process.ApplicationArchive;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -82,7 +83,7 @@ record ClassPathVersion(String entry, List<String> elements) {
     }
     Hash hash = hashes.get(entry);
     if (hash == null || !hash.stamps().equals(stamps)) {
-      hash = new Hash(stamps, UploadedJars.hash(contents));
+      hash = new Hash(stamps, ApplicationArchive.hash(contents));
       hashes.put(entry, hash);
     }
     return entry + Collections.max(all, Newest.ORDER) + ", sha256 " + hash.digits();

@@ -1,6 +1,7 @@
 package dev.vertxmesh.host;
 
 import dev.vertxmesh.agent.Contexts;
+import dev.vertxmesh.process.ApplicationArchive;
 import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
@@ -25,21 +26,16 @@ import io.vertx.core.streams.ReadStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
-import java.security.DigestInputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,8 +61,6 @@ final class UploadedJars implements JarCache {
   private static final long DEFAULT_LIMIT = 100L << 20;
   private static final int KEPT = 10;
   private static final int PART = 1 << 20;
-  private static final int HASH_DIGITS = 16;
-  private static final int LONGEST_NAME = 100;
   private static final Duration PART_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration REPLICATION_TIMEOUT = Duration.ofSeconds(30);
 
@@ -193,7 +187,7 @@ final class UploadedJars implements JarCache {
     if (Files.exists(jar) || !Files.exists(backup)) {
       return Files.exists(jar);
     }
-    if (!name.endsWith(hash(List.of(backup)))) {
+    if (!name.endsWith(ApplicationArchive.hash(List.of(backup)))) {
       LOG.error(
           "{} is damaged, and is kept as {}. The other hosts restore it; if there are none, upload it again",
           backup,
@@ -268,7 +262,7 @@ final class UploadedJars implements JarCache {
 
   private Path newFile(String name) throws IOException {
     Path folder = Files.createTempDirectory(UserDirectory.make(options.jars()), "new");
-    return Files.createFile(folder.resolve(HostAgentOptions.legalName(name, LONGEST_NAME)));
+    return Files.createFile(folder.resolve(ApplicationArchive.fileName(name)));
   }
 
   /** Gives a whole jar its name. */
@@ -281,7 +275,7 @@ final class UploadedJars implements JarCache {
           "%s is not a jar, or is truncated (%s): build it again"
               .formatted(file, broken.getMessage()));
     }
-    String name = InternalNames.uploadedJar(file, hash(List.of(jar)));
+    String name = ApplicationArchive.uploadName(jar);
     Path folder = options.jars().resolve(name);
     // A power loss must not leave a partial jar under its final name.
     try (FileChannel content = FileChannel.open(jar, StandardOpenOption.WRITE)) {
@@ -298,21 +292,6 @@ final class UploadedJars implements JarCache {
     }
     touch(folder);
     return name;
-  }
-
-  /** The first digits of the SHA-256 of the concatenated files. Blocks. */
-  static String hash(List<Path> files) throws IOException {
-    try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      for (Path file : files) {
-        try (InputStream in = new DigestInputStream(Files.newInputStream(file), digest)) {
-          in.transferTo(OutputStream.nullOutputStream());
-        }
-      }
-      return HexFormat.of().formatHex(digest.digest()).substring(0, HASH_DIGITS);
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException(impossible);
-    }
   }
 
   private static boolean delete(Path jar) throws IOException {

@@ -1,14 +1,21 @@
 package dev.vertxmesh.process;
 
+import dev.vertxmesh.protocol.InternalNames;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.LocalDateTime;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,11 +23,13 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
-/** Turns a directory or a tar archive into the zip file that hosts accept. */
+/** Turns a directory or a tar archive into the zip file that hosts accept, and names it. */
 public final class ApplicationArchive {
 
   static final String SUFFIX = ".zip";
 
+  private static final int HASH_DIGITS = 16;
+  private static final int LONGEST_NAME = 100;
   private static final Pattern TAR = Pattern.compile("(?i)(.+)\\.(tar(\\.(gz|bz2|xz))?|tgz)");
 
   /** With a fixed time the same files make the same archive, whose deployment changes nothing. */
@@ -50,6 +59,33 @@ public final class ApplicationArchive {
       return zip(files, scratch.resolve(tar.group(1) + SUFFIX), source);
     } finally {
       UserDirectory.delete(files);
+    }
+  }
+
+  /** The name that hosts give a file when it is uploaded. Blocks. */
+  public static String uploadName(Path file) throws IOException {
+    return InternalNames.uploadedJar(
+        fileName(String.valueOf(file.getFileName())), hash(List.of(file)));
+  }
+
+  /** The file name under which hosts keep an upload. */
+  public static String fileName(String given) {
+    String legal = given.replaceAll("[^A-Za-z0-9._-]", "-").replaceAll("^[^A-Za-z0-9]+", "");
+    return legal.isEmpty() ? "upload" : legal.substring(0, Math.min(legal.length(), LONGEST_NAME));
+  }
+
+  /** The first digits of the SHA-256 of the concatenated files. Blocks. */
+  public static String hash(List<Path> files) throws IOException {
+    try {
+      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      for (Path file : files) {
+        try (InputStream in = new DigestInputStream(Files.newInputStream(file), digest)) {
+          in.transferTo(OutputStream.nullOutputStream());
+        }
+      }
+      return HexFormat.of().formatHex(digest.digest()).substring(0, HASH_DIGITS);
+    } catch (NoSuchAlgorithmException impossible) {
+      throw new IllegalStateException(impossible);
     }
   }
 

@@ -588,7 +588,12 @@ public final class ControllerMessages {
 
     /** The same mesh with another update order. */
     public SpawnMesh with(UpdateOrder order) {
-      return copy(extent, hosts, replicas, Optional.of(order));
+      return copy(extent, hosts, replicas, Optional.of(order), minHealthy);
+    }
+
+    /** The same service as a deployment leaves it, which names all of a version's options. */
+    public SpawnMesh deployed(RollMesh version, UpdateOrder order) {
+      return copy(extent, hosts, replicas, Optional.of(order), Optional.empty()).with(version);
     }
 
     /** The same mesh with the changes of {@code roll}; refuses those that its kind ignores. */
@@ -624,16 +629,20 @@ public final class ControllerMessages {
 
     /** The same mesh with other ranks on each member, or on other members. */
     public SpawnMesh resized(Extent each, int hostCount) {
-      return copy(each, hostCount, replicas, updateOrder);
+      return copy(each, hostCount, replicas, updateOrder, minHealthy);
     }
 
     /** The same mesh with another number of replicas. */
     public SpawnMesh withReplicas(int count) {
-      return copy(extent, hosts, Optional.of(count), updateOrder);
+      return copy(extent, hosts, Optional.of(count), updateOrder, minHealthy);
     }
 
     private SpawnMesh copy(
-        Extent each, int hostCount, Optional<Integer> replicaCount, Optional<UpdateOrder> order) {
+        Extent each,
+        int hostCount,
+        Optional<Integer> replicaCount,
+        Optional<UpdateOrder> order,
+        Optional<Duration> healthyFor) {
       return new SpawnMesh(
           mesh,
           kind,
@@ -655,7 +664,7 @@ public final class ControllerMessages {
           onEscape,
           inbox,
           order,
-          minHealthy,
+          healthyFor,
           replicaCount,
           service,
           persistent,

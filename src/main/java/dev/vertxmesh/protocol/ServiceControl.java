@@ -47,7 +47,13 @@ public final class ServiceControl {
       boolean stopped,
       boolean known,
       boolean settled,
-      Optional<String> failure) {}
+      Optional<String> failure) {
+
+    /** The state of a service of which only the stored specification is known. */
+    public static ServiceState atRest(SpawnMesh spec) {
+      return new ServiceState(spec, 0, 0, true, false, false, true, Optional.empty());
+    }
+  }
 
   /**
    * Host → controller of a service's procs: store this deployment. It is not accepted if the

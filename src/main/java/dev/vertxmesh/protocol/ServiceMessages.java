@@ -66,7 +66,8 @@ public final class ServiceMessages {
   }
 
   /**
-   * Anyone → host agent: create or update a service. Absent fields keep their values.
+   * Anyone → host agent: create or update a service. Absent fields keep their values, unless it is
+   * to {@code replace} the service's options.
    *
    * @param jar an {@linkplain InternalNames#uploadedJar uploaded} jar; required the first time
    * @param verticle the jar's {@code Main-Verticle} by default
@@ -83,6 +84,8 @@ public final class ServiceMessages {
    * @param stopTimeout zero restores the default
    * @param accept what this deployment does not compare with the old version; not remembered
    * @param watch how long the version is watched after this deployment; not remembered
+   * @param replace whether absent fields and variables return to their defaults, except the jar
+   * @param dryRun whether only to report what would change; the jar need not have been uploaded
    */
   public record DeployService(
       String service,
@@ -105,7 +108,9 @@ public final class ServiceMessages {
       @JsonProperty("start-timeout-ms") Optional<Duration> startTimeout,
       @JsonProperty("stop-timeout-ms") Optional<Duration> stopTimeout,
       Optional<List<String>> accept,
-      @JsonProperty("watch-ms") Optional<Duration> watch)
+      @JsonProperty("watch-ms") Optional<Duration> watch,
+      Optional<Boolean> replace,
+      Optional<Boolean> dryRun)
       implements Audit.Order {
 
     /** How long a sender should wait for the answer. */
@@ -170,7 +175,17 @@ public final class ServiceMessages {
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
           Optional.empty());
+    }
+
+    public boolean replaces() {
+      return replace.orElse(false);
+    }
+
+    public boolean isDryRun() {
+      return dryRun.orElse(false);
     }
 
     /**
@@ -220,7 +235,7 @@ public final class ServiceMessages {
     /** Omits the configuration and the environment, which may hold secrets. */
     @Override
     public String toString() {
-      return "deployment of " + service;
+      return (isDryRun() ? "dry run of a deployment of " : "deployment of ") + service;
     }
   }
 
@@ -228,9 +243,21 @@ public final class ServiceMessages {
    * Host agent → sender of {@link DeployService}: all replicas run the requested version.
    *
    * @param outcome "created", "updated", "scaled" or "unchanged"
+   * @param changes for a dry run, what would change; without values that may be secret
    */
   public record Deployed(
-      String service, String outcome, String jar, int replicas, List<String> warnings) {
+      String service,
+      String outcome,
+      String jar,
+      int replicas,
+      List<String> warnings,
+      Optional<List<String>> changes) {
+
+    /** The answer to a deployment that was carried out. */
+    public Deployed(
+        String service, String outcome, String jar, int replicas, List<String> warnings) {
+      this(service, outcome, jar, replicas, warnings, Optional.empty());
+    }
 
     public Deployed {
       warnings = List.copyOf(Checks.orElse(warnings, List.of()));

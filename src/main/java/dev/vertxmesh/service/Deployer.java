@@ -115,6 +115,12 @@ public final class Deployer {
     Optional<MeshRecord> procs = live(ServiceMessages.procMesh(name), meshes);
     Optional<Service> service = Service.of(name, meshes, hosts).filter(any -> procs.isPresent());
     named.filter(mesh -> !mesh.isService()).ifPresent(Deployer::refuse);
+    if (request.isDryRun()) {
+      procs
+          .filter(any -> service.isEmpty() && stored.flatMap(SpawnMesh::service).isEmpty())
+          .ifPresent(Deployer::refuse);
+      return preview(request, service, stored, hosts).map(Optional::of);
+    }
     if (procs.isEmpty()) {
       if (stored.isPresent()) {
         return again();
@@ -173,13 +179,42 @@ public final class Deployer {
                     ErrorCode.NOT_FOUND.because(
                         "no service is called '%s': its first deployment needs a jar"
                             .formatted(request.service())));
-    return host.resolve(request, jar, previous, current.flatMap(SpawnMesh::service))
-        .map(resolved -> Target.of(request, current, jar, resolved).requireSupportedBy(hosts));
+    Optional<ServiceDefinition> kept = Target.kept(request, current).flatMap(SpawnMesh::service);
+    Future<Resolved> inspected =
+        request.isDryRun() && !previous.equals(Optional.of(jar))
+            ? Future.succeededFuture(
+                VersionResolver.withoutJar(request, current.flatMap(SpawnMesh::service)))
+            : host.resolve(request, jar, previous, kept);
+    return inspected.map(
+        resolved -> Target.of(request, current, jar, resolved).requireSupportedBy(hosts));
+  }
+
+  /** Compares the request with the desired state, and waits for no deployment that is under way. */
+  private Future<Deployed> preview(
+      DeployService request,
+      Optional<Service> service,
+      Optional<SpawnMesh> stored,
+      List<HostRecord> hosts) {
+    Future<Optional<ServiceState>> state =
+        service.filter(one -> one.follows() && one.procs().isRunning()).isPresent()
+            ? services
+                .query(service.get().procs().name(), Optional.empty(), Duration.ZERO)
+                .map(found -> Optional.of(found).filter(one -> !one.stopped()))
+            : Future.succeededFuture(stored.map(ServiceState::atRest));
+    return state.compose(
+        current ->
+            resolve(request, current.map(ServiceState::spec), hosts)
+                .map(target -> target.preview(current)));
   }
 
   /** A released controller knows no deployments, and its host knows how to do without. */
   private Future<Optional<Deployed>> handOver(
       DeployService request, Service service, Optional<SpawnMesh> stored, List<HostRecord> hosts) {
+    if (request.replaces()) {
+      throw ErrorCode.CONFLICT.because(
+          "service %s is controlled by host %s of an earlier release, which cannot apply mesh.yaml: upgrade it first"
+              .formatted(request.service(), service.releasedHost().get().name()));
+    }
     return resolve(request, stored, hosts)
         .compose(
             target -> services.deployOn(service.releasedHost().get(), Target.released(request)))

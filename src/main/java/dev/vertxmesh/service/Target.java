@@ -10,9 +10,11 @@ import dev.vertxmesh.protocol.ServiceControl.ServiceState;
 import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
+import dev.vertxmesh.protocol.ServiceMessages.Deployed;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.service.VersionResolver.Resolved;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -30,11 +32,12 @@ record Target(
 
   static Target of(
       DeployService request, Optional<SpawnMesh> current, String jar, Resolved resolved) {
-    int replicas = request.replicas().or(() -> current.flatMap(SpawnMesh::replicas)).orElse(1);
+    Optional<SpawnMesh> kept = kept(request, current);
+    int replicas = request.replicas().or(() -> kept.flatMap(SpawnMesh::replicas)).orElse(1);
     UpdateOrder order =
         request
             .updateOrder()
-            .or(() -> current.flatMap(SpawnMesh::updateOrder))
+            .or(() -> kept.flatMap(SpawnMesh::updateOrder))
             .orElse(UpdateOrder.START_FIRST);
     RollMesh version =
         new RollMesh(
@@ -49,16 +52,21 @@ record Target(
             "deployment",
             null,
             Optional.of(resolved.definition()),
-            request.minHealthy(),
+            request.minHealthy().or(() -> kept.flatMap(SpawnMesh::minHealthy)),
             Optional.empty(),
             request.accept(),
             request.watch());
     SpawnMesh spec =
         current
-            .map(old -> old.with(version).with(order).withReplicas(replicas))
+            .map(old -> old.deployed(version, order).withReplicas(replicas))
             .orElseGet(() -> Service.procSpec(version, order, replicas));
     return new Target(
         request.service(), version, spec, request.jar().isPresent(), resolved.warnings());
+  }
+
+  /** The specification from which a request takes the options that it leaves out. */
+  static Optional<SpawnMesh> kept(DeployService request, Optional<SpawnMesh> current) {
+    return current.filter(any -> !request.replaces());
   }
 
   static Optional<String> jarOf(SpawnMesh spec) {
@@ -104,6 +112,17 @@ record Target(
       return "updated";
     }
     return before.spec().replicas().equals(spec.replicas()) ? "unchanged" : "scaled";
+  }
+
+  /** The answer to a dry run. */
+  Deployed preview(Optional<ServiceState> current) {
+    List<String> changes =
+        new ArrayList<>(ServiceDescription.changes(current.map(ServiceState::spec), spec));
+    String outcome = current.map(this::outcome).orElse("created");
+    if (changes.isEmpty() && !outcome.equals("unchanged")) {
+      changes.add("not all replicas have this version yet");
+    }
+    return new Deployed(service, outcome, jar(), replicas(), warnings, Optional.of(changes));
   }
 
   ApplyService edit(String id, ServiceState current) {

@@ -25,6 +25,9 @@ public final class VersionResolver {
 
   private static final String TRY_STANDALONE = "; --standalone runs it as `java -jar` does";
 
+  /** The verticle of a jar that was not inspected. */
+  static final String UNKNOWN = "(as the jar says)";
+
   /** A definition that has passed the checks of its jar. */
   public record Resolved(ServiceDefinition definition, List<String> warnings) {}
 
@@ -66,6 +69,29 @@ public final class VersionResolver {
       return resolver.choose();
     }
     return standalone.get() ? resolver.standalone(List.of()) : resolver.clustered(previous);
+  }
+
+  /** For a dry run: the definition that results unless the new jar chooses another verticle. */
+  static Resolved withoutJar(DeployService request, Optional<ServiceDefinition> running) {
+    Optional<String> verticle =
+        request.verticle().or(() -> running.map(ServiceDefinition::verticle));
+    String type =
+        request
+            .runtime()
+            .map(
+                runtime ->
+                    runtime == ServiceRuntime.STANDALONE
+                        ? ServiceDefinition.NO_VERTICLE
+                        : verticle
+                            .filter(name -> !name.equals(ServiceDefinition.NO_VERTICLE))
+                            .orElse(UNKNOWN))
+            .or(() -> verticle)
+            .orElse(
+                request.arguments().isPresent() || request.main().isPresent()
+                    ? ServiceDefinition.NO_VERTICLE
+                    : UNKNOWN);
+    return new Resolved(
+        request.applyTo(running.filter(any -> !request.replaces()), type), List.of());
   }
 
   private Resolved choose() throws IOException {

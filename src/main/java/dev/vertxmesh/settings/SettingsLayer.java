@@ -260,7 +260,7 @@ public final class SettingsLayer {
 
   /** Whether at most a quarter of a key is not as that of a setting. */
   private static boolean isMistyped(String unknown) {
-    return 4 * distance(cut(unknown), closest(unknown)) <= unknown.length();
+    return 4 * UserText.distance(cut(unknown), closest(unknown)) <= unknown.length();
   }
 
   /** The known key nearest to an unknown one by edit distance. */
@@ -281,25 +281,9 @@ public final class SettingsLayer {
       }
     }
     String typed = cut(unknown).toLowerCase(Locale.ROOT);
-    return known.stream().min(Comparator.comparingInt(key -> distance(typed, key))).orElseThrow();
-  }
-
-  /**
-   * How many characters of what was typed are to be inserted, deleted or replaced. What the key has
-   * before that costs nothing: the typed text may lack leading parts, as {@code poll-frequency}.
-   */
-  private static int distance(String typed, String key) {
-    int[] row = new int[key.length() + 1];
-    for (int i = 1; i <= typed.length(); i++) {
-      int diagonal = row[0];
-      row[0] = i;
-      for (int j = 1; j <= key.length(); j++) {
-        int replaced = diagonal + (typed.charAt(i - 1) == key.charAt(j - 1) ? 0 : 1);
-        diagonal = row[j];
-        row[j] = Math.min(replaced, 1 + Math.min(row[j], row[j - 1]));
-      }
-    }
-    return row[key.length()];
+    return known.stream()
+        .min(Comparator.comparingInt(key -> UserText.distance(typed, key)))
+        .orElseThrow();
   }
 
   private static Optional<PrefixSetting> family(String key) {

@@ -81,6 +81,24 @@ public final class UserText {
     return big ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8;
   }
 
+  /**
+   * How many characters of what was typed are to be inserted, deleted or replaced. What the key has
+   * before that costs nothing: the typed text may lack leading parts, as {@code poll-frequency}.
+   */
+  public static int distance(String typed, String key) {
+    int[] row = new int[key.length() + 1];
+    for (int i = 1; i <= typed.length(); i++) {
+      int diagonal = row[0];
+      row[0] = i;
+      for (int j = 1; j <= key.length(); j++) {
+        int replaced = diagonal + (typed.charAt(i - 1) == key.charAt(j - 1) ? 0 : 1);
+        diagonal = row[j];
+        row[j] = Math.min(replaced, 1 + Math.min(row[j], row[j - 1]));
+      }
+    }
+    return row[key.length()];
+  }
+
   /** What is meant by a value: it has no quotes around it, and no comment after it. */
   static String value(String text) {
     String plain = strip(text);

@@ -120,6 +120,60 @@ class DeployCommandTest {
         .contains("\"accept\":[\"/items/:id\",\"8081\"]", "\"watch-ms\":0", "\"min-healthy-ms\":0");
   }
 
+  private String serviceFile(String more) throws IOException {
+    String text = "services:\n  shop: {jar: shop-1.0-fat.jar}\n  mail: {jar: shop-1.0-fat.jar%s}\n";
+    return "--file=" + Files.writeString(folder.resolve("mesh.yaml"), text.formatted(more));
+  }
+
+  @Test
+  void aFileIsDeployedInItsOrderUntilAServiceFails() throws IOException {
+    assertThat(api.run("deploy", serviceFile(", accept: /a"), "--accept=/b"))
+        .as(api::stderr)
+        .isZero();
+    assertThat(api.requests.get(1))
+        .contains("\"service\":\"shop\"", "\"replace\":true", "standalone");
+    assertThat(api.requests.get(3)).contains("\"service\":\"mail\"", "[\"/a\",\"/b\"]");
+    api.requests.clear();
+    api.answer("services", problem("internal_error", "no database"));
+    assertThat(api.run("deploy", serviceFile(""))).isEqualTo(1);
+    assertThat(api.requests).hasSize(2);
+    assertThat(api.stderr()).contains("Not deployed: mail.", "no database");
+  }
+
+  @Test
+  void aFileIsValidatedFirstAndTakesNoOtherOptions() throws IOException {
+    assertThat(api.run("deploy", serviceFile(", replicas: x"))).isEqualTo(2);
+    assertThat(api.run("deploy", serviceFile(""), "--replicas=2")).isEqualTo(2);
+    assertThat(api.run("deploy", serviceFile(""), "--name=web")).isEqualTo(2);
+    assertThat(api.stderr()).contains("line 3", "instead of giving --replicas", "only shop, mail");
+    assertThat(api.requests).isEmpty();
+  }
+
+  @Test
+  void aDryRunUploadsNothing() throws IOException {
+    api.answer("services", "{\"outcome\": \"scaled\", \"changes\": [\"replicas: 1 → 2\"]}");
+    assertThat(api.run("deploy", serviceFile(""), "--dry-run", "--json")).as(api::stderr).isZero();
+    assertThat(new JsonObject(api.stdout()).getBoolean("changed")).isTrue();
+    assertThat(api.run("deploy", jar, "--dry-run")).isZero();
+    assertThat(api.stdout()).contains("Service shop would be scaled:", "  replicas: 1 → 2");
+    assertThat(api.requests)
+        .hasSize(3)
+        .allSatisfy(
+            request ->
+                assertThat(request)
+                    .startsWith("services ")
+                    .contains("\"dry-run\":true", "\"shop-1.0-fat.jar@fcab7fcc2b4cffd9\""));
+  }
+
+  @Test
+  void aVariableThatLeftTheEnvFileGetsAWarning() throws IOException {
+    Path env = Files.writeString(folder.resolve(".env"), "KEPT=1\n");
+    api.answer("services", FakeApi.golden("deployed").replace("created", "unchanged"))
+        .answer("meshes/shop", "{\"service\": {\"env\": [\"DELETED\", \"KEPT\"]}}");
+    assertThat(api.run("deploy", "--name=shop", "--env-file=" + env)).isZero();
+    assertThat(api.stderr()).contains("shop still has DELETED from", "--unset-env");
+  }
+
   @Test
   void argumentsAreNotTakenForTheJar() {
     assertThat(api.run("deploy", "--name", "shop", "--", "serve")).isZero();

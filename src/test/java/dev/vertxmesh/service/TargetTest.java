@@ -55,6 +55,42 @@ class TargetTest {
   }
 
   @Test
+  void aReplacementResetsWhatItLeavesOut() {
+    SpawnMesh slow = standalone(Optional.of(running), "\"min-healthy-ms\": 60000").spec();
+    assertThat(standalone(Optional.of(slow), "").spec()).isEqualTo(slow);
+    assertThat(standalone(Optional.of(slow), "\"replace\": true").spec())
+        .isEqualTo(standalone(Optional.empty(), "").spec());
+    assertThat(
+            standalone(Optional.of(running), ALL_OPTIONS + ", \"replace\": true")
+                .outcome(state(true)))
+        .isEqualTo("unchanged");
+  }
+
+  @Test
+  void aPreviewNamesChangedVariablesWithoutTheirValues() {
+    String fields =
+        """
+        "replicas": 3, "env": {"KEY": "hunter3", "NEW": "hunter4"}, "config": {"key": "hunter5"},
+        "jvm-options": ["-Dtoken=hunter6"], "workdir": "none", "stop-timeout-ms": 5000
+        """;
+    assertThat(
+            standalone(Optional.of(running), fields)
+                .preview(Optional.of(state(true)))
+                .changes()
+                .orElseThrow())
+        .containsExactlyInAnyOrder(
+            "replicas: 2 → 3",
+            "env KEY: changed",
+            "env NEW: added",
+            "conf: added",
+            "jvm-options: changed",
+            "workdir: removed",
+            "stop-timeout: 90s → 5s");
+    assertThat(standalone(Optional.of(running), "").preview(Optional.of(state(true))).changes())
+        .contains(List.of());
+  }
+
+  @Test
   void eachOptionCanBeCleared() {
     String cleared =
         """
@@ -120,7 +156,8 @@ class TargetTest {
   private static Target target(String type, Optional<SpawnMesh> current, String fields) {
     DeployService request =
         Json.read(DeployService.class, new JsonObject("{" + fields + "}").put("service", "shop"));
-    ServiceDefinition definition = request.applyTo(current.flatMap(SpawnMesh::service), type);
+    ServiceDefinition definition =
+        request.applyTo(Target.kept(request, current).flatMap(SpawnMesh::service), type);
     return Target.of(request, current, JAR, new Resolved(definition, List.of()));
   }
 }

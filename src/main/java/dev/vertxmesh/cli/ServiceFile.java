@@ -1,0 +1,402 @@
+package dev.vertxmesh.cli;
+
+import static dev.vertxmesh.protocol.Json.read;
+
+import dev.vertxmesh.cli.ServiceKey.Kind;
+import dev.vertxmesh.cli.YamlNode.Entries;
+import dev.vertxmesh.cli.YamlNode.Entry;
+import dev.vertxmesh.cli.YamlNode.Items;
+import dev.vertxmesh.cli.YamlNode.Text;
+import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
+import dev.vertxmesh.protocol.ServiceMessages;
+import dev.vertxmesh.protocol.ServiceMessages.DeployService;
+import dev.vertxmesh.settings.DurationText;
+import dev.vertxmesh.settings.UserText;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Reads {@code mesh.yaml}. Its paths are relative to the file, and its errors name the line. */
+final class ServiceFile {
+
+  static final String NAME = "mesh.yaml";
+  static final List<String> KEYS = List.of("version", "services");
+  static final int MAX_BYTES = 1 << 20;
+
+  private static final int VERSION = 1;
+
+  /** Keys that only hold anchors, as in Compose files. */
+  private static final String EXTENSION = "x-";
+
+  /** A service of the file: its application, and the request that lacks only the uploaded jar. */
+  record Service(Path jar, JsonObject request) {
+
+    String name() {
+      return request.getString("service");
+    }
+  }
+
+  private final Path file;
+  private final Function<String, Optional<String>> shell;
+  private final Map<String, Entry> top;
+
+  /** Reads the file and checks its outline; {@code shell} has the variables of the environment. */
+  ServiceFile(Path file, Function<String, Optional<String>> shell) {
+    this.file = file;
+    this.shell = shell;
+    this.top = explained(() -> outline(YamlNode.parse(UserText.read(file, MAX_BYTES))));
+  }
+
+  /** All services in their order, validated as far as is possible without a host. */
+  List<Service> services() {
+    return explained(
+        () -> {
+          Entry services = top.get("services");
+          if (services == null) {
+            throw new IllegalArgumentException("it has no 'services:'");
+          }
+          Map<String, Entry> named =
+              entries(services, "the name of each service, and below it its keys");
+          if (named.isEmpty()) {
+            throw services.key().problem("'services' is empty: indent each service below it");
+          }
+          return named.values().stream().map(this::service).toList();
+        });
+  }
+
+  private <T> T explained(Supplier<T> reading) {
+    try {
+      return reading.get();
+    } catch (IllegalArgumentException invalid) {
+      String problem = invalid.getMessage();
+      throw new CliException(
+          ExitCode.USAGE,
+          file
+              + (problem.startsWith("line ") ? ", " : ": ")
+              + problem
+              + (problem.endsWith("?") ? "" : "."),
+          invalid);
+    }
+  }
+
+  private static Map<String, Entry> outline(YamlNode document) {
+    if (!(document instanceof Entries all)) {
+      throw document.problem("expected 'services:', and below it each service by its name");
+    }
+    Optional.ofNullable(all.entries().get("version")).ifPresent(ServiceFile::requireVersion);
+    return known(all.entries(), KEYS, "the file");
+  }
+
+  private static void requireVersion(Entry version) {
+    String text = text(version);
+    if (!text.equals(String.valueOf(VERSION))) {
+      throw version
+          .key()
+          .problem(
+              text.matches("[1-9]\\d{0,5}")
+                  ? "the file has version %s, and this mesh command reads version %s: upgrade it"
+                      .formatted(text, VERSION)
+                  : "'version' is that of the file's format: write %s, or remove it"
+                      .formatted(VERSION));
+    }
+  }
+
+  private static Map<String, Entry> known(
+      Map<String, Entry> entries, List<String> keys, String owner) {
+    for (Entry entry : entries.values()) {
+      String name = entry.key().text();
+      if (!keys.contains(name) && !name.startsWith(EXTENSION)) {
+        throw entry.key().problem(unknown(name, keys, owner));
+      }
+    }
+    return entries;
+  }
+
+  /** A key that looks like no key is not quoted, because it may be a misplaced secret. */
+  private static String unknown(String name, List<String> keys, String owner) {
+    if (!name.matches("[A-Za-z_. -]{1,30}")) {
+      return "%s has no such key; it takes %s".formatted(owner, String.join(", ", keys));
+    }
+    String typed = name.toLowerCase(Locale.ROOT);
+    Function<String, Integer> distance =
+        key -> UserText.distance(typed, key) + UserText.distance(key, typed);
+    String closest = keys.stream().min(Comparator.comparing(distance)).orElseThrow();
+    String problem = "'%s' is not a key of %s".formatted(name, owner);
+    if (Stream.of(ServiceKey.values()).anyMatch(key -> key.key().equals(name))) {
+      return problem + ": indent it below the name of its service";
+    }
+    return Stream.of(ServiceKey.values())
+        .filter(key -> keys.contains(key.key()) && key.options().contains("--" + typed))
+        .map(ServiceKey::key)
+        .findFirst()
+        .or(
+            () ->
+                Optional.of(closest)
+                    .filter(
+                        key ->
+                            distance.apply(key) <= 4 || typed.contains(key) || key.contains(typed)))
+        .map(key -> problem + ". Did you mean '" + key + "'?")
+        .orElse(problem + "; it takes " + String.join(", ", keys));
+  }
+
+  // A service
+
+  private Service service(Entry named) {
+    String name = named.key().text();
+    JsonObject request = JsonObject.of("service", name, "replace", true, "runtime", "standalone");
+    check(named, request);
+    Map<String, Entry> given =
+        known(
+            entries(named, "its keys indented below it, such as 'jar: target/shop.jar'"),
+            Stream.of(ServiceKey.values()).map(ServiceKey::key).toList(),
+            "service " + name);
+    for (ServiceKey key : ServiceKey.values()) {
+      Entry entry = given.get(key.key());
+      if (entry != null && key != ServiceKey.JAR) {
+        JsonObject field = JsonObject.of("service", name, key.field(), value(key.kind(), entry));
+        check(entry, field);
+        request.mergeIn(field, 2);
+      }
+    }
+    boolean clustered = request.getString("runtime").equalsIgnoreCase("clustered");
+    for (ServiceKey key :
+        clustered ? List.of(ServiceKey.MAIN, ServiceKey.ARGUMENTS) : List.of(ServiceKey.VERTICLE)) {
+      if (given.containsKey(key.key())) {
+        throw given
+            .get(key.key())
+            .key()
+            .problem(
+                "'%s' needs 'runtime: %s'"
+                    .formatted(key.key(), clustered ? "standalone" : "clustered"));
+      }
+    }
+    Entry jar = given.get(ServiceKey.JAR.key());
+    if (jar == null) {
+      throw named.key().problem("service " + name + " needs a 'jar', indented below it");
+    }
+    Path application = (Path) value(Kind.PATH, jar);
+    if (!Files.isReadable(application)) {
+      throw jar.key()
+          .problem(
+              application + " is not a readable file or directory. Build the application first");
+    }
+    return new Service(application, request);
+  }
+
+  /** Applies the rules of the request, which name its fields. */
+  private static void check(Entry entry, JsonObject request) {
+    try {
+      read(DeployService.class, request);
+    } catch (RequestRejectedException invalid) {
+      throw entry
+          .key()
+          .problem(
+              invalid
+                  .getMessage()
+                  .replaceFirst("^field '[\\w-]+'", "'" + entry.key().text() + "'"));
+    }
+  }
+
+  private Object value(Kind kind, Entry entry) {
+    return switch (kind) {
+      case TEXT -> text(entry);
+      case NUMBER -> number(entry);
+      case DURATION -> milliseconds(entry);
+      case PATH -> path(entry, text(entry));
+      case PATHS -> variablesOfFiles(entry);
+      case TEXTS -> new JsonArray(texts(entry));
+      case WORDS -> new JsonArray(words(entry));
+      case JSON -> configuration(entry);
+      case VARIABLES -> variables(entry);
+    };
+  }
+
+  // Values
+
+  private static IllegalArgumentException takes(Entry entry, String what) {
+    return entry.key().problem("'" + entry.key().text() + "' takes " + what);
+  }
+
+  private static Map<String, Entry> entries(Entry entry, String what) {
+    if (entry.value() instanceof Entries mapping) {
+      return mapping.entries();
+    }
+    if (entry.value().isEmpty()) {
+      return Map.of();
+    }
+    throw takes(entry, what);
+  }
+
+  private static String text(Entry entry) {
+    if (entry.value() instanceof Text scalar && !scalar.text().isBlank()) {
+      return scalar.text().strip();
+    }
+    throw takes(entry, "one value on its line");
+  }
+
+  private static int number(Entry entry) {
+    String text = text(entry);
+    if (!text.matches("-?\\d{1,9}")) {
+      throw takes(entry, "a whole number");
+    }
+    return Integer.parseInt(text);
+  }
+
+  private static long milliseconds(Entry entry) {
+    String text = text(entry);
+    try {
+      return text.equals(ServiceMessages.NONE) ? 0 : DurationText.parseOrZero(text).toMillis();
+    } catch (IllegalArgumentException invalid) {
+      throw takes(entry, "a duration: " + invalid.getMessage());
+    }
+  }
+
+  private static List<String> texts(Entry entry) {
+    YamlNode value = entry.value();
+    List<YamlNode> items = value instanceof Items list ? list.items() : List.of(value);
+    return items.stream()
+        .filter(item -> !value.isEmpty())
+        .map(
+            item -> {
+              if (item instanceof Text scalar && !item.isEmpty()) {
+                return scalar.text();
+              }
+              throw item.problem(
+                  "'%s' takes a list of texts: put an item with ': ' or ' #' in quotes"
+                      .formatted(entry.key().text()));
+            })
+        .toList();
+  }
+
+  private static List<String> words(Entry entry) {
+    if (entry.value() instanceof Text scalar) {
+      if (scalar.text().matches("(?s).*\\s.*")) {
+        throw takes(entry, "a list with one item for each word, as in [one, two]");
+      }
+      if (scalar.text().equals(ServiceMessages.NONE)) {
+        return List.of();
+      }
+    }
+    return texts(entry);
+  }
+
+  private Path path(Entry entry, String text) {
+    try {
+      return file.resolveSibling(UserText.path(text));
+    } catch (IllegalArgumentException invalid) {
+      throw takes(entry, "a path: " + invalid.getMessage());
+    }
+  }
+
+  /** Reads a file that {@code entry} names; an error names both places. */
+  private <T> T parse(Entry entry, String name, Function<String, T> parser) {
+    Path other = path(entry, name);
+    try {
+      return parser.apply(UserText.read(other, MAX_BYTES));
+    } catch (IllegalArgumentException | DecodeException invalid) {
+      throw entry.key().problem(other + ": " + invalid.getMessage());
+    }
+  }
+
+  private JsonObject variablesOfFiles(Entry entry) {
+    JsonObject variables = new JsonObject();
+    texts(entry).forEach(name -> parse(entry, name, ServiceFile::envFile).forEach(variables::put));
+    return variables;
+  }
+
+  /** An export that has failed leaves an empty file, which would remove all its variables. */
+  private static Map<String, String> envFile(String text) {
+    if (text.isBlank()) {
+      throw new IllegalArgumentException("it is empty; if that is meant, write a # comment in it");
+    }
+    return EnvFile.parse(text);
+  }
+
+  /** Takes NAME: value, or a list of NAME=value. A name alone has its value from the shell. */
+  private JsonObject variables(Entry entry) {
+    JsonObject variables = new JsonObject();
+    for (Entry variable :
+        entry.value() instanceof Items list
+            ? assignments(list)
+            : entries(entry, "one 'NAME: value' on each line below it").values()) {
+      Text name = variable.key();
+      if (!(variable.value() instanceof Text value)) {
+        throw name.problem("the value of a variable is a text: put it in quotes");
+      }
+      check(
+          new Entry(new Text(name.line(), "env", true), value),
+          JsonObject.of("service", "any", "env", JsonObject.of(name.text(), value.text())));
+      variables.put(
+          name.text(),
+          !value.isEmpty()
+              ? value.text()
+              : shell
+                  .apply(name.text())
+                  .orElseThrow(
+                      () ->
+                          name.problem(
+                              name.text()
+                                  + " has no value, and is not set in this shell: export it, or write \"\" for an empty one")));
+    }
+    return variables;
+  }
+
+  private static List<Entry> assignments(Items list) {
+    return list.items().stream()
+        .map(
+            item -> {
+              if (!(item instanceof Text scalar)) {
+                throw item.problem("write a variable as 'NAME: value', without the dash");
+              }
+              String[] parts = scalar.text().split("=", 2);
+              return new Entry(
+                  new Text(item.line(), parts[0], true),
+                  new Text(item.line(), parts.length == 2 ? parts[1] : "", parts.length < 2));
+            })
+        .toList();
+  }
+
+  private JsonObject configuration(Entry entry) {
+    Object value =
+        entry.value() instanceof Text && !entry.value().isEmpty()
+            ? parse(entry, text(entry), Json::decode)
+            : json(entry.value());
+    if (value != null && !(value instanceof JsonObject)) {
+      throw takes(entry, "keys and values, or a file with a JSON object");
+    }
+    return value == null ? new JsonObject() : (JsonObject) value;
+  }
+
+  /** A plain scalar is a number, a boolean or null only in its usual form: 01234 stays a text. */
+  private static Object json(YamlNode node) {
+    if (node instanceof Entries mapping) {
+      Map<String, Object> fields = new LinkedHashMap<>();
+      mapping.entries().forEach((key, entry) -> fields.put(key, json(entry.value())));
+      return new JsonObject(fields);
+    }
+    if (node instanceof Items list) {
+      return new JsonArray(list.items().stream().map(ServiceFile::json).toList());
+    }
+    Text scalar = (Text) node;
+    if (scalar.plain() && scalar.text().matches("null|Null|NULL|~|")) {
+      return null;
+    }
+    return scalar.plain()
+            && scalar
+                .text()
+                .matches("[Tt]rue|TRUE|[Ff]alse|FALSE|-?(0|[1-9]\\d{0,17})(\\.\\d{1,17})?")
+        ? Json.decode(scalar.text().toLowerCase(Locale.ROOT))
+        : scalar.text();
+  }
+}

@@ -1,0 +1,274 @@
+package dev.vertxmesh.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.vertx.core.json.JsonObject;
+import io.vertx.json.schema.Draft;
+import io.vertx.json.schema.JsonSchema;
+import io.vertx.json.schema.JsonSchemaOptions;
+import io.vertx.json.schema.Validator;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.assertj.core.util.Throwables;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
+
+class ServiceFileTest {
+
+  private static final Path SCHEMA = Path.of("docs", "mesh.schema.json");
+  private static final String SHOP = "services:\n  shop:\n    jar: shop.jar\n";
+  private static final String ALL =
+      """
+      version: 1
+      services:
+        shop:
+          jar: shop.jar # built by Maven
+          main: com.acme.Main
+          arguments: [--port, 8080]
+          replicas: 3
+          instances: 2
+          conf: {port: 8080, debug: True, zip: 01234, name: "1"}
+          env-file: production.env
+          env:
+            A: on
+            B: no
+            C: 010
+            D: 1.10
+            E: null
+            EMPTY: ""
+            FROM_SHELL:
+            OVERRIDDEN: größer 🙂
+            KEY: |
+              one:\ttwo\s
+          memory: 1g
+          jvm-options: -Dregion=eu
+          workdir: /srv
+          health: /health
+          update-order: stop-first
+          start-timeout: 2m
+          stop-timeout: 90s
+          min-healthy: 0s
+          accept: GET /items/:id
+          watch: 1m
+        mail:
+          jar: shop.jar
+          runtime: clustered
+          verticle: com.acme.Mail
+      """;
+
+  @TempDir private Path folder;
+  private Path file;
+
+  @BeforeEach
+  void writeFiles() throws IOException {
+    file = folder.resolve("mesh.yaml");
+    Files.writeString(folder.resolve("shop.jar"), "PK");
+    Files.writeString(folder.resolve("production.env"), "URL=db\nOVERRIDDEN=old\n");
+    Files.writeString(folder.resolve("empty.env"), "\n");
+    Files.writeString(folder.resolve("broken.env"), "A=1\nhunter2\n");
+  }
+
+  private List<ServiceFile.Service> read(String text) throws IOException {
+    Files.writeString(file, text);
+    return read();
+  }
+
+  private List<ServiceFile.Service> read() {
+    return new ServiceFile(
+            file, name -> Optional.of("shell").filter(any -> name.equals("FROM_SHELL")))
+        .services();
+  }
+
+  @Test
+  void everyKeyReachesTheRequest() throws IOException {
+    List<ServiceFile.Service> services = read(ALL);
+    assertThat(ALL).contains(Stream.of(ServiceKey.values()).map(key -> key.key() + ":").toList());
+    assertThat(services).extracting(ServiceFile.Service::name).containsExactly("shop", "mail");
+    assertThat(services.get(0).jar()).isEqualTo(folder.resolve("shop.jar"));
+    assertThat(new JsonObject(services.get(0).request().encode()))
+        .isEqualTo(
+            new JsonObject(
+                """
+                {"service": "shop", "replace": true, "runtime": "standalone", "main": "com.acme.Main",
+                 "arguments": ["--port", "8080"], "replicas": 3, "instances": 2,
+                 "config": {"port": 8080, "debug": true, "zip": "01234", "name": "1"},
+                 "env": {"URL": "db", "A": "on", "B": "no", "C": "010", "D": "1.10", "E": "null",
+                   "EMPTY": "", "FROM_SHELL": "shell", "OVERRIDDEN": "größer 🙂", "KEY": "one:\\ttwo \\n"},
+                 "memory": "1g", "jvm-options": ["-Dregion=eu"], "workdir": "/srv", "health": "/health",
+                 "update-order": "stop-first", "start-timeout-ms": 120000, "stop-timeout-ms": 90000,
+                 "min-healthy-ms": 0, "accept": ["GET /items/:id"], "watch-ms": 60000}
+                """));
+    assertThat(services.get(1).request().getString("runtime")).isEqualTo("clustered");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UTF-8,''", "UTF-8,\ufeff", "UTF-16LE,\ufeff", "UTF-16BE,''"})
+  void itIsReadHoweverItWasSaved(String charset, String mark) throws IOException {
+    List<ServiceFile.Service> plain = read(ALL);
+    Files.write(file, (mark + ALL.replace("\n", "\r\n")).getBytes(Charset.forName(charset)));
+    assertThat(read()).isEqualTo(plain);
+  }
+
+  @Test
+  void noBreakSpacesAndTabsAroundValuesAreSpaces() throws IOException {
+    String text = SHOP + "    replicas: 2 # two\n    env:\n      - A=1\n";
+    assertThat(read(text.replace(' ', '\u00a0'))).isEqualTo(read(text));
+    assertThat(read(text.replace(": ", ":\t").replace("\n", "\t\n"))).isEqualTo(read(text));
+    assertThat(read(SHOP + "    env: {A: \"a\u00a0#b\"}").get(0).request().getJsonObject("env"))
+        .isEqualTo(JsonObject.of("A", "a\u00a0#b"));
+  }
+
+  @Test
+  void servicesShareKeysThroughAnchors() throws IOException {
+    String text =
+        "x-base: &base {replicas: 2, memory: 64m}\n" + SHOP + "    <<: *base\n    memory: 1g\n";
+    assertThat(read(text)).isEqualTo(read(SHOP + "    replicas: 2\n    memory: 1g\n"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          replica: 3                  | Did you mean 'replicas'?
+          env_file: a                 | Did you mean 'env-file'?
+          healthcheck: /health        | Did you mean 'health'?
+          standalone: true            | Did you mean 'runtime'?
+          image: shop                 | it takes jar, runtime
+          replicas: many              | takes a whole number
+          replicas: -1                | 'replicas' is -1
+          health:                     | takes one value
+          health: ready               | give an HTTP path
+          health: “/health”           | typographic quotes
+          start-timeout: 30           | the number has no unit
+          stop-timeout: 2h            | 'stop-timeout' is 2h
+          runtime: docker             | standalone
+          verticle: com.acme.Shop     | needs 'runtime: clustered'
+          arguments: serve --fast     | one item for each word
+          jar: other.jar              | line 3 has the same key
+          env-file: missing.env       | missing.env: there is no such file
+          env-file: broken.env        | broken.env: line 2: expected NAME=value
+          env-file: empty.env         | empty.env: it is empty
+          env: A=hunter2              | NAME: value
+          env: {A=hunter2}            | invalid name
+          env: {UNSET: }              | not set in this shell
+          env: {A: *hunter2}          | no anchor has that name
+          env: {A: !hunter2 x}        | tags are not supported
+          env: {A: {hunter2}}         | put it in quotes
+          env: {A: "hunter2}          | quote is not closed
+          env: {A: hunter2\u00a0x}    | no-break space
+          env: [A=hunter2             | is not closed
+          main: hunter2: x            | not valid YAML
+          main: hunter2\u0007x        | control character
+          """)
+  void anErrorNamesItsLineAndNoSecret(String line, String problem) {
+    assertThatThrownBy(() -> read(SHOP + "    " + line + "\n"))
+        .hasMessageStartingWith(file + ", line 4: ")
+        .hasMessageContaining(problem)
+        .satisfies(error -> assertThat(Throwables.getStackTrace(error)).doesNotContain("hunter2"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          ``                                    | line 1: expected 'services:'
+          version: 2;later: x                   | has version 2, and this mesh command reads version 1
+          service:;  shop: {}                   | Did you mean 'services'?
+          services:                             | 'services' is empty
+          services:;  - shop                    | takes the name of each service
+          services:;  shop:;  jar: shop.jar     | line 2: service shop needs a 'jar'
+          services:;  a/b: {jar: shop.jar}      | line 2: service name
+          services:;  shop: {jar: none.jar}     | Build the application first
+          services:;\tshop:                     | line 2: it is indented with a tab
+          services: {};replicas: 2              | line 2: 'replicas' is not a key of the file: indent it
+          services: {};---;services: {}         | line 3: a second document
+          """)
+  void aWrongOutlineIsExplained(String text, String problem) {
+    assertThatThrownBy(() -> read(text.replace(';', '\n'))).hasMessageContaining(problem);
+  }
+
+  @Test
+  void aMarkdownFenceIsNamed() {
+    assertThatThrownBy(() -> read("```yaml\n" + SHOP + "```\n")).hasMessageContaining("Markdown");
+  }
+
+  @Test
+  void sizeDepthAndAliasesAreLimited() {
+    assertThatThrownBy(() -> read("#".repeat(ServiceFile.MAX_BYTES + 1)))
+        .hasMessageContaining("more than 1048576 bytes");
+    assertThatThrownBy(() -> read("x-a: " + "[".repeat(100_000)))
+        .hasMessageContaining("nest more than");
+    StringBuilder laughs = new StringBuilder("x-0: &a0 [a, a]\n");
+    for (int level = 1; level < 25; level++) {
+      laughs.append("x-%s: &a%<s [*a%s, *a%<s]\n".formatted(level, level - 1));
+    }
+    assertThatThrownBy(() -> read(laughs + SHOP)).hasMessageContaining("each use of an alias");
+  }
+
+  @Test
+  void theSchemaHasTheKeysOfTheParser() throws IOException {
+    JsonObject schema = new JsonObject(Files.readString(SCHEMA));
+    assertThat(schema.getJsonObject("properties").fieldNames())
+        .containsExactlyElementsOf(ServiceFile.KEYS);
+    assertThat(
+            schema
+                .getJsonObject("definitions")
+                .getJsonObject("service")
+                .getJsonObject("properties")
+                .fieldNames())
+        .containsExactlyElementsOf(Stream.of(ServiceKey.values()).map(ServiceKey::key).toList());
+    Validator validator =
+        Validator.create(
+            JsonSchema.of(schema),
+            new JsonSchemaOptions().setDraft(Draft.DRAFT7).setBaseUri("app://mesh"));
+    Map<String, Boolean> valid =
+        Map.of(ALL, true, SHOP + "    replica: 1", false, SHOP + "    replicas: x", false);
+    for (Map.Entry<String, Boolean> example : valid.entrySet()) {
+      JsonObject json = new JsonObject(new YAMLMapper().readTree(example.getKey()).toString());
+      assertThat(validator.validate(json).getValid())
+          .as(example.getKey())
+          .isEqualTo(example.getValue());
+    }
+  }
+
+  @Test
+  void theFileHasEveryOptionOfTheCommand() {
+    List<String> expected =
+        new ArrayList<>(
+            List.of(
+                "--name",
+                "--unset-env",
+                "--file",
+                "--dry-run",
+                "--json",
+                "--cluster",
+                "--api",
+                "--certificate",
+                "--token-file"));
+    Stream.of(ServiceKey.values())
+        .flatMap(key -> key.options().stream())
+        .filter(option -> option.matches("--.+"))
+        .forEach(expected::add);
+    assertThat(new CommandLine(new DeployCommand()).getCommandSpec().options())
+        .extracting(OptionSpec::longestName)
+        .containsExactlyInAnyOrderElementsOf(expected);
+  }
+}
