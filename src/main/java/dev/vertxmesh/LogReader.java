@@ -38,11 +38,25 @@ public final class LogReader {
 
   private final MeshClient client;
   private final String proc;
+  private final Optional<Duration> since;
   private volatile Optional<String> host = Optional.empty();
 
   LogReader(MeshClient client, String proc) {
+    this(client, proc, Optional.empty());
+  }
+
+  private LogReader(MeshClient client, String proc, Optional<Duration> since) {
     this.client = client;
     this.proc = proc;
+    this.since = since;
+  }
+
+  /**
+   * Returns a reader that leaves out lines older than {@code age}. Hosts know the age of a line
+   * only roughly, so some older ones may remain.
+   */
+  public LogReader since(Duration age) {
+    return new LogReader(client, proc, Optional.of(age));
   }
 
   /** The id of the proc. */
@@ -113,7 +127,7 @@ public final class LogReader {
   }
 
   private ReadLog request(LogStream stream, boolean previous, long from) {
-    return new ReadLog(proc, stream.inMessages(), previous, from, ReadLog.MOST_BYTES);
+    return new ReadLog(proc, stream.inMessages(), previous, from, ReadLog.MOST_BYTES, since);
   }
 
   private Future<List<String>> last(LogStream stream, boolean previous, int lines) {

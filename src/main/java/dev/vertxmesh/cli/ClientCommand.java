@@ -3,6 +3,7 @@ package dev.vertxmesh.cli;
 import dev.vertxmesh.cli.Console.Colour;
 import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.service.ServiceText;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.Iterator;
@@ -42,6 +43,11 @@ abstract class ClientCommand extends MeshCommand {
         await, Optional.ofNullable(cluster).or(() -> Console.variable("MESH_CLUSTER_NAME")));
   }
 
+  /** The meshes of the cluster, with those that have recently stopped. */
+  static List<JsonObject> meshes(ClusterSession session) {
+    return Json.rows(session.get("listing meshes", "meshes"), "meshes");
+  }
+
   /** Another command for the same cluster, to be pasted. */
   String hint(String command) {
     return console.program()
@@ -56,7 +62,9 @@ abstract class ClientCommand extends MeshCommand {
   static final class MeshNames implements Iterable<String> {
     @Override
     public Iterator<String> iterator() {
-      return List.of("\" $(\"${COMP_WORDS[0]}\" meshes --names 2>/dev/null) \"").iterator();
+      return List.of(
+              "\" $(\"${COMP_WORDS[0]}\" meshes --names 2>/dev/null; \"${COMP_WORDS[0]}\" services --names 2>/dev/null) \"")
+          .iterator();
     }
   }
 
@@ -68,8 +76,31 @@ abstract class ClientCommand extends MeshCommand {
         + console.paint(colour, LogText.escape(event.getString("sentence")));
   }
 
-  /** Some ranks of a mesh: {@code MESH} or {@code MESH/RANKS}. */
-  record Target(String mesh, Ranks ranks) {
+  /** Some ranks of a mesh, or replicas of a service: {@code NAME} or {@code NAME/RANKS}. */
+  record Target(String mesh, Ranks ranks, boolean isService) {
+
+    Target(String mesh, Ranks ranks) {
+      this(mesh, ranks, false);
+    }
+
+    /** The same target, knowing whether one of {@code meshes} makes it a service. */
+    Target among(List<JsonObject> meshes) {
+      return new Target(
+          mesh, ranks, meshes.stream().anyMatch(one -> mesh.equals(one.getString("service-name"))));
+    }
+
+    Target with(Ranks others) {
+      return new Target(mesh, others, isService);
+    }
+
+    String noun() {
+      return isService ? "replicas" : "ranks";
+    }
+
+    /** As in "rank 1" or "replicas 0-2". */
+    String members(Ranks some) {
+      return isService ? ServiceText.named(some) : some.named();
+    }
 
     static Target parse(String text) {
       int slash = text.indexOf('/');
@@ -105,7 +136,8 @@ abstract class ClientCommand extends MeshCommand {
 
     @Override
     public String toString() {
-      return ranks.isEmpty() ? "mesh " + mesh : ranks.named() + " of mesh " + mesh;
+      String whole = (isService ? "service " : "mesh ") + mesh;
+      return ranks.isEmpty() ? whole : members(ranks) + " of " + whole;
     }
 
     static String named(String ranks) {

@@ -118,6 +118,27 @@ record Console(PrintWriter answers, PrintWriter remarks, boolean hasColours, Str
     print(remarks, paint(Colour.DIM, withProgram(text)));
   }
 
+  /** Prints a line of what explains an error. */
+  void evidence(String text) {
+    print(remarks, text);
+  }
+
+  void property(String name, String value) {
+    line(paint(Colour.BOLD, "%-13s ".formatted(name)) + LogText.escape(value));
+  }
+
+  void heading(String title) {
+    line("\n" + paint(Colour.BOLD, title + ":"));
+  }
+
+  /** A table under a heading, or nothing without rows; blanks separate the columns. */
+  void section(String title, List<JsonObject> rows, String columns) {
+    if (!rows.isEmpty()) {
+      heading(title);
+      table("", rows, columns.split(" "));
+    }
+  }
+
   void error(String text) {
     print(remarks, paint(Colour.RED, ERROR) + withProgram(text));
   }

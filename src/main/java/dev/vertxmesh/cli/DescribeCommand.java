@@ -1,25 +1,21 @@
 package dev.vertxmesh.cli;
 
-import dev.vertxmesh.cli.Console.Colour;
 import dev.vertxmesh.model.LogText;
-import dev.vertxmesh.settings.DurationText;
+import dev.vertxmesh.service.ServiceText;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code mesh describe}: one mesh in sections; a section without content is left out. */
 @Command(
     name = "describe",
-    description =
-        "Shows the status of a mesh or service, its events, and the cause of each failure.",
-    footer = "  ${COMMAND-FULL-NAME} scores")
+    description = "Shows a service or a mesh: its state, versions, and what is wrong right now.",
+    footer = "  ${COMMAND-FULL-NAME} shop")
 final class DescribeCommand extends ClientCommand {
 
   /** The sentence at the top tells them, and the events. */
@@ -29,13 +25,13 @@ final class DescribeCommand extends ClientCommand {
   @Parameters(
       paramLabel = "<mesh>",
       completionCandidates = MeshNames.class,
-      description = "The name of a mesh or a service.")
+      description = "The name of a service or a mesh.")
   private String name;
 
   @Override
   ExitCode run() {
     ClusterSession session = session();
-    JsonObject mesh = session.get("asking mesh " + name, ClusterSession.path("meshes", name));
+    JsonObject mesh = session.get("asking " + name, ClusterSession.path("meshes", name));
     List<JsonObject> settings = Json.rows(session.get("reading settings", "config"), "settings");
     settings.removeIf(setting -> setting.getString("source").equals("default"));
     if (json) {
@@ -43,6 +39,10 @@ final class DescribeCommand extends ClientCommand {
       return ExitCode.OK;
     }
     List<JsonObject> procs = Json.rows(session.get("listing procs", "procs"), "procs");
+    if (name.equals(mesh.getString("service-name"))) {
+      new ServiceReport(this, mesh).print(procs, ExitedReplicas.of(name, session, console));
+      return ExitCode.OK;
+    }
     List<JsonObject> places = Json.rows(mesh, "places");
     places.forEach(place -> locate(place, procs, mesh.getJsonObject("lease", new JsonObject())));
     List<JsonObject> events = Json.rows(mesh, "events");
@@ -54,57 +54,36 @@ final class DescribeCommand extends ClientCommand {
       }
       boolean told = TOLD.contains(property.getKey()) || value.isEmpty() || value.equals("0");
       if (!told && !value.startsWith("{") && !value.startsWith("[")) {
-        console.line(
-            console.paint(Colour.BOLD, "%-14s".formatted(property.getKey()))
-                + LogText.escape(value));
+        console.property(property.getKey(), value);
       }
     }
-    printService(mesh.getJsonObject("service", new JsonObject()));
-    section(
+    console.section(
         "Traffic",
-        TopCommand.traffic(mesh).stream().toList(),
-        "ports requests/s errors/s addresses");
+        mesh.containsKey("traffic")
+            ? List.of(ServiceSummary.cells(ServiceSummary.of(name, mesh)))
+            : List.of(),
+        "ports requests/s messages/s errors/s addresses");
     printDesired(mesh);
-    section("Ranks", Json.rows(mesh, "ranks"), "ranks count status");
-    section("Placement", places, "agent ranks host pid lease-left version");
+    console.section("Ranks", Json.rows(mesh, "ranks"), "ranks count status");
+    console.section("Placement", places, "agent ranks host pid lease-left version");
     List<JsonObject> waiting = Json.rows(mesh, "waiting");
     waiting.forEach(row -> row.put("began-last", row.getLong("idle-ms") / 1000 + "s ago"));
-    section("Queue depth", waiting, "rank messages began-last");
-    section("Events", events, "time ranks event subject learned cause");
+    console.section("Queue depth", waiting, "rank messages began-last");
+    console.section("Events", events, "time ranks event subject learned cause");
     events.forEach(this::printEvidence);
-    section("Non-default settings of the host", settings, "name value source");
+    console.section("Non-default settings of the host", settings, "name value source");
     return ExitCode.OK;
-  }
-
-  private void printService(JsonObject service) {
-    for (Map.Entry<String, Object> property : service) {
-      String key = property.getKey();
-      String value = property.getValue().toString();
-      if (property.getValue() instanceof JsonArray list) {
-        value =
-            key.equals("env")
-                ? Json.joined(list)
-                : list.stream().map(String::valueOf).collect(Collectors.joining(" "));
-      } else if (key.endsWith("-ms")) {
-        value = DurationText.spoken(Duration.ofMillis(service.getLong(key)));
-      }
-      if (!value.isEmpty()) {
-        console.line(
-            console.paint(Colour.BOLD, "%-14s".formatted(key.replaceFirst("-ms$", "")))
-                + LogText.escape(value));
-      }
-    }
   }
 
   private void printDesired(JsonObject mesh) {
     JsonObject desired = mesh.getJsonObject("desired");
     if (desired != null) {
-      section("Desired state", List.of(desired), "version ranks ready updated");
-      section("Waiting", Json.rows(desired, "waiting"), "ranks reason");
+      console.section("Desired state", List.of(desired), "version ranks ready updated");
+      console.section("Waiting", Json.rows(desired, "waiting"), "ranks reason");
       List<JsonObject> versions = Json.rows(desired, "versions");
       versions.forEach(
           row -> row.put("created", row.getString("created-at").replaceFirst("\\.\\d+", "")));
-      section("Versions", versions, "number created outcome ranks description cause");
+      console.section("Versions", versions, "number created outcome ranks description cause");
     }
   }
 
@@ -124,16 +103,23 @@ final class DescribeCommand extends ClientCommand {
         .forEach(left -> place.put("lease-left", left.getLong("left-ms") / 1000 + "s"));
   }
 
-  private void section(String title, List<JsonObject> rows, String columns) {
-    if (!rows.isEmpty()) {
-      console.line("\n" + console.paint(Colour.BOLD, title + ":"));
-      console.table("", rows, columns.split(" "));
+  /** What happened, and under it what is known of the cause; nothing if no more is known. */
+  private void printEvidence(JsonObject event) {
+    List<String> lines = evidence(event);
+    if (!lines.isEmpty()) {
+      console.line("\n" + LogText.escape(event.getString("sentence")));
+      lines.forEach(console::line);
     }
   }
 
-  /** What happened, and under it what is known of the cause; nothing if no more is known. */
-  private void printEvidence(JsonObject event) {
+  /** What is known of the cause of an event, indented so that no line passes for another event. */
+  static List<String> evidence(JsonObject event) {
     List<String> lines = new ArrayList<>();
+    String cause = event.getString("cause", "");
+    boolean shortened = cause.contains("\n") || cause.length() > ServiceText.LONGEST_CAUSE;
+    if (shortened && !event.getString("sentence").endsWith(cause)) {
+      lines.add(cause);
+    }
     JsonObject found = event.getJsonObject("post-mortem", new JsonObject());
     for (String key : List.of("started", "last-seen", "ended", "crash-report")) {
       if (found.containsKey(key)) {
@@ -146,16 +132,13 @@ final class DescribeCommand extends ClientCommand {
     if (event.containsKey("thrown")) {
       JsonObject thrown = event.getJsonObject("thrown");
       addThrown(lines, "", thrown);
-      Json.rows(thrown, "causes").forEach(cause -> addThrown(lines, "caused by ", cause));
+      Json.rows(thrown, "causes").forEach(inner -> addThrown(lines, "caused by ", inner));
     }
     if (event.containsKey("output")) {
       lines.add("last output");
       event.getJsonArray("output").forEach(line -> lines.add("  " + line));
     }
-    if (!lines.isEmpty()) {
-      console.line("\n" + LogText.escape(event.getString("sentence")));
-      lines.forEach(line -> console.line("  " + line.replace("\n", "\n    ")));
-    }
+    return lines.stream().map(line -> "  " + line.replace("\n", "\n    ")).toList();
   }
 
   private static void addThrown(List<String> lines, String before, JsonObject thrown) {

@@ -59,30 +59,27 @@ final class EndCommands {
       String path = what.path() + "/" + operation;
       JsonObject body = withTerms(what.body());
       boolean ownTimeouts =
-          !command.commandLine().getParseResult().hasMatchedOption("--deadline")
-              && isService(session, what);
+          what.isService()
+              && !command.commandLine().getParseResult().hasMatchedOption("--deadline");
       if (ownTimeouts) {
         body.remove("deadline");
       }
       JsonObject result =
-          session.post(doing + what, ownTimeouts ? Services.LONGEST : deadline, path, body);
+          ownTimeouts && operation.equals("restart")
+              ? new Rollout(console, await, session).follow(what.mesh(), session.post(path, body))
+              : session.post(doing + what, ownTimeouts ? Services.LONGEST : deadline, path, body);
       String ranks = result.getString(late);
       if (!ranks.isEmpty()) {
         throw new CliException(
             ExitCode.FAILED,
-            "%s of mesh %s %s %s. `mesh describe %2$s` shows more."
+            "%s %s %s. `mesh describe %s` shows more."
                 .formatted(
-                    Target.named(ranks),
-                    what.mesh(),
+                    what.with(Ranks.parse(ranks)),
                     problem,
-                    ownTimeouts ? "in time" : "after " + deadline.toMillis() + " ms"));
+                    ownTimeouts ? "in time" : "after " + deadline.toMillis() + " ms",
+                    what.mesh()));
       }
       return new JsonObject().put("mesh", what.mesh()).mergeIn(result);
-    }
-
-    private static boolean isService(ClusterSession session, Target what) {
-      return Json.rows(session.get("listing meshes", "meshes"), "meshes").stream()
-          .anyMatch(mesh -> what.mesh().equals(mesh.getString("service-name")));
     }
 
     void printProcs(JsonObject result) {
@@ -93,11 +90,13 @@ final class EndCommands {
   @Command(
       name = "stop",
       description = {
-        "Shuts down a mesh or some of its ranks gracefully, and waits until they have stopped.",
-        "They accept no new messages, and finish those in flight for at most three quarters of",
+        "Shuts down a service, a mesh or some of its replicas gracefully.",
+        "A service that is stopped as a whole is removed; `mesh scale NAME 0` keeps it.",
+        "Actors accept no new messages, and finish those in flight for at most three quarters of",
         "the deadline. At the deadline actors are abandoned; procs get SIGTERM, then SIGKILL."
       },
       footer = {
+        "  ${COMMAND-FULL-NAME} shop",
         "  ${COMMAND-FULL-NAME} scores --reason \"new model\" --deadline 30s",
         "  ${COMMAND-FULL-NAME} scores/0-3,8"
       })
@@ -106,14 +105,16 @@ final class EndCommands {
     @Parameters(
         paramLabel = "<mesh>[/<ranks>]",
         completionCandidates = MeshNames.class,
-        description = "A mesh, or some of its ranks. Actors stop with their procs.")
+        description =
+            "A service or a mesh, or some replicas or ranks. Actors stop with their procs.")
     private String target;
 
     @Override
     ExitCode run() {
-      Target what = Target.parse(target);
+      Target named = Target.parse(target);
       ClusterSession session = session();
-      List<JsonObject> meshes = Json.rows(session.get("listing meshes", "meshes"), "meshes");
+      List<JsonObject> meshes = meshes(session);
+      Target what = named.among(meshes);
       meshes.removeIf(
           mesh ->
               !what.mesh().equals(mesh.getString("on"))
@@ -125,7 +126,7 @@ final class EndCommands {
       } else {
         console.line("Stopped " + what + ".");
         if (!forced.isEmpty()) {
-          console.line("Terminated by force: " + Target.named(forced) + ".");
+          console.line("Terminated by force: " + what.members(Ranks.parse(forced)) + ".");
         }
         meshes.forEach(
             mesh ->
@@ -148,12 +149,12 @@ final class EndCommands {
       name = "restart",
       defaultValueProvider = RestartDefaults.class,
       description = {
-        "Restarts a mesh or some of its ranks, and waits until they run.",
+        "Restarts a service, a mesh or some of its replicas, and waits until they run.",
         "Running ranks shut down gracefully; failed, given-up and stopped ones start again.",
         "A mesh that has terminated is spawned again with the same specification."
       },
       footer = {
-        "  ${COMMAND-FULL-NAME} scores --reason \"new model\"",
+        "  ${COMMAND-FULL-NAME} shop --reason \"new certificate\"",
         "  ${COMMAND-FULL-NAME} scores/3"
       })
   static final class RestartCommand extends EndCommand {
@@ -161,13 +162,15 @@ final class EndCommands {
     @Parameters(
         paramLabel = "<mesh>[/<ranks>]",
         completionCandidates = MeshNames.class,
-        description = "A mesh, or some of its ranks.")
+        description = "A service or a mesh, or some replicas or ranks.")
     private String target;
 
     @Override
     ExitCode run() {
       Target what = Target.parse(target);
-      JsonObject result = order(session(), "restarting ", what, "restart", "away", "did not run");
+      ClusterSession session = session();
+      what = what.among(meshes(session));
+      JsonObject result = order(session, "restarting ", what, "restart", "away", "did not run");
       if (json) {
         console.json(result);
       } else {
@@ -198,7 +201,7 @@ final class EndCommands {
     @Override
     ExitCode run() {
       ClusterSession session = session();
-      Target what = living(session, Target.parse(target));
+      Target what = living(session, Target.parse(target).among(meshes(session)));
       int count = what.ranks().size();
       if (count > 1 && !yes) {
         throw CliException.usage(
@@ -210,7 +213,12 @@ final class EndCommands {
         console.json(result);
       } else {
         console.line(
-            count == 0 ? "Nothing to kill: the ranks are not running." : "Killed " + what + ".");
+            count == 0
+                ? "Nothing to kill: the " + what.noun() + " are not running."
+                : "Killed " + what + ".");
+        if (what.isService()) {
+          return ExitCode.OK;
+        }
         printProcs(result);
         for (JsonObject along : Json.rows(result, "along")) {
           String ranks = Target.named(along.getString("ranks"));
@@ -241,17 +249,18 @@ final class EndCommands {
         living = ended ? living : living.union(ranks);
       }
       if (!all.containsAll(what.ranks())) {
-        throw CliException.usage("mesh '" + what.mesh() + "' has the ranks " + all + ".");
+        throw CliException.usage("'" + what.mesh() + "' has the " + what.noun() + " " + all + ".");
       }
       Ranks wanted = what.ranks().isEmpty() ? all : what.ranks();
-      return new Target(what.mesh(), living.intersect(wanted));
+      return what.with(living.intersect(wanted));
     }
   }
 
   @Command(
       name = "drain",
       description = {
-        "Empties hosts: procs with a restart policy migrate, and the others shut down gracefully.",
+        "Empties hosts for maintenance.",
+        "Replicas and procs with a restart policy migrate, and the others shut down gracefully.",
         "If a proc cannot migrate, the command fails with the reason. The hosts keep running;",
         "`mesh rebalance` lets ranks migrate back."
       },

@@ -9,7 +9,7 @@ enum ExitCode {
   FAILED(1, "the operation failed, or a watched mesh has failed"),
   USAGE(2, "invalid command line, setting or input file"),
   UNAVAILABLE(3, "no host of the cluster answers"),
-  NOT_FOUND(4, "the named mesh, host or proc does not exist"),
+  NOT_FOUND(4, "the named service, mesh, host or proc does not exist"),
   CONFLICT(5, "conflict: a name or a port is taken, or the target is in the wrong state"),
   NOTICED_LATE(6, "drill: the fault was detected later than the bound"),
   UNNOTICED(7, "drill: the fault was not detected within twice the bound"),

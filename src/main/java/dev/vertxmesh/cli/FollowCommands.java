@@ -1,14 +1,23 @@
 package dev.vertxmesh.cli;
 
+import dev.vertxmesh.cli.Console.Colour;
+import dev.vertxmesh.model.LogText;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.service.ServiceText;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -22,7 +31,7 @@ final class FollowCommands {
   private abstract static class FollowCommand extends ClientCommand {
     @Option(
         names = {"-f", "--follow"},
-        description = "Keeps printing until the mesh stops or Ctrl-C.")
+        description = "Keeps printing until the service or mesh stops, or Ctrl-C.")
     boolean follow;
 
     final List<CompletableFuture<Void>> streams = new ArrayList<>();
@@ -50,30 +59,40 @@ final class FollowCommands {
 
   @Command(
       name = "events",
-      description = "Lists the events of a mesh; with --json, one object per line.",
-      footer = "  ${COMMAND-FULL-NAME} scores --follow")
+      description = {
+        "Lists what has happened to a service or a mesh.",
+        "With --json: one object per line."
+      },
+      footer = {"  ${COMMAND-FULL-NAME} shop --follow", "  ${COMMAND-FULL-NAME} shop --full"})
   static final class EventsCommand extends FollowCommand {
 
     @Parameters(
         paramLabel = "<mesh>",
         completionCandidates = MeshNames.class,
-        description = "The name of the mesh.")
+        description = "The name of a service or a mesh.")
     private String mesh;
+
+    @Option(
+        names = "--full",
+        description = "Adds stack traces, last lines, thread dumps and class histograms.")
+    private boolean full;
 
     @Override
     ExitCode run() {
       String path = ClusterSession.path("meshes", mesh, "events");
-      String what = "asking mesh " + mesh;
+      ClusterSession session = session();
+      Target target = new Target(mesh, Ranks.none()).among(meshes(session));
+      String what = "asking " + target;
       if (follow) {
         Consumer<String> handler = event -> print(Json.object(event));
-        streams.add(session().follow(what, path + "?follow=true", handler));
-        return untilEnd("mesh " + mesh, () -> false);
+        streams.add(session.follow(what, path + "?follow=true", handler));
+        return untilEnd(target.toString(), () -> false);
       }
-      List<JsonObject> events = Json.rows(session().get(what, path), "events");
-      if (json) {
+      List<JsonObject> events = Json.rows(session.get(what, path), "events");
+      if (json || ((full || target.isService()) && !events.isEmpty())) {
         events.forEach(this::print);
       } else {
-        String none = "Nothing has happened to mesh " + mesh + ".";
+        String none = "Nothing has happened to " + target + ".";
         console.table(none, events, "time", "ranks", "event", "subject", "learned", "cause");
       }
       return ExitCode.OK;
@@ -81,22 +100,34 @@ final class FollowCommands {
 
     private void print(JsonObject event) {
       console.line(json ? Json.encode(event, false) : sentence(console, event));
+      if (full && !json) {
+        DescribeCommand.evidence(event).forEach(console::line);
+      }
     }
   }
 
   @Command(
       name = "logs",
       description = {
-        "Prints the stdout and stderr of procs, also after they have exited.",
+        "Prints what the replicas of a service have written, also after a crash.",
+        "A replica that has exited is followed by a line with the cause.",
         "The log of an actor is that of its proc. With --json: one object per line."
       },
       footer = {
-        "  ${COMMAND-FULL-NAME} scores/2 --lines 50",
-        "  ${COMMAND-FULL-NAME} pool/0 --previous"
+        "  ${COMMAND-FULL-NAME} shop --follow",
+        "  ${COMMAND-FULL-NAME} shop --previous",
+        "  ${COMMAND-FULL-NAME} shop/1 --since 2d --lines 20"
       })
   static final class LogsCommand extends FollowCommand {
     /** The most that a host takes: all of the log. */
     private static final int MAX_LINES = 100_000;
+
+    private static final String READING = "reading a log";
+
+    /** What a clustered replica logs about its own start and stop. */
+    private static final Pattern ROUTINE =
+        Pattern.compile(
+            " INFO +(d\\.v|dev\\.vertxmesh)\\.(audit|agent\\.LeaseMonitor|proc\\.Proc(Agent|Main)) - ");
 
     private static final Pattern COLOURS = Pattern.compile("\u001b\\[[0-9;]*m");
 
@@ -113,22 +144,35 @@ final class FollowCommands {
     @Parameters(
         paramLabel = "<mesh>[/<rank>]",
         completionCandidates = MeshNames.class,
-        description = "The name of a mesh, one rank of it, or the id of a proc.")
+        description = "A service or a mesh, one of its replicas or ranks, or the id of a proc.")
     private String target;
 
-    @Option(names = "--previous", description = "Prints the older copy of a rotated log.")
+    @Option(
+        names = "--previous",
+        description = {
+          "Prints the replicas that exited last, and those that crashed last.",
+          "Without any, and for a mesh: the older copy of a rotated log."
+        })
     private boolean previous;
+
+    @Option(
+        names = "--since",
+        paramLabel = "<duration>",
+        description =
+            "Prints only lines of that time before now, with every replica that has exited in it.")
+    private Duration since;
 
     @Option(
         names = "--lines",
         defaultValue = "100",
-        description = "The number of lines, from at most the last 256 KiB.")
+        description = "The number of lines of each log, from at most its last 256 KiB.")
     private int lines;
 
     @Option(names = "--stream", description = "Only ${COMPLETION-CANDIDATES}. Default: both.")
     private Stream stream;
 
     private final Set<Object> read = new HashSet<>();
+    private Optional<String> service = Optional.empty();
 
     @Override
     ExitCode run() {
@@ -138,8 +182,96 @@ final class FollowCommands {
       }
       Target wanted = Target.parse(target);
       ClusterSession session = session();
-      read(session, wanted, lines);
+      List<JsonObject> exits = exits(session, wanted);
+      exits.forEach(exit -> printExit(session, exit, !wanted.ranks().isEmpty()));
+      if (previous && service.isPresent()) {
+        if (!exits.isEmpty()) {
+          return ExitCode.OK;
+        }
+        console.remark("No replica of " + target + " has exited.");
+      }
+      try {
+        read(session, wanted, lines);
+      } catch (CliException failure) {
+        if (exits.isEmpty() || failure.exitCode() == ExitCode.INTERRUPTED) {
+          throw failure;
+        }
+        console.remark(failure.getMessage());
+      }
       return follow ? untilEnd(target, () -> readNext(session, wanted)) : ExitCode.OK;
+    }
+
+    /**
+     * The exited replicas to print. Without options, those that crashed and were not followed by
+     * another exit.
+     */
+    private List<JsonObject> exits(ClusterSession session, Target wanted) {
+      String name = wanted.mesh();
+      List<JsonObject> meshes = meshes(session);
+      Optional<Instant> created =
+          meshes.stream()
+              .filter(mesh -> name.equals(mesh.getString("service-name")))
+              .map(mesh -> Instant.parse(mesh.getString("started")))
+              .min(Comparator.naturalOrder());
+      if (created.isEmpty()
+          && meshes.stream().anyMatch(one -> name.equals(one.getString("mesh")))) {
+        return List.of();
+      }
+      ExitedReplicas exits =
+          ExitedReplicas.of(name, session, console)
+              .that(
+                  exit -> wanted.ranks().isEmpty() || wanted.rank() == exit.getInteger("replica"));
+      if (created.isPresent() || !exits.all().isEmpty()) {
+        service = Optional.of(name);
+      }
+      if (since != null) {
+        exits = exits.since(Instant.now().minus(since));
+        return (previous ? exits.previous() : exits).all();
+      }
+      return (previous || created.isEmpty()
+              ? exits.previous()
+              : exits.since(created.get()).latest().failed())
+          .all();
+    }
+
+    private void printExit(ClusterSession session, JsonObject exit, boolean one) {
+      String proc = exit.getString("proc");
+      read.add(proc);
+      for (Stream each : streams()) {
+        try {
+          session
+              .get(READING, path(proc, each, lines))
+              .getJsonArray("lines")
+              .forEach(line -> print(proc, each.toString(), line, one));
+        } catch (CliException failure) {
+          if (failure.exitCode() == ExitCode.INTERRUPTED) {
+            throw failure;
+          }
+          console.remark(failure.getMessage());
+        }
+      }
+      String cause = LogText.escape(ExitedReplicas.sentence(exit));
+      if (stream != null) {
+        console.remark(cause);
+      } else if (json) {
+        print(proc, "exit", cause, one);
+      } else {
+        Colour colour = exit.getBoolean("failed") ? Colour.RED : Colour.YELLOW;
+        console.line(console.paint(colour, "--- " + cause));
+      }
+    }
+
+    private List<Stream> streams() {
+      return stream == null ? List.of(Stream.values()) : List.of(stream);
+    }
+
+    private String path(Object proc, Stream from, int last) {
+      return "%s?stream=%s&lines=%s%s"
+          .formatted(
+              ClusterSession.path("logs", proc.toString()),
+              from,
+              last,
+              since == null ? "" : "&since=" + since.toMillis() + "ms");
     }
 
     private void read(ClusterSession session, Target wanted, int last) {
@@ -154,15 +286,13 @@ final class FollowCommands {
     }
 
     private void read(ClusterSession session, Object proc, int last, boolean one) {
-      for (Stream each : stream == null ? List.of(Stream.values()) : List.of(stream)) {
-        String path = ClusterSession.path("logs", proc.toString());
-        String options = "?stream=" + each + "&lines=" + last;
-        String what = "reading the log of " + proc;
-        Consumer<Object> printer = line -> print(proc, each, line, one);
+      for (Stream each : streams()) {
+        String path = path(proc, each, last);
+        Consumer<Object> printer = line -> print(proc, each.toString(), line, one);
         if (follow) {
-          streams.add(session.follow(what, path + options + "&follow=true", printer::accept));
+          streams.add(session.follow(READING, path + "&follow=true", printer::accept));
         } else {
-          JsonObject log = session.get(what, path + options + "&previous=" + previous);
+          JsonObject log = session.get(READING, path + "&previous=" + previous);
           log.getJsonArray("lines").forEach(printer);
         }
       }
@@ -171,7 +301,7 @@ final class FollowCommands {
     /** Reads the logs of procs that took the place of others; false if no more can. */
     private boolean readNext(ClusterSession session, Target wanted) {
       try {
-        if (streams.stream().anyMatch(CompletableFuture::isDone)) {
+        if (service.isPresent() || streams.stream().anyMatch(CompletableFuture::isDone)) {
           read(session, wanted, MAX_LINES);
         }
         if (!streams.stream().allMatch(CompletableFuture::isDone)) {
@@ -189,9 +319,18 @@ final class FollowCommands {
       }
     }
 
-    private void print(Object proc, Stream from, Object line, boolean one) {
-      JsonObject row = new JsonObject().put("proc", proc).put("stream", from.toString());
-      String before = one ? "" : console.paint(Console.Colour.DIM, proc + ":") + " ";
+    private void print(Object proc, String from, Object line, boolean one) {
+      if (service.isPresent() && !json && ROUTINE.matcher(line.toString()).find()) {
+        return;
+      }
+      JsonObject row = new JsonObject().put("proc", proc).put("stream", from);
+      Matcher id = ServiceText.PROC_ID.matcher(proc.toString());
+      String name = proc.toString();
+      if (service.isPresent() && id.matches()) {
+        row.put("replica", Integer.parseInt(id.group(1)));
+        name = service.get() + "/" + id.group(1);
+      }
+      String before = one ? "" : console.paint(Colour.DIM, name + ":") + " ";
       console.line(
           json
               ? Json.encode(row.put("line", line), false)

@@ -49,14 +49,17 @@ final class ListCommands {
   private abstract static class ListCommand extends ClientCommand {
 
     @Option(names = "--names", description = "Prints only the names, one per line.")
-    private boolean names;
+    boolean names;
 
     /** What the table shows of a row beside its fields. */
     void complete(JsonObject row) {}
 
     /** Prints a list; its columns are separated by blanks, and the first has the names. */
     ExitCode list(String name, String none, String columns) {
-      List<JsonObject> rows = Json.rows(session().get("listing " + name, name), name);
+      return print(Json.rows(session().get("listing " + name, name), name), none, columns);
+    }
+
+    ExitCode print(List<JsonObject> rows, String none, String columns) {
       String[] keys = columns.split(" ");
       if (names) {
         // The shell evaluates what completion gives it.
@@ -71,6 +74,58 @@ final class ListCommands {
         console.table(none, rows, keys);
       }
       return ExitCode.OK;
+    }
+  }
+
+  @Command(
+      name = "services",
+      description = {
+        "Lists the services with their versions, replicas and traffic.",
+        "Requests are those over HTTP, and messages those on the event bus."
+      },
+      footer = "  ${COMMAND-FULL-NAME} --json")
+  static final class ServicesCommand extends ListCommand {
+
+    /** A host needs half a second to measure the rates of each. */
+    private static final int AT_A_TIME = 8;
+
+    @Override
+    ExitCode run() {
+      ClusterSession session = session();
+      List<String> services = ServiceSummary.names(meshes(session));
+      List<JsonObject> rows = new ArrayList<>();
+      for (int first = 0; first < services.size(); first += AT_A_TIME) {
+        services.stream()
+            .skip(first)
+            .limit(AT_A_TIME)
+            .map(name -> Await.start(() -> ServiceSummary.of(name, details(session, name))))
+            .toList()
+            .forEach(row -> rows.add(row.join()));
+      }
+      return print(
+          rows,
+          "No service runs in this cluster. `" + console.program() + " deploy` starts one.",
+          "service version runtime ready state ports requests/s messages/s errors/s");
+    }
+
+    /** One controller that does not answer must not hide the other services. */
+    private JsonObject details(ClusterSession session, String name) {
+      try {
+        return names
+            ? new JsonObject()
+            : session.get("asking " + name, ClusterSession.path("meshes", name));
+      } catch (CliException failure) {
+        if (failure.exitCode() == ExitCode.INTERRUPTED) {
+          throw failure;
+        }
+        console.remark(name + ": " + failure.getMessage());
+        return new JsonObject();
+      }
+    }
+
+    @Override
+    void complete(JsonObject row) {
+      ServiceSummary.cells(row);
     }
   }
 

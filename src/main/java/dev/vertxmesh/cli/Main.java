@@ -1,5 +1,7 @@
 package dev.vertxmesh.cli;
 
+import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST;
+import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING;
 import static picocli.CommandLine.ScopeType.INHERIT;
 
 import dev.vertxmesh.settings.DurationText;
@@ -22,20 +24,40 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** The {@code mesh} command: the table of its commands. */
 @Command(
     name = "mesh",
-    description = "Supervised meshes for clustered Vert.x.",
+    description = {
+      "Runs Java applications as services: supervised, and updated without downtime.",
+      "`${COMMAND-FULL-NAME} help COMMAND` shows the options and examples of a command."
+    },
     synopsisSubcommandLabel = "COMMAND",
-    footer = "  ${COMMAND-FULL-NAME} demo")
+    footer = {
+      "  ${COMMAND-FULL-NAME} up &",
+      "  ${COMMAND-FULL-NAME} deploy target/shop-fat.jar --replicas 2 --health /health",
+      "  ${COMMAND-FULL-NAME} describe shop",
+      "  ${COMMAND-FULL-NAME} logs shop --follow"
+    })
 public final class Main {
   /** Longer than a host takes to end its procs by force. */
   private static final Duration STOP_LIMIT = Duration.ofSeconds(100);
 
   private static final int WIDTH = 100;
 
-  static final List<String> COMMANDS =
+  /** The commands under their headings in the help. */
+  private static final List<Group> GROUPS =
       List.of(
-          ("demo up run deploy keys hosts procs meshes top describe events logs spawn ask cast stop kill restart roll scale"
-                  + " drain rebalance drill config explain doctor completion version")
-              .split(" "));
+          new Group(
+              "Services", "deploy services describe logs events top scale restart roll stop run"),
+          new Group("Hosts", "up hosts drain rebalance keys doctor config explain"),
+          new Group("Meshes of verticles", "demo spawn meshes procs ask cast kill drill"),
+          new Group("Other", "completion version"));
+
+  static final List<String> COMMANDS =
+      GROUPS.stream().flatMap(group -> group.names().stream()).toList();
+
+  private record Group(String heading, List<String> names) {
+    Group(String heading, String names) {
+      this(heading, List.of(names.split(" ")));
+    }
+  }
 
   @Option(names = "--debug", scope = INHERIT, description = "Shows the stack trace of an error.")
   private boolean debug;
@@ -50,6 +72,7 @@ public final class Main {
       case "deploy" -> DeployCommand.class;
       case "rebalance" -> RebalanceCommand.class;
       case "keys" -> KeysCommand.class;
+      case "services" -> ListCommands.ServicesCommand.class;
       case "hosts" -> ListCommands.HostsCommand.class;
       case "procs" -> ListCommands.ProcsCommand.class;
       case "meshes" -> ListCommands.MeshesCommand.class;
@@ -113,6 +136,8 @@ public final class Main {
     commands.forEach(name -> line.addSubcommand(new CommandLine(command(name), factory)));
     if (commands.size() > 1) {
       line.addSubcommand(new CommandLine.HelpCommand());
+      line.getHelpSectionMap().put(SECTION_KEY_COMMAND_LIST_HEADING, help -> "");
+      line.getHelpSectionMap().put(SECTION_KEY_COMMAND_LIST, Main::grouped);
     }
     line.setCommandName(console.program());
     line.setExpandAtFiles(false);
@@ -129,6 +154,18 @@ public final class Main {
     line.setExecutionExceptionHandler(
         (failure, command, parsed) -> report(console, failure, mesh.debug));
     return line;
+  }
+
+  private static String grouped(CommandLine.Help help) {
+    StringBuilder text = new StringBuilder();
+    for (Group group : GROUPS) {
+      text.append(help.createHeading("%n@|bold " + group.heading() + ":|@%n"));
+      for (String name : group.names()) {
+        String summary = help.subcommands().get(name).commandSpec().usageMessage().description()[0];
+        text.append("  %-12s%s%n".formatted(name, summary));
+      }
+    }
+    return text.toString();
   }
 
   private static Duration duration(String text) {

@@ -91,12 +91,16 @@ final class OwnHost implements AutoCloseable {
 
   /** Prints an event in a line, unless everything ends because the command does. */
   void print(MeshEvent event) {
+    print(event, event.toString());
+  }
+
+  void print(MeshEvent event, String sentence) {
     if (!ending) {
       JsonObject line =
           new JsonObject()
               .put("time", event.time().truncatedTo(ChronoUnit.MILLIS).toString())
               .put("event", event.isFailure() ? "failed" : "")
-              .put("sentence", event.toString());
+              .put("sentence", sentence);
       command.console.line(ClientCommand.sentence(command.console, line));
     }
   }

@@ -19,15 +19,15 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "roll",
     description = {
-      "Performs a rolling update of a mesh, or a rollback.",
+      "Rolls a service back to its previous version (--back), or updates a mesh.",
       "Actors migrate with their procs. Without options, the class path entries are read again.",
       "A rank that does not start halts the update, and keeps its old version."
     },
     footer = {
+      "  ${COMMAND-FULL-NAME} shop --back",
       "  ${COMMAND-FULL-NAME} pool --classpath v2",
       "  ${COMMAND-FULL-NAME} pool --jar target/scores.jar",
-      "  ${COMMAND-FULL-NAME} scores --conf @scores.json --at-most 4",
-      "  ${COMMAND-FULL-NAME} pool --back"
+      "  ${COMMAND-FULL-NAME} scores --conf @scores.json --at-most 4"
     })
 final class RollCommand extends ClientCommand {
 

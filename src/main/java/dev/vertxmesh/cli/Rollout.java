@@ -6,6 +6,7 @@ import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.process.ApplicationArchive;
 import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
+import dev.vertxmesh.service.ServiceText;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,6 +34,10 @@ record Rollout(Console console, Await await, ClusterSession session) {
   private static final Pattern ROUTINE =
       Pattern.compile(
           "\\b(INFO|DEBUG)\\b.*( (d|dev)\\.(v|vertxmesh)\\.(audit|[a-z]+\\.[A-Z]\\w*) - |\"dev\\.vertxmesh\\.)");
+
+  /** What the error repeats, and what a JVM says about its options. */
+  private static final Pattern NOISE =
+      Pattern.compile("\\.proc\\.SpawnedActors - .* → failed: |^(NOTE: )?Picked up \\w+_OPTIONS: ");
 
   /** Frames of the platform would push the exception itself out of the last lines. */
   private static final Pattern PLATFORM_FRAME =
@@ -98,6 +104,12 @@ record Rollout(Console console, Await await, ClusterSession session) {
                     replicas,
                     replicas == 1 ? "replica" : "replicas",
                     result.getString("jar"))));
+    if (result.getString("outcome").equals("updated")) {
+      latestVerdict(result.getString("service"))
+          .map(VerdictText::summary)
+          .filter(summary -> !summary.isEmpty())
+          .ifPresent(summary -> console.line("Verdict:  " + summary));
+    }
   }
 
   /** Waits for the answer to a request that changes {@code mesh}. */
@@ -113,19 +125,41 @@ record Rollout(Console console, Await await, ClusterSession session) {
     }
     if (!answer.isDone()) {
       throw new CliException(
-          ExitCode.INTERRUPTED, "interrupted. The cluster continues the update.");
+          ExitCode.INTERRUPTED, "interrupted. The cluster continues the change.");
     }
     try {
       return answer.join();
     } catch (CompletionException failure) {
-      CliException explained = CliException.of(failure.getCause());
-      Pattern.compile(Pattern.quote(mesh) + "(-procs)?\\.\\d+\\.e[0-9a-z]+(\\.\\d+)?")
-          .matcher(explained.getMessage())
-          .results()
-          .findFirst()
-          .ifPresent(proc -> printLog(proc.group()));
-      throw explained;
+      throw explain(mesh, CliException.of(failure.getCause()));
     }
+  }
+
+  /** Prints the evidence of a verdict, or else the last lines of the proc that has failed. */
+  private CliException explain(String mesh, CliException failure) {
+    String message = failure.getMessage();
+    Optional<VerdictText> worse =
+        message.contains("rolled back")
+            ? latestVerdict(mesh).filter(VerdictText::isWorse)
+            : Optional.empty();
+    if (worse.isPresent()) {
+      console.evidence(worse.get().headline(mesh));
+      worse.get().table().forEach(console::evidence);
+      return new CliException(
+          failure.exitCode(), "the update was rolled back. " + worse.get().remedy(), failure);
+    }
+    Matcher proc =
+        Pattern.compile(Pattern.quote(mesh) + "(-procs)?\\.(\\d+)\\.e[0-9a-z]+(\\.\\d+)?")
+            .matcher(message);
+    if (!proc.find()) {
+      return failure;
+    }
+    printLog(proc.group(), proc.group(1) == null ? proc.group() : "replica " + proc.group(2));
+    String shown = message.replace(ServiceText.SEE_LOG + proc.group() + "`", "");
+    return new CliException(failure.exitCode(), shown, failure);
+  }
+
+  private Optional<VerdictText> latestVerdict(String service) {
+    return read(ClusterSession.path("meshes", service)).flatMap(VerdictText::latest);
   }
 
   private static String progress(JsonObject mesh) {
@@ -134,17 +168,29 @@ record Rollout(Console console, Await await, ClusterSession session) {
             .map(ranks -> ranks.getString("reason"));
     Stream<String> roll =
         Stream.ofNullable(mesh.getJsonObject("roll")).map(found -> found.getString("message"));
-    return Stream.concat(roll, waiting).collect(Collectors.joining("; "));
+    Stream<String> ready =
+        Stream.ofNullable(mesh.getJsonObject("desired"))
+            .filter(desired -> mesh.containsKey("service-name") && !mesh.containsKey("roll"))
+            .filter(desired -> desired.getInteger("ready") < desired.getInteger("ranks"))
+            .map(
+                desired ->
+                    desired.getInteger("ready")
+                        + " of "
+                        + desired.getInteger("ranks")
+                        + " replicas ready");
+    return Stream.of(roll, ready, waiting)
+        .flatMap(parts -> parts)
+        .collect(Collectors.joining("; "));
   }
 
-  private void printLog(String proc) {
+  private void printLog(String proc, String name) {
     for (String stream : List.of("out", "err")) {
       read(ClusterSession.path("logs", proc) + "?stream=" + stream + "&lines=" + SEARCHED_LINES)
           .map(Rollout::ofApplication)
           .filter(lines -> !lines.isEmpty())
           .ifPresent(
               lines -> {
-                console.remark("Last lines of " + proc + " (std" + stream + "):");
+                console.remark("Last lines of " + name + " (std" + stream + "):");
                 lines.forEach(line -> console.remark("  " + line));
               });
     }
@@ -154,7 +200,7 @@ record Rollout(Console console, Await await, ClusterSession session) {
     List<String> lines =
         log.getJsonArray("lines").stream()
             .map(String::valueOf)
-            .filter(ROUTINE.asPredicate().or(PLATFORM_FRAME.asPredicate()).negate())
+            .filter(ROUTINE.asPredicate().or(PLATFORM_FRAME.asPredicate()).or(NOISE.asPredicate()).negate())
             .toList();
     return lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size());
   }

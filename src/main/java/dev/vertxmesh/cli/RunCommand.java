@@ -13,6 +13,7 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.service.Service;
+import dev.vertxmesh.service.ServiceText;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.SettingsLayer;
@@ -171,7 +172,10 @@ final class RunCommand extends MeshCommand.NodeCommand {
           "subscribing",
           host.mesh()
               .find(serviceName)
-              .compose(replicas -> replicas.subscribe(event -> onEvent(host, event))));
+              .compose(
+                  replicas ->
+                      replicas.subscribe(
+                          event -> onEvent(host, event, new ServiceText(serviceName).of(event)))));
       Main.run(console, await, "logs", serviceName, "--follow", "--cluster", host.cluster());
       await.untilEnd(ended);
       await.finish(
@@ -204,7 +208,7 @@ final class RunCommand extends MeshCommand.NodeCommand {
       ActorSpec actor = ActorSpec.of(name, type).perProc(Extent.of("actors", actors));
       actor.config(config).restart(restart.policy()).onFailure(OwnHost::ignore);
       ActorMesh deployed = await.get("deploying " + type, mesh.spawn(actor));
-      await.get("subscribing", deployed.subscribe(event -> onEvent(host, event)));
+      await.get("subscribing", deployed.subscribe(event -> onEvent(host, event, event.toString())));
       String up = "Mesh " + name + " of " + deployed.extent() + " runs " + type + ".";
       console.line(console.paint(Console.Colour.GREEN, up));
       console.line("More hosts:  " + host.join());
@@ -220,8 +224,8 @@ final class RunCommand extends MeshCommand.NodeCommand {
     return ExitCode.OK;
   }
 
-  private void onEvent(OwnHost host, MeshEvent event) {
-    host.print(event);
+  private void onEvent(OwnHost host, MeshEvent event, String sentence) {
+    host.print(event, sentence);
     Kind kind = event.kind();
     lost |= kind == Kind.CONTROLLER_LOST || kind == Kind.CLUSTER_LOST;
     if (event.isFailure()) {

@@ -1,5 +1,6 @@
 package dev.vertxmesh.cli;
 
+import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.service.Services;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -11,11 +12,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "scale",
     description = {
-      "Scales a service or a mesh; every rank keeps its number.",
+      "Sets the number of replicas of a service, or the size of a mesh.",
+      "A service with 0 replicas keeps its versions and options. Every rank keeps its number.",
       "Without a dimension, the size applies to the first one larger than 1: to procs in",
       "hosts=1,procs=3, but to hosts in hosts=2,procs=3. Scale procs up before their actors."
     },
-    footer = {"  ${COMMAND-FULL-NAME} pool 12", "  ${COMMAND-FULL-NAME} scores procs=12"})
+    footer = {"  ${COMMAND-FULL-NAME} shop 3", "  ${COMMAND-FULL-NAME} scores procs=12"})
 final class ScaleCommand extends ClientCommand {
   /** The host enforces the deadline, which depends on the timeouts of a service. */
   private static final Duration LIMIT = Services.LONGEST;
@@ -50,13 +52,13 @@ final class ScaleCommand extends ClientCommand {
     if (parts.length == 2) {
       order.put("dimension", parts[0]);
     }
+    ClusterSession session = session();
+    Target what = new Target(name, Ranks.none()).among(meshes(session));
+    String path = what.path() + "/scale";
     JsonObject mesh =
-        session()
-            .post(
-                "scaling mesh " + name,
-                LIMIT,
-                ClusterSession.path("meshes", name) + "/scale",
-                order);
+        what.isService()
+            ? new Rollout(console, await, session).follow(name, session.post(path, order))
+            : session.post("scaling " + what, LIMIT, path, order);
     if (json) {
       console.json(mesh);
     } else if (mesh.containsKey("service-name")) {

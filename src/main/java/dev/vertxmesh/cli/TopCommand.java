@@ -1,12 +1,16 @@
 package dev.vertxmesh.cli;
 
 import dev.vertxmesh.process.ProcessLauncher;
+import dev.vertxmesh.protocol.ServiceMessages;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -14,7 +18,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "top",
     description = {
-      "Shows hosts, procs, meshes and the latest events, refreshed every second.",
+      "Shows services, hosts, meshes and the latest events, refreshed every second.",
       "The dashboard shows more; a host prints its address when it starts."
     },
     footer = {"  ${COMMAND-FULL-NAME}", "  ${COMMAND-FULL-NAME} --once"})
@@ -108,55 +112,53 @@ final class TopCommand extends ClientCommand {
     }
   }
 
-  /** The traffic of a mesh as a row of a table; empty if it has no port and no address. */
-  static Optional<JsonObject> traffic(JsonObject mesh) {
-    return Optional.ofNullable(mesh.getJsonObject("traffic"))
-        .map(
-            traffic ->
-                new JsonObject()
-                    .put("service", mesh.getString("service-name", mesh.getString("mesh")))
-                    .put(
-                        "version",
-                        mesh.getJsonObject("service", new JsonObject()).getString("jar", "-"))
-                    .put("ports", Json.joined(traffic.getJsonArray("ports")))
-                    .put("addresses", Json.joined(traffic.getJsonArray("addresses")))
-                    .put("requests/s", traffic.getValue("request-rate"))
-                    .put("errors/s", traffic.getValue("error-rate")));
-  }
-
   private List<String> lines(JsonObject picture, Size size) {
-    List<JsonObject> meshes = Json.rows(picture, "meshes");
+    List<JsonObject> all = Json.rows(picture, "meshes");
+    Map<String, JsonObject> services = new TreeMap<>();
+    // The actor mesh of a clustered service has its replicas.
+    all.stream()
+        .filter(mesh -> mesh.containsKey("service-name"))
+        .forEach(
+            mesh ->
+                services.merge(
+                    mesh.getString("service-name"),
+                    mesh,
+                    (one, other) -> one.getString("kind").equals("actors") ? one : other));
+    List<JsonObject> meshes = all.stream().filter(one -> !one.containsKey("service-name")).toList();
     meshes.forEach(mesh -> mesh.put("condition", mesh.getString("sentence", "no answer")));
-    List<JsonObject> hosts = Json.rows(picture, "hosts");
+    List<JsonObject> traffic = new ArrayList<>();
+    services.forEach((name, mesh) -> traffic.add(ServiceSummary.of(name, mesh)));
+    meshes.stream()
+        .filter(mesh -> mesh.containsKey("traffic"))
+        .forEach(mesh -> traffic.add(ServiceSummary.of(mesh.getString("mesh"), mesh)));
+    traffic.forEach(ServiceSummary::cells);
     List<JsonObject> procs = Json.rows(picture, "procs");
     procs.forEach(ListCommands::showUsage);
-    List<List<String>> sections =
-        new ArrayList<>(
-            List.of(
-                Console.align(hosts, "host", "machine", "pid", "procs", "max-procs"),
-                Console.align(
-                    procs,
-                    "proc",
-                    "mesh",
-                    "rank",
-                    "host",
-                    "pid",
-                    "cpu",
-                    "memory",
-                    "threads",
-                    "cpu of 3 min"),
-                Console.align(meshes, "mesh", "kind", "on", "condition"),
-                Console.align(Json.rows(picture, "events"), "time", "sentence")));
-    List<JsonObject> traffic = meshes.stream().flatMap(mesh -> traffic(mesh).stream()).toList();
-    if (!traffic.isEmpty()) {
-      sections.add(
-          0,
-          Console.align(
-              traffic, "service", "ports", "requests/s", "errors/s", "version", "addresses"));
+    List<JsonObject> replicas = new ArrayList<>();
+    for (String name : services.keySet()) {
+      procs.stream()
+          .filter(proc -> proc.getString("mesh").equals(ServiceMessages.procMesh(name)))
+          .forEach(proc -> replicas.add(proc.put("replica", name + "/" + proc.getValue("rank"))));
     }
+    procs.removeAll(replicas);
+    List<JsonObject> events = Json.rows(picture, "events");
+    events.removeIf(event -> isRepeated(event, services));
+    String usage = "host,pid,cpu,memory,threads,cpu of 3 min";
+    List<List<String>> sections =
+        Stream.of(
+                table(
+                    traffic,
+                    "service,ports,ready,state,requests/s,messages/s,errors/s,version,addresses"),
+                table(replicas, "replica," + usage),
+                table(Json.rows(picture, "hosts"), "host,machine,pid,procs,max-procs"),
+                table(procs, "proc,mesh,rank," + usage),
+                table(meshes, "mesh,kind,on,condition"),
+                table(events, "time,sentence"))
+            .filter(section -> section.size() > 1)
+            .toList();
     List<String> lines = new ArrayList<>();
     lines.add("cluster " + picture.getString("cluster") + "  " + picture.getString("time"));
-    int rows = (size.rows() - 2) / sections.size() - 1;
+    int rows = (size.rows() - 2) / Math.max(1, sections.size()) - 1;
     for (List<String> section : sections) {
       lines.add("");
       int shown = section.size() <= rows ? section.size() : Math.max(1, rows - 1);
@@ -167,6 +169,20 @@ final class TopCommand extends ClientCommand {
         lines.add("… " + (section.size() - shown) + " more");
       }
     }
+    if (sections.isEmpty()) {
+      lines.add("");
+    }
     return lines;
+  }
+
+  /** Both meshes of a clustered service report the crash of a JVM. */
+  private static boolean isRepeated(JsonObject event, Map<String, JsonObject> services) {
+    String mesh = event.getString("mesh", "");
+    JsonObject service = services.get(ServiceMessages.serviceOf(mesh));
+    return service != null && !service.getString("mesh").equals(mesh);
+  }
+
+  private static List<String> table(List<JsonObject> rows, String columns) {
+    return Console.align(rows, columns.split(","));
   }
 }

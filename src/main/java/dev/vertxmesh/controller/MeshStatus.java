@@ -5,6 +5,7 @@ import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.reconciler.Assignments;
 import dev.vertxmesh.reconciler.Change.Reason;
@@ -12,6 +13,7 @@ import dev.vertxmesh.reconciler.Change.Stage;
 import dev.vertxmesh.reconciler.Plan;
 import dev.vertxmesh.reconciler.Rollout;
 import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.service.ServiceText;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -105,12 +107,21 @@ record MeshStatus(ControlledMesh mesh) {
   private String reason(Plan.Waiting waiting) {
     return isService() && waiting.reason().equals(Plan.Waiting.MIGRATING)
         ? "switching the traffic of " + named(waiting.ranks())
-        : waiting.reason();
+        : restated(waiting.reason());
+  }
+
+  /** Speaks of replicas if the mesh is a part of a service. */
+  private String restated(String text) {
+    SpawnMesh spec = mesh.scope.spec();
+    return spec.serviceName()
+        .or(() -> mesh.strategy.service().map(follower -> spec.mesh()))
+        .map(name -> new ServiceText(name).of(text))
+        .orElse(text);
   }
 
   /** The ranks of a service are its replicas. */
   private String named(Ranks ranks) {
-    return isService() ? (ranks.size() == 1 ? "replica " : "replicas ") + ranks : ranks.named();
+    return isService() ? ServiceText.named(ranks) : ranks.named();
   }
 
   private MeshState.VersionSummary summary(Versions.Version version) {
@@ -120,7 +131,7 @@ record MeshStatus(ControlledMesh mesh) {
         version.describe(),
         version.createdAt(),
         outcome(version),
-        version.failure(),
+        restated(version.failure()),
         assignments()
             .ranks(slot -> slot.current().isAlive() && slot.current().version() == number));
   }
@@ -153,7 +164,10 @@ record MeshStatus(ControlledMesh mesh) {
     String why = rollout.failure().isEmpty() ? "" : ": " + rollout.failure();
     return Optional.of(
         new MeshState.Roll(
-            assignments().ranks().minus(left), left, rollout.isRunning(), progress() + why));
+            assignments().ranks().minus(left),
+            left,
+            rollout.isRunning(),
+            restated(progress() + why)));
   }
 
   /** As "half rolled: ranks 0-3 have class path v2, ranks 4-7 have class path v1". */

@@ -23,6 +23,7 @@ import dev.vertxmesh.protocol.HostMessages.Drill;
 import dev.vertxmesh.protocol.HostMessages.ForgetHost;
 import dev.vertxmesh.protocol.HostMessages.HostState;
 import dev.vertxmesh.protocol.HostMessages.HostStopped;
+import dev.vertxmesh.protocol.HostMessages.ListExits;
 import dev.vertxmesh.protocol.HostMessages.ReadJar;
 import dev.vertxmesh.protocol.HostMessages.ReadLog;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
@@ -35,6 +36,7 @@ import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.storage.JarCache;
+import dev.vertxmesh.storage.StateDirectory;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -286,6 +288,8 @@ public final class HostAgent extends AgentVerticle {
       this.heartbeats = new HeartbeatMonitor(vertx, procs, settings);
       this.diagnostics = new ProcDiagnostics(vertx, procs, settings.get(MeshSettings.HOST_DRILLS));
       this.usage = new ProcUsage(vertx, procs, machine);
+      Path state = StateDirectory.of(settings, directory.joinInfo().clusterName(), record.name());
+      this.logs = new ProcLogs(vertx, procs, options.logs(), state.resolve("exits"), settings);
       this.runner =
           new ProcRunner(
               vertx,
@@ -295,11 +299,11 @@ public final class HostAgent extends AgentVerticle {
               heartbeats,
               diagnostics,
               this::replica,
+              logs::onLaunch,
               settings);
       ProcReplacer replacer =
           new ProcReplacer(scheduler, transport, directory, procs, runner, settings);
       this.requests = new ProcRequests(scheduler, record, procs, runner, replacer, this::plan);
-      this.logs = new ProcLogs(vertx, procs, options.logs(), settings);
       this.registration = new HostRegistration(vertx, directory, record, consumer(), settings);
     }
 
@@ -316,6 +320,7 @@ public final class HostAgent extends AgentVerticle {
           .onMessage(Action.DESCRIBE_HOST, anyBody -> Future.succeededFuture(describe()))
           .on(Action.WAIT_STATUS, WaitStatus.class, question -> procs.waiters().await(question))
           .on(Action.READ_LOG, ReadLog.class, logs::onReadLog)
+          .on(Action.LIST_EXITS, ListExits.class, logs::onListExits)
           .on(Action.READ_JAR, ReadJar.class, jars::onReadJar)
           .on(Action.UPLOAD_JAR, UploadJar.class, jars::onUpload)
           .on(Action.DEPLOY, DeployService.class, new DeployingHost(vertx, options, jars)::onDeploy)
@@ -480,7 +485,7 @@ public final class HostAgent extends AgentVerticle {
       LOG.info("host {}: stopping → stopped: {}", record.name(), GOODBYE);
       procs.hostStopped("it was undeployed");
       Duration patience = settings.get(MeshSettings.NOTICE_TIMEOUT);
-      Future<Void> told = procs.reporter().quiet();
+      Future<?> told = Future.join(procs.reporter().quiet(), logs.stored());
       return Deadlines.within(vertx, patience, "reporting the last states", told)
           .transform(done -> deregister())
           .transform(closed -> launcher.close());

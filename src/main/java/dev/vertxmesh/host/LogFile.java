@@ -13,7 +13,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * One log of a proc: the file that the proc appends to, and one older copy. Positions are bytes
@@ -25,11 +30,18 @@ final class LogFile {
   /** How often a rotation checks for what was written meanwhile. */
   private static final int MOST_PASSES = 8;
 
+  private static final int MOST_MARKS = 1000;
+
   private final Path file;
   private final Path copy;
 
   /** The position of the first byte of the file. */
   private long begin;
+
+  /** Where the log ended at some times; older ones are further apart. */
+  private final List<Mark> marks = new ArrayList<>();
+
+  private record Mark(Duration time, long end) {}
 
   /** The log in {@code file}; its older copy is in the file of that name and {@code .1}. */
   LogFile(Path file) {
@@ -40,6 +52,41 @@ final class LogFile {
 
   boolean exists() {
     return Files.exists(file) || Files.exists(copy);
+  }
+
+  /** Notes how much was written by {@code now}: lines have no times that a host could read. */
+  synchronized void mark(Duration now) {
+    long end = begin + size(file);
+    if (marks.isEmpty() || marks.get(marks.size() - 1).end() != end) {
+      marks.add(new Mark(now, end));
+    }
+    if (marks.size() > MOST_MARKS) {
+      marks.remove(leastNeeded(now));
+    }
+  }
+
+  /** The mark whose neighbours are closest to each other, for its age. */
+  private Mark leastNeeded(Duration now) {
+    return IntStream.range(1, marks.size() - 1)
+        .boxed()
+        .min(
+            Comparator.comparingDouble(
+                at ->
+                    marks.get(at + 1).time().minus(marks.get(at - 1).time()).toMillis()
+                        / (1.0 + now.minus(marks.get(at).time()).toMillis())))
+        .map(marks::get)
+        .orElseThrow();
+  }
+
+  /** Where to read what was written after {@code time}; -1 if that is over {@code most} bytes. */
+  synchronized long after(Duration time, int most) {
+    long position =
+        marks.stream()
+            .filter(mark -> mark.time().compareTo(time) <= 0)
+            .mapToLong(Mark::end)
+            .max()
+            .orElse(0);
+    return begin + size(file) - position > most ? -1 : position;
   }
 
   /**

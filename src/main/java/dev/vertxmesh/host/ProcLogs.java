@@ -1,20 +1,32 @@
 package dev.vertxmesh.host;
 
+import dev.vertxmesh.model.RankReport.ResourceState;
+import dev.vertxmesh.model.Exit;
 import dev.vertxmesh.agent.PeriodicTask;
 import dev.vertxmesh.agent.PeriodicTask.Ticker;
+import dev.vertxmesh.host.LaunchPlanner.ProcPlan;
+import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.process.LaunchedProcess;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.HostMessages.Exits;
+import dev.vertxmesh.protocol.HostMessages.ListExits;
 import dev.vertxmesh.protocol.HostMessages.LogPart;
 import dev.vertxmesh.protocol.HostMessages.LogStream;
 import dev.vertxmesh.protocol.HostMessages.ReadLog;
+import dev.vertxmesh.protocol.HostMessages.ReplicaExit;
+import dev.vertxmesh.protocol.ServiceMessages;
+import dev.vertxmesh.service.ServiceText;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -22,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,15 +52,19 @@ final class ProcLogs {
   static final String COPY = ".1";
 
   private static final Logger LOG = LoggerFactory.getLogger(ProcLogs.class);
+  private static final int LONGEST_CAUSE = 2000;
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   private final Vertx vertx;
   private final Procs procs;
   private final Folder folder;
   private final PeriodicTask rounds;
+  private final ExitHistory history;
+  private Future<?> lastOfHistory = Future.succeededFuture();
   private boolean busy;
 
-  ProcLogs(Vertx vertx, Procs procs, Path directory, Settings settings) {
+  /** The logs are in {@code directory}, and the history of exits is in {@code exits}. */
+  ProcLogs(Vertx vertx, Procs procs, Path directory, Path exits, Settings settings) {
     this.vertx = vertx;
     this.procs = procs;
     this.folder =
@@ -55,11 +72,78 @@ final class ProcLogs {
             directory,
             settings.get(MeshSettings.HOST_LOG_LIMIT),
             settings.get(MeshSettings.HOST_LOG_RETENTION));
+    this.history = new ExitHistory(exits, folder);
     this.rounds = new PeriodicTask(vertx, Ticker.system(), () -> INTERVAL, (due, now) -> round());
   }
 
   void start() {
+    keep(history::open);
     rounds.start();
+  }
+
+  /** Records the start of a proc and later its exit, if it is a replica of a service. */
+  void onLaunch(LaunchedProc proc) {
+    ProcPlan plan = proc.plan();
+    if (plan.request().service().isEmpty()) {
+      return;
+    }
+    Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+    String service = ServiceMessages.serviceOf(plan.mesh());
+    String jar = String.join(", ", plan.request().classPath());
+    ReplicaExit replica =
+        new ReplicaExit(proc.id(), service, plan.rank(), procs.host(), jar, now, now, false, "");
+    keep(() -> history.started(replica));
+    proc.gone().onComplete(gone -> onExit(proc, replica));
+  }
+
+  private void onExit(LaunchedProc proc, ReplicaExit replica) {
+    ResourceState state = proc.state().state();
+    // A proc whose verticle has failed is stopped by its controller, and then exits with 1.
+    boolean ofVerticle =
+        proc.replica().isEmpty()
+            && proc.stopReason().isPresent()
+            && state.event().flatMap(end -> end.cause().exit()).equals(Optional.of(new Exit(1)));
+    String cause =
+        new ServiceText(replica.service())
+            .of(proc.reason())
+            .replaceFirst("^replica \\d+: ", "")
+            .replaceFirst("^replica \\d+ (?=exited)", "it ");
+    ReplicaExit exit =
+        replica.ended(
+            Instant.now().truncatedTo(ChronoUnit.MILLIS),
+            ofVerticle || proc.stopReason().isEmpty() || state.status().isFailure(),
+            LogText.cut((ofVerticle ? "its verticle failed, and " : "") + cause, LONGEST_CAUSE));
+    keep(() -> history.exited(exit));
+  }
+
+  Future<Exits> onListExits(ListExits request) {
+    return inTurn(() -> new Exits(history.of(request.service())));
+  }
+
+  /** Completes once the exits so far are stored. */
+  Future<?> stored() {
+    return lastOfHistory.otherwiseEmpty();
+  }
+
+  private interface Write {
+    void run() throws IOException;
+  }
+
+  private void keep(Write write) {
+    inTurn(
+            () -> {
+              write.run();
+              return null;
+            })
+        .onFailure(
+            failure -> LOG.warn("cannot store the history of exits: {}", failure.toString()));
+  }
+
+  /** The history has a queue of its own, because it waits for the disk. */
+  private <T> Future<T> inTurn(Callable<T> call) {
+    Future<T> result = lastOfHistory.transform(done -> vertx.executeBlocking(call, false));
+    lastOfHistory = result;
+    return result;
   }
 
   void stop() {
@@ -97,6 +181,12 @@ final class ProcLogs {
     boolean live = proc.filter(known -> !known.isGone()).isPresent();
     return vertx
         .executeBlocking(() -> folder.read(request, live))
+        .compose(
+            found ->
+                found.isPresent() || live
+                    ? Future.succeededFuture(found)
+                    : inTurn(() -> history.tail(request.proc(), request.stream()))
+                        .map(kept -> kept.map(text -> part(text, request))))
         .map(
             found -> {
               if (found.isEmpty() && proc.isEmpty()) {
@@ -107,12 +197,18 @@ final class ProcLogs {
             });
   }
 
+  /** What is left of a deleted log is read in one part. */
+  private static LogPart part(String text, ReadLog request) {
+    long end = Math.max(request.from(), text.getBytes(StandardCharsets.UTF_8).length);
+    return new LogPart(request.previous() || request.from() > 0 ? "" : text, end, end, false);
+  }
+
   /**
    * The logs of the procs of one host: {@code <proc>.out} and {@code <proc>.err}, the older copy of
    * each with {@code .1}, and what a crashing JVM leaves in {@code <proc>.hs_err.log}. No other
    * host writes to this folder. Every call blocks.
    */
-  static final class Folder {
+  static final class Folder implements ExitHistory.Logs {
 
     /** What the names of a proc's files end in, copies before what they are copies of. */
     private static final List<String> ENDINGS =
@@ -152,6 +248,7 @@ final class ProcLogs {
       for (String proc : procs) {
         for (LogStream stream : LogStream.values()) {
           try {
+            file(proc, stream).mark(Ticker.sinceBoot().now());
             if (file(proc, stream).cut(limit)) {
               LOG.debug("the log {} of {} was rotated at {} bytes", stream, proc, limit);
             }
@@ -170,7 +267,15 @@ final class ProcLogs {
           .forEach(this::delete);
     }
 
-    private long lastWrite(String proc) {
+    @Override
+    public String tail(String proc, LogStream stream) throws IOException {
+      return read(new ReadLog(proc, stream, false, ReadLog.TAIL, ExitHistory.TAIL_BYTES), false)
+          .map(LogPart::text)
+          .orElse("");
+    }
+
+    @Override
+    public long lastWrite(String proc) {
       return ENDINGS.stream()
           .mapToLong(ending -> folder.resolve(proc + ending).toFile().lastModified())
           .max()
@@ -196,7 +301,13 @@ final class ProcLogs {
         files.remove(path(request.proc(), request.stream()));
         return Optional.empty();
       }
-      return Optional.of(file.read(request.previous(), request.from(), request.mostBytes(), live));
+      long from =
+          request
+              .since()
+              .filter(age -> request.from() == ReadLog.TAIL && !request.previous())
+              .map(age -> file.after(Ticker.sinceBoot().now().minus(age), request.mostBytes()))
+              .orElse(request.from());
+      return Optional.of(file.read(request.previous(), from, request.mostBytes(), live));
     }
 
     /** One for each file, because it remembers its position. */

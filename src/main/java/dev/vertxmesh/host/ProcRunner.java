@@ -56,6 +56,7 @@ final class ProcRunner implements ProcLauncher {
   private final ProcDiagnostics diagnostics;
   private final ProcFencer fencer;
   private final Function<LaunchedProc, StandaloneReplica> replicas;
+  private final Consumer<LaunchedProc> onLaunch;
   private final Duration exitTimeout;
   private final Duration terminateTimeout;
   private final ConcurrencyLimit starts;
@@ -71,6 +72,7 @@ final class ProcRunner implements ProcLauncher {
       HeartbeatMonitor heartbeats,
       ProcDiagnostics diagnostics,
       Function<LaunchedProc, StandaloneReplica> replicas,
+      Consumer<LaunchedProc> onLaunch,
       Settings settings) {
     this.vertx = vertx;
     this.client = new EventBusClient(vertx);
@@ -84,6 +86,7 @@ final class ProcRunner implements ProcLauncher {
         new ProcFencer(
             Scheduler.of(vertx, Ticker.sinceBoot()), procs, this::kill, ProcRunner::send);
     this.replicas = replicas;
+    this.onLaunch = onLaunch;
     this.exitTimeout = settings.get(MeshSettings.PROCESS_EXIT_TIMEOUT);
     this.terminateTimeout = settings.get(MeshSettings.PROCESS_TERMINATE_TIMEOUT);
     this.starts = new ConcurrencyLimit(settings.get(MeshSettings.HOST_LAUNCH_CONCURRENCY));
@@ -128,6 +131,7 @@ final class ProcRunner implements ProcLauncher {
   private Future<Void> watch(LaunchedProc proc, LaunchedProcess process) {
     LOG.debug("{} is started as {}, process {}", proc.plan().place(), proc.id(), process.pid());
     proc.launched(process);
+    onLaunch.accept(proc);
     Attachment node =
         cluster.apply(
             proc.id(),

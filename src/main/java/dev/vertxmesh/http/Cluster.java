@@ -21,10 +21,13 @@ import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.Drill;
+import dev.vertxmesh.protocol.HostMessages.Exits;
 import dev.vertxmesh.protocol.HostMessages.ForgetHost;
 import dev.vertxmesh.protocol.HostMessages.HostState;
 import dev.vertxmesh.protocol.HostMessages.HostState.Proc.Usage;
 import dev.vertxmesh.protocol.HostMessages.HostStopped;
+import dev.vertxmesh.protocol.HostMessages.ListExits;
+import dev.vertxmesh.protocol.HostMessages.ReplicaExit;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
@@ -70,6 +73,7 @@ class Cluster {
   private static final Duration EVENTS_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration PROC_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration TRAFFIC_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration EXITS_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration SOON = Duration.ofMillis(500);
 
   private final Vertx vertx;
@@ -145,13 +149,15 @@ class Cluster {
   /** The mesh of that name, or the one that has the replicas of such a service. */
   final Future<MeshRecord> mesh(String name) {
     return meshes()
-        .map(
-            meshes ->
-                Service.resolve(name, meshes)
-                    .orElseThrow(
-                        () ->
-                            HttpProblem.unknown(
-                                "mesh", name, meshes.stream().map(MeshRecord::name).toList())));
+        .map(meshes -> Service.resolve(name, meshes).orElseThrow(() -> unknown(name, meshes)));
+  }
+
+  private static HttpProblem unknown(String name, List<MeshRecord> meshes) {
+    boolean services = meshes.stream().anyMatch(mesh -> mesh.serviceName().isPresent());
+    return HttpProblem.unknown(
+        services ? "service or mesh" : "mesh",
+        name,
+        meshes.stream().map(mesh -> mesh.serviceName().orElse(mesh.name())).distinct().toList());
   }
 
   Future<MeshState> state(String name) {
@@ -303,7 +309,7 @@ class Cluster {
         .recover(
             failure ->
                 failure instanceof HttpProblem unknown && rank.isEmpty()
-                    ? readLog(name, LogStream.OUT, false, 1)
+                    ? readLog(name, LogStream.OUT, false, 1, Optional.empty())
                         .map(List.of(name))
                         .recover(noLog -> Future.failedFuture(unknown))
                     : Future.failedFuture(failure));
@@ -321,14 +327,32 @@ class Cluster {
     return rank.isPresent() ? List.of(found.logs(rank.getAsInt())) : found.logs();
   }
 
-  Future<List<String>> readLog(String proc, LogStream stream, boolean previous, int lines) {
-    LogReader log = mesh.logs(proc);
+  Future<List<String>> readLog(
+      String proc, LogStream stream, boolean previous, int lines, Optional<Duration> since) {
+    LogReader log = log(proc, since);
     return previous ? log.previous(stream, lines) : log.tail(stream, lines);
   }
 
-  Followed followLog(String proc, LogStream stream, int lines, Handler<String> handler) {
-    LogFollowing log = mesh.logs(proc).follow(stream, lines, handler);
+  Followed followLog(
+      String proc, LogStream stream, int lines, Optional<Duration> since, Handler<String> handler) {
+    LogFollowing log = log(proc, since).follow(stream, lines, handler);
     return new Followed(log.ended(), log::cancel);
+  }
+
+  private LogReader log(String proc, Optional<Duration> since) {
+    return since.map(mesh.logs(proc)::since).orElseGet(() -> mesh.logs(proc));
+  }
+
+  /** The exits that a host remembers; one of an earlier release remembers none. */
+  Future<List<ReplicaExit>> exits(HostRecord host, ListExits request) {
+    return client
+        .ask(host.address(), Action.LIST_EXITS, request, Exits.class, EXITS_TIMEOUT)
+        .map(Exits::exits)
+        .recover(
+            failure ->
+                EventBusClient.isOlder(failure)
+                    ? Future.succeededFuture(List.of())
+                    : Future.failedFuture(failure));
   }
 
   Future<List<String>> threads(String proc) {

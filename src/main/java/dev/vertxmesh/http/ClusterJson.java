@@ -18,6 +18,7 @@ import dev.vertxmesh.protocol.ProcMessages.ProcState.Backlog;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
+import dev.vertxmesh.service.ServiceText;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.UserText;
 import io.vertx.core.buffer.Buffer;
@@ -126,7 +127,11 @@ final class ClusterJson {
       json.put("waiting", list(behind, one -> waiting(one)));
     }
     return json.put("health", state.status().text())
-        .put("message", state.message())
+        .put(
+            "message",
+            mesh.serviceName()
+                .map(name -> new ServiceText(name).of(state.message()))
+                .orElse(state.message()))
         .put("out-of-reach", state.outOfReach().toString())
         .put("stalled", state.stalled().toString())
         .put("subscribers", state.subscribers())
@@ -173,9 +178,21 @@ final class ClusterJson {
         .put("left", list(lease.left(), Json::toJson));
   }
 
-  static JsonObject events(EventPage page) {
-    JsonObject json = new JsonObject().put("events", list(page.events(), ClusterJson::event));
+  static JsonObject events(MeshRecord mesh, EventPage page) {
+    JsonObject json = new JsonObject().put("events", list(page.events(), one -> event(mesh, one)));
     page.earlier().ifPresent(before -> json.put("earlier", before));
+    return json;
+  }
+
+  /** The events of a service speak of replicas. */
+  static JsonObject event(MeshRecord mesh, MeshEvent event) {
+    JsonObject json = event(event);
+    mesh.serviceName()
+        .map(ServiceText::new)
+        .ifPresent(
+            text ->
+                json.put("cause", text.of(event.cause().message()))
+                    .put("sentence", text.of(event)));
     return json;
   }
 
@@ -242,7 +259,7 @@ final class ClusterJson {
             .put("status", state.byRank().get(rank).text())
             .put("proc", isHost ? "" : agent)
             .put("host", isHost ? agent : host(procs, agent, last));
-    last.ifPresent(event -> json.put("event", event(event)));
+    last.ifPresent(event -> json.put("event", event(mesh, event)));
     return json;
   }
 

@@ -251,7 +251,7 @@ final class ClusterPoller {
         if (told.size() > MAX_REMEMBERED_EVENTS) {
           told.remove(told.iterator().next());
         }
-        changes.tell("failure", event.mesh(), ClusterJson.event(event));
+        changes.tell("failure", event.mesh(), ClusterJson.event(mesh, event));
         refresh();
       }
     }

@@ -1,6 +1,7 @@
 package dev.vertxmesh.http;
 
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.MeshState.StatusRun;
 import dev.vertxmesh.settings.UserText;
@@ -42,6 +43,9 @@ record MeshSummary(String state, String sentence) {
 
   /** Calls the ranks {@code members}, a plural. */
   static MeshSummary of(MeshState mesh, String members) {
+    if (isScaledToZero(mesh)) {
+      return new MeshSummary(UserText.of(Condition.STOPPED), "scaled to 0 " + members);
+    }
     Ranks restarting = mesh.restarting();
     Ranks alive = mesh.left().minus(restarting);
     Ranks unreachable = mesh.outOfReach().intersect(alive);
@@ -58,6 +62,13 @@ record MeshSummary(String state, String sentence) {
         UserText.of(counts.keySet().stream().findFirst().orElse(Condition.MISSING)),
         sentence(counts, mesh.extent().ranks(), members)
             + mesh.roll().map(roll -> "; " + roll.message()).orElse(""));
+  }
+
+  /** An extent has at least one rank. */
+  static boolean isScaledToZero(MeshState state) {
+    return state.status() == Status.STOPPED
+        && state.message().isEmpty()
+        && state.desired().filter(desired -> desired.ranks() == 0).isPresent();
   }
 
   private static void count(Map<Condition, Integer> counts, Condition condition, Ranks ranks) {

@@ -165,17 +165,19 @@ final class Parameters {
   }
 
   Duration duration(String name, Duration otherwise) {
-    Optional<String> text = text(name);
-    Duration duration;
-    try {
-      duration = text.map(DurationText::parse).orElse(otherwise);
-    } catch (IllegalArgumentException unfit) {
-      throw bad(name, "is not a duration: " + unfit.getMessage());
-    }
+    Duration duration = anyDuration(name, otherwise);
     if (duration.compareTo(MAX_DURATION) > 0) {
       throw bad(name, "is too long: the maximum is an hour");
     }
     return duration;
+  }
+
+  Duration anyDuration(String name, Duration otherwise) {
+    try {
+      return text(name).map(DurationText::parse).orElse(otherwise);
+    } catch (IllegalArgumentException unfit) {
+      throw bad(name, "is not a duration: " + unfit.getMessage());
+    }
   }
 
   private static HttpProblem bad(String name, String problem) {

@@ -5,6 +5,8 @@ import dev.vertxmesh.http.Cluster.Followed;
 import dev.vertxmesh.protocol.ControllerMessages.EventPage;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.protocol.HostMessages.ListExits;
+import dev.vertxmesh.protocol.HostMessages.ReplicaExit;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.UserText;
 import io.vertx.core.Future;
@@ -12,8 +14,11 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,6 +82,7 @@ final class ReadRoutes {
         "/meshes/:mesh/endpoints",
         request -> cluster.mesh(request.pathParam("mesh")).compose(details::endpoints));
     get(router, "/meshes/:mesh/ranks/:rank", this::rank);
+    get(router, "/services/:service/exits", this::exits);
     JsonArray shown = ClusterJson.list(settings.shown(), ClusterJson::setting);
     JsonObject config = new JsonObject().put("settings", shown);
     get(router, "/config", request -> Future.succeededFuture(config));
@@ -196,7 +202,7 @@ final class ReadRoutes {
                         found ->
                             found
                                 .<JsonObject>resultAt(0)
-                                .mergeIn(ClusterJson.events(found.resultAt(1)))
+                                .mergeIn(ClusterJson.events(mesh, found.resultAt(1)))
                                 .mergeIn(found.resultAt(2))));
   }
 
@@ -261,15 +267,15 @@ final class ReadRoutes {
         .mesh(request.pathParam("mesh"))
         .compose(
             mesh ->
-                limit.isEmpty() && before.isEmpty()
-                    ? cluster
-                        .history(mesh.name(), event -> false)
-                        .map(all -> new EventPage(all, Optional.empty()))
-                    : cluster.events(
-                        mesh.name(),
-                        before.stream().mapToObj(Long::valueOf).findFirst(),
-                        limit.orElse(EVENTS)))
-        .map(ClusterJson::events);
+                (limit.isEmpty() && before.isEmpty()
+                        ? cluster
+                            .history(mesh.name(), event -> false)
+                            .map(all -> new EventPage(all, Optional.empty()))
+                        : cluster.events(
+                            mesh.name(),
+                            before.stream().mapToObj(Long::valueOf).findFirst(),
+                            limit.orElse(EVENTS)))
+                    .map(page -> ClusterJson.events(mesh, page)));
   }
 
   private static Parameters eventQuery(RoutingContext request) {
@@ -296,7 +302,7 @@ final class ReadRoutes {
     LogStream stream = query.constant("stream", LogStream.class).orElse(LogStream.OUT);
     int lines = query.number("lines", 1, MAX_LINES).orElse(LINES);
     return cluster
-        .readLog(proc, stream, query.flag("previous"), lines)
+        .readLog(proc, stream, query.flag("previous"), lines, since(query))
         .map(
             found ->
                 new JsonObject()
@@ -306,7 +312,40 @@ final class ReadRoutes {
   }
 
   private static Parameters logQuery(RoutingContext request) {
-    return Parameters.ofQuery(request, "stream", "lines", "previous", "follow");
+    return Parameters.ofQuery(request, "stream", "lines", "previous", "follow", "since");
+  }
+
+  private static Optional<Duration> since(Parameters query) {
+    return query.text("since").map(given -> query.anyDuration("since", Duration.ZERO));
+  }
+
+  /** Hosts remember exits also after the service has been removed. */
+  private Future<JsonObject> exits(RoutingContext request) {
+    ListExits question = new ListExits(request.pathParam("service"));
+    List<ReplicaExit> exits = new ArrayList<>();
+    List<String> unanswered = new ArrayList<>();
+    return cluster
+        .hosts()
+        .compose(
+            hosts ->
+                Future.all(
+                    hosts.stream()
+                        .map(
+                            one ->
+                                cluster
+                                    .exits(one, question)
+                                    .map(exits::addAll)
+                                    .otherwise(failure -> unanswered.add(one.name())))
+                        .toList()))
+        .map(
+            all -> {
+              exits.sort(Comparator.comparing(ReplicaExit::ended));
+              return JsonObject.of(
+                  "exits",
+                  ClusterJson.list(exits, Json::toJson),
+                  "unanswered",
+                  new JsonArray(unanswered));
+            });
   }
 
   private Future<Followed> followMesh(String name, Consumer<String> handler) {
@@ -314,7 +353,8 @@ final class ReadRoutes {
         .mesh(name)
         .compose(
             mesh ->
-                cluster.follow(name, event -> handler.accept(ClusterJson.event(event).encode())));
+                cluster.follow(
+                    name, event -> handler.accept(ClusterJson.event(mesh, event).encode())));
   }
 
   private void followLog(RoutingContext request, Parameters query) {
@@ -330,8 +370,10 @@ final class ReadRoutes {
         "line",
         handler ->
             cluster
-                .readLog(proc, stream, false, 1)
-                .map(there -> cluster.followLog(proc, stream, lines, handler::accept)));
+                .readLog(proc, stream, false, 1, Optional.empty())
+                .map(
+                    there ->
+                        cluster.followLog(proc, stream, lines, since(query), handler::accept)));
   }
 
   /** Sends what is followed; the last event is {@code end}, or {@code problem} with a problem. */

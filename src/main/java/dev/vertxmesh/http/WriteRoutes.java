@@ -3,7 +3,6 @@ package dev.vertxmesh.http;
 import dev.vertxmesh.http.HttpProblem.Kind;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;
-import dev.vertxmesh.model.Status;
 import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.protocol.Audit;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
@@ -16,6 +15,7 @@ import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.service.Service;
+import dev.vertxmesh.service.ServiceText;
 import dev.vertxmesh.settings.UserText;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
@@ -188,14 +188,7 @@ final class WriteRoutes {
         .put("mesh", state.mesh())
         .put("kind", UserText.of(state.kind()))
         .put("extent", state.extent().toString())
-        .put("ranks", isScaledToZero(state) ? 0 : state.extent().ranks());
-  }
-
-  /** An extent has at least one rank. */
-  private static boolean isScaledToZero(MeshState state) {
-    return state.status() == Status.STOPPED
-        && state.message().isEmpty()
-        && state.desired().filter(desired -> desired.ranks() == 0).isPresent();
+        .put("ranks", MeshSummary.isScaledToZero(state) ? 0 : state.extent().ranks());
   }
 
   /** Answered once the new ranks run, or those that are too many have ended. */
@@ -226,7 +219,11 @@ final class WriteRoutes {
   /** Runs {@code verb} if {@code name} is that of a service. */
   private <T> Future<T> forService(
       String name, Function<Service, Future<T>> verb, Supplier<Future<T>> otherwise) {
-    return cluster.findService(name).compose(found -> found.map(verb).orElseGet(otherwise));
+    Function<Throwable, Future<T>> restated =
+        failure -> Future.failedFuture(new ServiceText(name).of(failure));
+    return cluster
+        .findService(name)
+        .compose(found -> found.map(verb).map(done -> done.recover(restated)).orElseGet(otherwise));
   }
 
   /** A controller answers at the deadline, even if the added ranks do not run yet. */
@@ -309,22 +306,30 @@ final class WriteRoutes {
     RollMesh order = Json.read(RollMesh.class, Parameters.body(request).put("mesh", mesh));
     request.put(ORDER, "roll of mesh %s (%s)".formatted(mesh, order.reason()));
     return forService(
-            mesh,
-            service -> cluster.roll(service.roll(order)),
-            () -> cluster.mesh(mesh).compose(known -> cluster.roll(order)))
-        .map(
-            state ->
-                state
-                    .roll()
-                    .map(ClusterJson::roll)
-                    .orElseGet(
-                        () ->
-                            ClusterJson.roll(
-                                new MeshState.Roll(
-                                    Ranks.range(0, state.extent().ranks()),
-                                    Ranks.none(),
-                                    false,
-                                    "all ranks have the new version"))));
+        mesh,
+        service ->
+            cluster
+                .roll(service.roll(order))
+                .map(
+                    state ->
+                        rolled(
+                            state,
+                            "all replicas have "
+                                + state
+                                    .desired()
+                                    .map(desired -> "version " + desired.version())
+                                    .orElse("that version"))),
+        () ->
+            cluster
+                .mesh(mesh)
+                .compose(known -> cluster.roll(order))
+                .map(state -> rolled(state, "all ranks have the new version")));
+  }
+
+  private static JsonObject rolled(MeshState state, String complete) {
+    Ranks all = Ranks.range(0, state.extent().ranks());
+    return ClusterJson.roll(
+        state.roll().orElseGet(() -> new MeshState.Roll(all, Ranks.none(), false, complete)));
   }
 
   /** The ranks meant: all of the mesh if none are given. */
@@ -332,7 +337,13 @@ final class WriteRoutes {
     Ranks all = Ranks.range(0, mesh.extent().ranks());
     if (!all.containsAll(given)) {
       throw Kind.BAD_REQUEST.because(
-          "mesh %s has the ranks %s, not %s".formatted(mesh.name(), all, given));
+          "%s %s, not %s"
+              .formatted(
+                  mesh.serviceName()
+                      .map(name -> "service " + name + " has the replicas")
+                      .orElse("mesh " + mesh.name() + " has the ranks"),
+                  all,
+                  given));
     }
     return given.isEmpty() ? all : given;
   }

@@ -9,6 +9,7 @@ import com.hazelcast.internal.serialization.impl.compact.Schema;
 import com.hazelcast.internal.serialization.impl.compact.SchemaService;
 import com.hazelcast.partition.strategy.DefaultPartitioningStrategy;
 import com.hazelcast.spi.impl.SerializationServiceSupport;
+import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import io.vertx.spi.cluster.hazelcast.impl.ConversionUtils;
 import java.util.List;
@@ -16,6 +17,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -23,6 +26,9 @@ import java.util.stream.Stream;
  * Only Hazelcast's Compact format needs a member, because the cluster keeps its schemas.
  */
 final class MapSerializer {
+
+  private static final Pattern REFUSED =
+      Pattern.compile("Resolving class (\\S+) is not allowed\\.?");
 
   private final ConversionUtils conversions = new ConversionUtils();
   private final SerializationService standalone;
@@ -80,8 +86,22 @@ final class MapSerializer {
               .map(
                   joined ->
                       work.apply(((SerializationServiceSupport) joined).getSerializationService()))
-          : Future.failedFuture(failure);
+          : Future.failedFuture(withRemedy(failure));
     }
+  }
+
+  /** Hazelcast says only that a class is not allowed. */
+  private static RuntimeException withRemedy(RuntimeException failure) {
+    Matcher refused = REFUSED.matcher(String.valueOf(failure.getMessage()));
+    if (!refused.find()) {
+      return failure;
+    }
+    return new SecurityException(
+        ("%s Add <class>%s</class>, or a <prefix> for its package, to java-serialization-filter in"
+                + " the cluster file (%s) of every host, and restart them. Or store a JsonObject, a"
+                + " Buffer or a ClusterSerializable, which need no entry.")
+            .formatted(refused.group(), refused.group(1), MeshSettings.CLUSTER_CONFIG),
+        failure);
   }
 
   private static boolean needsSchema(Throwable failure) {

@@ -21,6 +21,7 @@ public enum Action {
   DESCRIBE_HOST,
   DRILL,
   READ_LOG,
+  LIST_EXITS,
   READ_JAR,
   UPLOAD_JAR,
   DEPLOY,

@@ -147,6 +147,48 @@ public final class HostMessages {
     }
   }
 
+  /** Anyone → host agent: list the replicas of a service that have exited on this host. */
+  public record ListExits(String service) {
+
+    public ListExits {
+      NameRules.require("service", service);
+    }
+  }
+
+  /** The answer to {@link ListExits}, oldest first. */
+  public record Exits(List<ReplicaExit> exits) {}
+
+  /**
+   * How a replica of a service has exited.
+   *
+   * @param proc the id under which its log is read
+   * @param failed whether it did not start, was given up, or exited without being asked to
+   */
+  public record ReplicaExit(
+      String proc,
+      String service,
+      int replica,
+      String host,
+      String jar,
+      Instant started,
+      Instant ended,
+      boolean failed,
+      String cause) {
+
+    public ReplicaExit {
+      NameRules.require("proc", proc);
+      service = Checks.require("service", service);
+      started = Checks.require("started", started);
+      ended = Checks.require("ended", ended);
+      cause = Checks.orElse(cause, "");
+    }
+
+    /** Returns the same replica with another exit. */
+    public ReplicaExit ended(Instant time, boolean failure, String why) {
+      return new ReplicaExit(proc, service, replica, host, jar, started, time, failure, why);
+    }
+  }
+
   /**
    * Anyone → host agent: read the log of a proc, also of one that has ended.
    *
@@ -155,16 +197,28 @@ public final class HostMessages {
    * @param from where to begin, in bytes since the proc's start: {@code next} of the part before;
    *     what is not kept any more is skipped; {@link #TAIL}, which is the default, for the end
    * @param mostBytes the most to read, 1 to {@value #MOST_BYTES}, which is the default
+   * @param since limits the end of the log to what was written in this time before now
    */
   public record ReadLog(
-      String proc, LogStream stream, Boolean previous, Long from, Integer mostBytes) {
+      String proc,
+      LogStream stream,
+      Boolean previous,
+      Long from,
+      Integer mostBytes,
+      @JsonProperty("since-ms") Optional<Duration> since) {
 
     /** As {@code from}: so much of the end as may be read. */
     public static final long TAIL = -1;
 
     public static final int MOST_BYTES = 256 * 1024;
 
+    /** Reads lines of any age. */
+    public ReadLog(String proc, LogStream stream, Boolean previous, Long from, Integer mostBytes) {
+      this(proc, stream, previous, from, mostBytes, Optional.empty());
+    }
+
     public ReadLog {
+      since = Checks.orElse(since, Optional.empty());
       NameRules.require("proc", proc);
       stream = Checks.orElse(stream, LogStream.OUT);
       previous = Checks.orElse(previous, false);

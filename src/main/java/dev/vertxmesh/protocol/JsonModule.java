@@ -30,6 +30,7 @@ import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.reconciler.Observed.Target;
 import dev.vertxmesh.settings.EscapeAction;
 import dev.vertxmesh.settings.UserText;
+import dev.vertxmesh.verdict.Verdict;
 import io.vertx.core.json.EncodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -259,6 +260,7 @@ final class JsonModule {
     constants(module, MeshKind.class, null);
     constants(module, LogStream.class, null);
     constants(module, Drill.Fault.class, null);
+    constants(module, Verdict.Result.class, () -> Verdict.Result.TOO_LITTLE_TRAFFIC);
   }
 
   private static <E extends Enum<E>> void constants(

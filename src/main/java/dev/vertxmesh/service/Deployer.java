@@ -80,12 +80,13 @@ public final class Deployer {
   /** Completes once all replicas run the requested version; fails with the cause otherwise. */
   public Future<Deployed> deploy(DeployService request) {
     return repeat(
-        LIMIT,
-        () -> attempt(request),
-        () ->
-            ErrorCode.CONFLICT.because(
-                "service %s is still changing, so nothing was deployed: see `mesh describe %1$s`"
-                    .formatted(request.service())));
+            LIMIT,
+            () -> attempt(request),
+            () ->
+                ErrorCode.CONFLICT.because(
+                    "service %s is still changing, so nothing was deployed: see `mesh describe %1$s`"
+                        .formatted(request.service())))
+        .recover(failure -> Future.failedFuture(new ServiceText(request.service()).of(failure)));
   }
 
   /** Completes with nothing if the service has to be read again. */
@@ -248,7 +249,7 @@ public final class Deployer {
 
   /** A failure names a proc, so that the caller can read its log. */
   private Future<Optional<Deployed>> awaitCreated(Target target, MeshState procs) {
-    String log = "; see `mesh logs " + procs.agents().get(0).agent() + "`";
+    String log = ServiceText.SEE_LOG + procs.agents().get(0).agent() + "`";
     return awaitOutcome(target, ServiceControl.FIRST_DEPLOYMENT)
         .compose(
             state ->

@@ -278,11 +278,10 @@ class DeployCommandTest {
     assertThat(api.run("top")).isZero();
     assertThat(api.stdout().replaceAll(" +", " "))
         .contains(
-            "8080,8081 0.0 0.0 orders",
             "1 3 2 2",
             "2 no host has room",
             "00Z rolled back bad.jar it answers 500",
-            "shop 8080,8081 0.0 0.0 shop.jar@");
+            "shop 8080,8081 2/3 restarting 0.0 ");
   }
 
   @Test

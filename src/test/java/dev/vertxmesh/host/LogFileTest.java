@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +37,21 @@ class LogFileTest {
 
   private LogPart read(long from) throws IOException {
     return log.read(false, from, ALL, true);
+  }
+
+  @Test
+  @DisplayName("what was written after a time is found, also after a long run")
+  void since() throws IOException {
+    for (int second = 1; second <= 3000; second++) {
+      write(second + "\n");
+      log.mark(Duration.ofSeconds(second));
+    }
+    assertThat(read(log.after(Duration.ofSeconds(2998), ALL)).text()).isEqualTo("2999\n3000\n");
+    assertThat(read(log.after(Duration.ofSeconds(1000), ALL)).text())
+        .contains("\n1002\n")
+        .doesNotContain("\n950\n");
+    assertThat(log.after(Duration.ZERO, ALL)).isZero();
+    assertThat(log.after(Duration.ZERO, 100)).isEqualTo(-1);
   }
 
   @Test

@@ -98,6 +98,7 @@ final class ContractTest {
     "events,     /api/v1/meshes/scores/events,         Events",
     "mesh-logs,  /api/v1/meshes/scores/logs?rank=1,    LogProcs",
     "log,        /api/v1/logs/workers.1.1?stream=err,  Log",
+    "exits,      /api/v1/services/shop/exits,          Exits",
     "health,     /health/ready,                        Health",
     "problem,    /api/v1/meshes/scrores,               Problem"
   })
@@ -169,6 +170,16 @@ final class ContractTest {
     assertThat(shop.getJsonObject("traffic").getJsonArray("ports")).containsExactly(8080, 8081);
     assertThat(api.get("/api/v1/meshes/shop/endpoints").json().getJsonArray("endpoints"))
         .hasSize(1);
+  }
+
+  @Test
+  @DisplayName("exits name the hosts that do not answer, and a log may be limited to days")
+  void history() {
+    assertThat(api.get("/api/v1/services/till/exits").json().getJsonArray("unanswered"))
+        .containsExactly("alpha");
+    assertThat(api.get("/api/v1/logs/workers.1.1?since=2d").status()).isEqualTo(200);
+    assertThat(api.get("/api/v1/logs/workers.1.1?since=yesterday").status()).isEqualTo(400);
+    assertThat(api.cluster.orders).containsExactly("log since PT48H");
   }
 
   @ParameterizedTest

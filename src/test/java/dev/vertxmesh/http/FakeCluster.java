@@ -21,6 +21,8 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.Drill;
 import dev.vertxmesh.protocol.HostMessages.HostState.Proc.Usage;
 import dev.vertxmesh.protocol.HostMessages.HostStopped;
+import dev.vertxmesh.protocol.HostMessages.ListExits;
+import dev.vertxmesh.protocol.HostMessages.ReplicaExit;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.MeshState.LeaseStatus;
@@ -403,14 +405,17 @@ final class FakeCluster extends Cluster {
   }
 
   @Override
-  Future<List<String>> readLog(String proc, LogStream stream, boolean previous, int lines) {
+  Future<List<String>> readLog(
+      String proc, LogStream stream, boolean previous, int lines, Optional<Duration> since) {
+    since.ifPresent(age -> orders.add("log since " + age));
     return proc.startsWith("workers.")
         ? Future.succeededFuture(List.of("loading model", "serving"))
         : Future.failedFuture(HttpProblem.unknown("proc", proc, List.of("workers.0.1")));
   }
 
   @Override
-  Followed followLog(String proc, LogStream stream, int lines, Handler<String> handler) {
+  Followed followLog(
+      String proc, LogStream stream, int lines, Optional<Duration> since, Handler<String> handler) {
     Follower follower = new Follower(ignored -> {});
     if (proc.equals("workers.1.1")) {
       followers.add(follower);
@@ -419,6 +424,25 @@ final class FakeCluster extends Cluster {
       follower.end.complete();
     }
     return follower.followed();
+  }
+
+  @Override
+  Future<List<ReplicaExit>> exits(HostRecord host, ListExits request) {
+    String jar = "shop-1.4.jar@0123456789abcdef";
+    return request.service().equals("shop")
+        ? Future.succeededFuture(
+            List.of(
+                new ReplicaExit(
+                    "shop-procs.1.e7",
+                    "shop",
+                    1,
+                    host.name(),
+                    jar,
+                    NOON,
+                    NOON,
+                    true,
+                    "out of memory")))
+        : Future.failedFuture("no answer");
   }
 
   @Override

@@ -137,6 +137,18 @@ class SharedDataTest {
   }
 
   @Test
+  @DisplayName("a Serializable class that the filter refuses is named, with the remedy")
+  void refusedClass() {
+    AsyncMap<Object, Object> ours = map(proc);
+    await(ours.put("cart", new javax.naming.NamingException()));
+    assertThatThrownBy(() -> await(ours.get("cart")))
+        .hasMessageContainingAll(
+            "<class>javax.naming.NamingException</class>",
+            "java-serialization-filter",
+            "JsonObject");
+  }
+
+  @Test
   @DisplayName("a proc and a member read each other's keys and values, and the proc does not join")
   void types() {
     AsyncMap<Object, Object> ours = map(proc);

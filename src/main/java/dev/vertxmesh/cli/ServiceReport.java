@@ -1,0 +1,242 @@
+package dev.vertxmesh.cli;
+
+import dev.vertxmesh.cli.Console.Colour;
+import dev.vertxmesh.model.LogText;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.settings.DurationText;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.ToDoubleFunction;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * What {@code mesh describe} prints for a service.
+ *
+ * @param details the service as the HTTP API describes it
+ */
+record ServiceReport(ClientCommand command, JsonObject details) {
+
+  private static final int MOST_ROWS = 5;
+  private static final int MOST_EVENTS = 10;
+  private static final int LONGEST_CELL = 200;
+
+  void print(List<JsonObject> procs, ExitedReplicas exits) {
+    console().line(LogText.escape(name() + ": " + details.getString("sentence")) + "\n");
+    printOptions();
+    if (details.containsKey("traffic")) {
+      List<JsonObject> row = List.of(ServiceSummary.cells(ServiceSummary.of(name(), details)));
+      console().section("Traffic", row, "ports requests/s messages/s errors/s addresses");
+    }
+    console().section("Replicas", replicas(procs), "replica status version host pid started note");
+    printVersions();
+    printEvidence(details.getJsonObject("evidence", new JsonObject()));
+    printCrashes(exits.failed().all());
+    printEvents();
+  }
+
+  private Console console() {
+    return command.console;
+  }
+
+  private String name() {
+    return details.getString("service-name");
+  }
+
+  private JsonObject desired() {
+    return details.getJsonObject("desired", new JsonObject());
+  }
+
+  private void printOptions() {
+    JsonObject options = details.getJsonObject("service", new JsonObject());
+    for (Map.Entry<String, Object> option : options) {
+      String key = option.getKey();
+      String value = option.getValue().toString();
+      if (option.getValue() instanceof JsonArray list) {
+        value =
+            key.equals("env")
+                ? Json.joined(list)
+                : list.stream().map(String::valueOf).collect(Collectors.joining(" "));
+      } else if (key.endsWith("-ms")) {
+        value = DurationText.spoken(Duration.ofMillis(options.getLong(key)));
+      }
+      if (!value.isEmpty()) {
+        console().property(key.replaceFirst("-ms$", ""), value);
+      }
+    }
+  }
+
+  private List<JsonObject> replicas(List<JsonObject> procs) {
+    List<JsonObject> rows = new ArrayList<>();
+    for (int rank = 0; rank < desired().getInteger("ranks", -1) || isListed(rank); rank++) {
+      String agent = find(details, "places", rank, "agent").orElse("");
+      JsonObject proc =
+          procs.stream()
+              .filter(one -> one.getString("proc").equals(agent))
+              .findFirst()
+              .orElseGet(() -> JsonObject.of("host", "-", "pid", "-", "started", "-"));
+      Optional<String> unhealthy = find(desired(), "unhealthy", rank, "reason");
+      String status = find(details, "ranks", rank, "status").orElse("starting");
+      int replica = rank;
+      rows.add(
+          proc.copy()
+              .put("replica", rank)
+              .put("status", unhealthy.isPresent() ? "unhealthy" : status)
+              .put("version", find(desired(), "versions", rank, "number").orElse("-"))
+              .put(
+                  "note",
+                  cell(
+                      unhealthy
+                          .or(() -> find(desired(), "waiting", replica, "reason"))
+                          .orElse(""))));
+    }
+    return rows;
+  }
+
+  /** A service that is scaled to zero still lists one rank. */
+  private boolean isListed(int rank) {
+    return desired().getInteger("ranks", -1) != 0
+        && find(details, "ranks", rank, "status").isPresent();
+  }
+
+  /** A field of the first row in that list that is about this rank. */
+  private static Optional<String> find(JsonObject json, String list, int rank, String field) {
+    return Json.rows(json, list).stream()
+        .filter(row -> Ranks.parse(row.getString("ranks")).contains(rank))
+        .map(row -> row.getValue(field).toString())
+        .findFirst();
+  }
+
+  private void printVersions() {
+    List<VerdictText> verdicts = VerdictText.all(details);
+    List<JsonObject> rows = new ArrayList<>();
+    for (VerdictText verdict : verdicts) {
+      JsonObject version = verdict.version();
+      String cause = version.getString("cause", "");
+      rows.add(
+          version
+              .copy()
+              .put("version", version.getInteger("number"))
+              .put("deployed", seconds(version.getString("created-at")))
+              .put("jar", VerdictText.jar(version.getString("description")))
+              .put(
+                  "verdict",
+                  verdict.isWorse() || cause.isEmpty() ? verdict.summary() : cell(cause)));
+    }
+    console().section("Versions", rows, "version deployed outcome jar verdict");
+    for (VerdictText verdict : verdicts.stream().filter(VerdictText::isWorse).toList()) {
+      console().heading("Why version " + verdict.version().getInteger("number") + " is worse");
+      verdict.table().forEach(console()::line);
+    }
+  }
+
+  private void printEvidence(JsonObject evidence) {
+    String period =
+        ", last " + Math.max(1, Math.round(evidence.getLong("period-ms", 0L) / 60e3)) + " min";
+    List<JsonObject> routes = Json.rows(evidence, "routes");
+    for (JsonObject route : routes) {
+      long errors =
+          route.getLong("failed") + route.getLong("dropped") + route.getLong("unanswered");
+      route.put("route", route.getString("name")).put("errors", errors);
+      List.of("p50", "p90", "p99").forEach(p -> route.put(p, millis(route.getDouble(p + "-ms"))));
+    }
+    console()
+        .section(
+            "Most failing routes" + period,
+            top(routes, route -> route.getLong("errors")),
+            "route requests failed dropped unanswered");
+    console()
+        .section(
+            "Slowest routes" + period,
+            top(routes, route -> route.getDouble("p90-ms")),
+            "route requests p50 p90 p99");
+    List<JsonObject> exceptions =
+        top(Json.rows(evidence, "exceptions"), one -> one.getLong("count"));
+    for (JsonObject thrown : exceptions) {
+      String frame = thrown.getString("frame");
+      String type = thrown.getString("type").replaceFirst(".*\\.", "");
+      thrown.put("exception", type + (frame.isEmpty() ? "" : " at " + frame));
+      thrown.put("message", cell(thrown.getString("message")));
+    }
+    console().section("Exceptions" + period, exceptions, "count exception route message");
+    List<JsonObject> holds =
+        top(Json.rows(evidence, "holds"), one -> one.getLong("longest-millis"));
+    for (JsonObject hold : holds) {
+      hold.put("handler", hold.getString("frame")).put("times", hold.getLong("count"));
+      hold.put("longest", millis(hold.getDouble("longest-millis")));
+    }
+    console().section("Handlers that held an event loop", holds, "handler longest times");
+  }
+
+  /** The rows with the highest scores above zero. */
+  private static List<JsonObject> top(List<JsonObject> rows, ToDoubleFunction<JsonObject> score) {
+    return rows.stream()
+        .filter(row -> score.applyAsDouble(row) > 0)
+        .sorted(Comparator.comparingDouble(score).reversed())
+        .limit(MOST_ROWS)
+        .toList();
+  }
+
+  private static String millis(double value) {
+    BigDecimal rounded = BigDecimal.valueOf(value).round(new MathContext(3));
+    return rounded.stripTrailingZeros().toPlainString() + " ms";
+  }
+
+  private void printCrashes(List<JsonObject> crashes) {
+    for (JsonObject crash : crashes) {
+      crash.put("time", seconds(crash.getString("ended")));
+      crash.put("jar", VerdictText.jar(crash.getString("jar")));
+      crash.put("cause", cell(crash.getString("cause")));
+    }
+    console().section("Crashes", last(crashes, MOST_ROWS), "time replica host jar cause");
+    if (!crashes.isEmpty()) {
+      String logs = " logs " + name();
+      console()
+          .line(
+              "The last one:  %s%nAll of a day:  %s"
+                  .formatted(
+                      command.hint(logs + " --previous"), command.hint(logs + " --since 1d")));
+    }
+  }
+
+  /** A repeated event is one row, at the time of its last occurrence. */
+  private void printEvents() {
+    List<JsonObject> rows = new ArrayList<>();
+    for (JsonObject event : Json.rows(details, "events")) {
+      String text =
+          event.getString("sentence").replaceFirst("^" + Pattern.quote(name() + ": "), "");
+      int times = 1;
+      if (!rows.isEmpty() && rows.get(rows.size() - 1).getString("text").equals(text)) {
+        times += rows.remove(rows.size() - 1).getInteger("times");
+      }
+      rows.add(
+          JsonObject.of("time", seconds(event.getString("time")), "text", text, "times", times)
+              .put("event", cell(text) + (times == 1 ? "" : " (" + times + " times)")));
+    }
+    console().section("Events", last(rows, MOST_EVENTS), "time event");
+    if (!rows.isEmpty()) {
+      String all = command.hint(" events " + name() + " --full");
+      console().line(console().paint(Colour.DIM, "With stack traces and dumps:  " + all));
+    }
+  }
+
+  private static List<JsonObject> last(List<JsonObject> rows, int most) {
+    return rows.subList(Math.max(0, rows.size() - most), rows.size());
+  }
+
+  private static String cell(String text) {
+    return LogText.cut(text.lines().findFirst().orElse(""), LONGEST_CELL);
+  }
+
+  static String seconds(String time) {
+    return time.replaceFirst("\\.\\d+", "");
+  }
+}

@@ -1,0 +1,137 @@
+package dev.vertxmesh.cli;
+
+import dev.vertxmesh.model.LogText;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The verdict on a version of a service, for people.
+ *
+ * @param version the version that was judged, as the HTTP API has it
+ * @param before the version that it was compared with; empty if that is forgotten
+ */
+record VerdictText(JsonObject version, Optional<JsonObject> before) {
+
+  private static final int GAP = 5;
+  private static final Pattern RELEASE =
+      Pattern.compile("[-_]v?(\\d+(?:\\.\\d+)*(?:[-+.]\\w+)*?)(?:-fat|-all)?(?:\\.[a-z]{2,3})+$");
+
+  /** The verdicts on the versions in the details of a service, oldest first. */
+  static List<VerdictText> all(JsonObject service) {
+    List<VerdictText> all = new ArrayList<>();
+    Optional<JsonObject> good = Optional.empty();
+    for (JsonObject version :
+        Json.rows(service.getJsonObject("desired", new JsonObject()), "versions")) {
+      all.add(new VerdictText(version, good));
+      if (List.of("current", "replaced").contains(version.getString("outcome"))
+          && good.filter(VerdictText::isCurrent).isEmpty()) {
+        good = Optional.of(version);
+      }
+    }
+    return all;
+  }
+
+  /** The verdict on the version that was deployed last. */
+  static Optional<VerdictText> latest(JsonObject service) {
+    return all(service).stream().reduce((earlier, later) -> later);
+  }
+
+  private static boolean isCurrent(JsonObject version) {
+    return version.getString("outcome").equals("current");
+  }
+
+  /** The file's name in a description such as {@code shop-1.4.jar@0123abcd, standalone}. */
+  static String jar(String description) {
+    return LogText.escape(description.replaceFirst("[@,].*", ""));
+  }
+
+  private JsonObject verdict() {
+    return version.getJsonObject("verdict", new JsonObject());
+  }
+
+  boolean isWorse() {
+    return verdict().getString("result", "").equals("worse");
+  }
+
+  /** A few words; empty if the version was not compared. */
+  String summary() {
+    long count = verdict().getLong("requests", 0L);
+    String requests = String.format(Locale.ROOT, "%,d request%s", count, count == 1 ? "" : "s");
+    return switch (verdict().getString("result", "")) {
+      case "worse" -> "worse";
+      case "not-worse" -> "not worse in " + requests;
+      case "too-little-traffic" -> "too little traffic to compare (" + requests + ")";
+      default -> "";
+    };
+  }
+
+  String headline(String service) {
+    String target =
+        before
+            .map(
+                old ->
+                    jar(old).equals(jar(version))
+                        ? "version " + old.getInteger("number") + " (" + jar(old) + ")"
+                        : jar(old))
+            .orElse("its previous version");
+    return "Rolled back " + service + " to " + target + ": the new version is worse.";
+  }
+
+  /** The findings, under the two versions. */
+  List<String> table() {
+    List<List<String>> rows = new ArrayList<>(List.of(titles()));
+    for (JsonObject finding : Json.rows(verdict(), "findings")) {
+      rows.add(
+          List.of("subject", "before", "after").stream()
+              .map(key -> LogText.escape(finding.getString(key)))
+              .toList());
+    }
+    return rows.stream().map(row -> pad(rows, row, 0) + pad(rows, row, 1) + row.get(2)).toList();
+  }
+
+  private static String pad(List<List<String>> rows, List<String> row, int column) {
+    int width = rows.stream().mapToInt(each -> each.get(column).length()).max().orElse(0);
+    return row.get(column) + " ".repeat(width + GAP - row.get(column).length());
+  }
+
+  /** The releases in the jars' names if they differ, and otherwise the numbers of the versions. */
+  private List<String> titles() {
+    Optional<String> old = before.flatMap(VerdictText::release);
+    Optional<String> next = release(version);
+    if (old.isPresent() && next.isPresent() && !old.equals(next)) {
+      return List.of("", old.get(), next.get());
+    }
+    return List.of(
+        "",
+        before.map(one -> "version " + one.getInteger("number")).orElse("before"),
+        "version " + version.getInteger("number"));
+  }
+
+  private static Optional<String> release(JsonObject version) {
+    Matcher name = RELEASE.matcher(jar(version));
+    return name.find() ? Optional.of(name.group(1)) : Optional.empty();
+  }
+
+  private static String jar(JsonObject version) {
+    return jar(version.getString("description"));
+  }
+
+  /** How a release passes that means to behave so. */
+  String remedy() {
+    String accept =
+        Json.rows(verdict(), "findings").stream()
+            .map(finding -> LogText.escape(finding.getString("subject")))
+            .distinct()
+            .map(subject -> "--accept '" + subject.replace("'", "'\\''") + "'")
+            .collect(Collectors.joining(" "));
+    return "If the change is intended, deploy with "
+        + accept
+        + ", or skip the comparison with --min-healthy 0s.";
+  }
+}

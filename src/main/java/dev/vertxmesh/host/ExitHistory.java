@@ -1,0 +1,166 @@
+package dev.vertxmesh.host;
+
+import dev.vertxmesh.protocol.HostMessages.LogStream;
+import dev.vertxmesh.protocol.HostMessages.ReplicaExit;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.storage.AtomicFiles;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * How the replicas of services on this host have exited, with their last lines: one file each, in
+ * the state directory. Every call blocks, and calls must not overlap.
+ */
+final class ExitHistory {
+
+  /** How much of the end of each stream is kept. */
+  static final int TAIL_BYTES = 16 * 1024;
+
+  /** How many failures of a service are kept, and how many of its other exits. */
+  static final int MOST_OF_A_KIND = 20;
+
+  private static final Logger LOG = LoggerFactory.getLogger(ExitHistory.class);
+  private static final int FORMAT = 1;
+  private static final int MOST = 500;
+  private static final int ALWAYS_KEPT = 5;
+  private static final String ENDING = ".json";
+
+  private final Path folder;
+  private final Logs logs;
+  private final Map<String, ReplicaExit> exits = new HashMap<>();
+
+  /** The logs that replicas have written. */
+  interface Logs {
+    /** At most {@link #TAIL_BYTES}; empty if there is no such log. */
+    String tail(String proc, LogStream stream) throws IOException;
+
+    /** Milliseconds since the epoch; 0 if there is no log. */
+    long lastWrite(String proc);
+  }
+
+  /** The content of a file; while the replica is {@code running}, only its start is known. */
+  record Stored(int format, ReplicaExit exit, boolean running, String out, String err) {}
+
+  ExitHistory(Path folder, Logs logs) {
+    this.folder = folder;
+    this.logs = logs;
+  }
+
+  /** Reads the files. A replica that they list as running has died with its host. */
+  void open() throws IOException {
+    if (!Files.isDirectory(folder)) {
+      return;
+    }
+    List<ReplicaExit> lost = new ArrayList<>();
+    try (Stream<Path> files = Files.list(folder)) {
+      files
+          .filter(file -> file.toString().endsWith(ENDING))
+          .flatMap(file -> read(file).stream())
+          .forEach(
+              stored -> {
+                if (stored.running()) {
+                  lost.add(stored.exit());
+                } else {
+                  exits.put(stored.exit().proc(), stored.exit());
+                }
+              });
+    }
+    for (ReplicaExit replica : lost) {
+      long seen = Math.max(logs.lastWrite(replica.proc()), replica.started().toEpochMilli());
+      exited(replica.ended(Instant.ofEpochMilli(seen), true, "its host crashed or lost power"));
+    }
+  }
+
+  void started(ReplicaExit replica) throws IOException {
+    write(new Stored(FORMAT, replica, true, "", ""));
+  }
+
+  void exited(ReplicaExit exit) throws IOException {
+    // A full disk must not hide the exit while this host runs.
+    exits.put(exit.proc(), exit);
+    List<ReplicaExit> alike =
+        of(exit.service()).stream().filter(other -> other.failed() == exit.failed()).toList();
+    if (alike.size() > MOST_OF_A_KIND) {
+      delete(leastInformative(alike));
+    }
+    if (exits.size() > MOST) {
+      delete(Collections.min(exits.values(), Comparator.comparing(ReplicaExit::ended)));
+    }
+    if (exits.containsKey(exit.proc())) {
+      String out = logs.tail(exit.proc(), LogStream.OUT);
+      write(new Stored(FORMAT, exit, false, out, logs.tail(exit.proc(), LogStream.ERR)));
+    }
+  }
+
+  /** The repetition that follows most closely, so that a crash loop displaces no other crash. */
+  private static ReplicaExit leastInformative(List<ReplicaExit> oldestFirst) {
+    return IntStream.range(1, oldestFirst.size() - ALWAYS_KEPT)
+        .filter(at -> kind(oldestFirst.get(at)).equals(kind(oldestFirst.get(at - 1))))
+        .boxed()
+        .min(
+            Comparator.comparingLong(
+                at ->
+                    oldestFirst.get(at).ended().toEpochMilli()
+                        - oldestFirst.get(at - 1).ended().toEpochMilli()))
+        .map(oldestFirst::get)
+        .orElse(oldestFirst.get(0));
+  }
+
+  /** Process ids and times differ between repetitions. */
+  private static String kind(ReplicaExit exit) {
+    return exit.jar() + exit.cause().replaceAll("\\d+", "");
+  }
+
+  /** The exits of a service, oldest first. */
+  List<ReplicaExit> of(String service) {
+    return exits.values().stream()
+        .filter(exit -> exit.service().equals(service))
+        .sorted(Comparator.comparing(ReplicaExit::ended))
+        .toList();
+  }
+
+  /** The last lines of a replica that has exited. */
+  Optional<String> tail(String proc, LogStream stream) {
+    return Optional.ofNullable(exits.get(proc))
+        .flatMap(exit -> read(file(exit)))
+        .map(stored -> stream == LogStream.OUT ? stored.out() : stored.err());
+  }
+
+  private Path file(ReplicaExit exit) {
+    return folder.resolve(exit.proc() + ENDING);
+  }
+
+  private void write(Stored stored) throws IOException {
+    AtomicFiles.write(file(stored.exit()), Json.toBuffer(stored).getBytes());
+  }
+
+  private void delete(ReplicaExit exit) throws IOException {
+    exits.remove(exit.proc());
+    Files.deleteIfExists(file(exit));
+  }
+
+  private static Optional<Stored> read(Path file) {
+    try {
+      Buffer content = Buffer.buffer(Files.readAllBytes(file));
+      return Optional.of(Json.readNews(Stored.class, content.toJsonObject()))
+          .filter(stored -> stored.format() == FORMAT && stored.exit() != null);
+    } catch (IOException | RuntimeException unreadable) {
+      LOG.warn("{} is ignored: {}", file, unreadable.getMessage());
+      return Optional.empty();
+    }
+  }
+}

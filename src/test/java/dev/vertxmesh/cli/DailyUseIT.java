@@ -1,0 +1,171 @@
+package dev.vertxmesh.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.vertxmesh.process.UserDirectory;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a user sees of failed starts and crashes, for a service of each runtime on a real host. */
+final class DailyUseIT {
+
+  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final List<String> SERVICES = List.of("standalone", "clustered");
+  private static final String SOURCE =
+      """
+      package com.acme;
+
+      import com.sun.net.httpserver.HttpServer;
+      import io.vertx.core.Future;
+      import io.vertx.core.VerticleBase;
+      import java.net.InetSocketAddress;
+
+      public class Shop extends VerticleBase {
+        @Override
+        public Future<?> start() {
+          return vertx.createHttpServer().requestHandler(request -> Program.crash())
+              .listen(Program.prepare(), "127.0.0.1");
+        }
+      }
+
+      class Program {
+        static int prepare() {
+          System.out.println("opening " + System.getenv("DATABASE"));
+          if (System.getenv("DATABASE").equals("missing")) {
+            throw new IllegalStateException("no database");
+          }
+          return Integer.parseInt(System.getenv("PORT"));
+        }
+
+        static void crash() {
+          System.err.println("the cart is corrupt");
+          Runtime.getRuntime().halt(7);
+        }
+
+        public static void main(String[] arguments) throws Exception {
+          HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", prepare()), 0);
+          server.createContext("/", exchange -> crash());
+          server.start();
+        }
+      }
+      """;
+
+  private final String cluster = "daily-" + UUID.randomUUID();
+
+  @TempDir private Path folder;
+  private MeshProcess host;
+
+  @AfterEach
+  void killAll() {
+    List<ProcessHandle> replicas = host.handle().descendants().toList();
+    host.close();
+    replicas.forEach(ProcessHandle::destroyForcibly);
+    host.exitCode();
+    await().atMost(PATIENCE).until(() -> replicas.stream().noneMatch(ProcessHandle::isAlive));
+  }
+
+  @Test
+  void failuresAreExplainedAndFoundLater() throws IOException {
+    startHost();
+    String jar = jar();
+    for (String service : SERVICES) {
+      int port = freePort();
+      String deploy = "deploy %s --name=%s --%2$s --env=PORT=%s".formatted(jar, service, port);
+      assertFailedStart(mesh(1, deploy + " --env=DATABASE=missing"));
+      assertInTermsOfReplicas(mesh(0, deploy + " --env=DATABASE=orders"));
+
+      HttpLoad.once(port, "/crash");
+      await().atMost(PATIENCE).until(() -> mesh(0, "events " + service).contains("0 restarted"));
+      assertThat(mesh(0, "logs " + service))
+          .containsSubsequence(
+              service + "/0: the cart is corrupt", "--- replica 0", "code 7", "opening orders");
+
+      assertFailedStart(mesh(1, deploy + " --env=DATABASE=missing"));
+      assertThat(mesh(0, "services")).containsPattern(service + " .* 1/1 +running +" + port);
+      assertThat(mesh(0, "scale " + service + " 0")).contains("0 replicas");
+      assertInTermsOfReplicas(mesh(0, "events " + service));
+      assertInTermsOfReplicas(mesh(0, "describe " + service));
+      assertThat(mesh(0, "describe " + service)).startsWith(service + ": scaled to 0 replicas");
+    }
+
+    killAll();
+    UserDirectory.delete(folder.resolve("host/logs"));
+    startHost();
+    for (String service : SERVICES) {
+      await().atMost(PATIENCE).until(() -> mesh(0, "services --names").contains(service));
+      assertThat(mesh(0, "logs " + service + " --since 1d"))
+          .containsSubsequence("opening missing", "the cart is corrupt", "crashed at", "code 7");
+      String previous = mesh(0, "logs " + service + " --previous");
+      assertThat(previous)
+          .containsSubsequence("opening missing", "no database", "crashed at", "stopped at");
+    }
+  }
+
+  private static void assertFailedStart(String output) {
+    assertThat(output)
+        .contains("IllegalStateException: no database", "opening missing", "Program.prepare(");
+    assertInTermsOfReplicas(output);
+  }
+
+  private static void assertInTermsOfReplicas(String output) {
+    assertThat(output.lines())
+        .as(output)
+        .anyMatch(line -> line.contains("replica"))
+        .noneMatch(line -> line.matches("(?i).*\\b(ranks?|procs?|actors?|class path)\\b.*"));
+  }
+
+  private void startHost() throws IOException {
+    int port = freePort();
+    host =
+        MeshProcess.start(
+            folder,
+            "up",
+            "--cluster=" + cluster,
+            "--host=alpha",
+            "--members=127.0.0.1:" + port,
+            "--set=mesh.cluster.port=" + port,
+            "--set=mesh.admin.enabled=false",
+            "--set=mesh.host.directory=" + folder.resolve("host"));
+    host.awaitAnswer("Ctrl-C");
+  }
+
+  private String jar() throws IOException {
+    Path classes = UserJar.compile(folder.resolve("Shop.java"), SOURCE, folder.resolve("classes"));
+    Files.writeString(
+        Files.createDirectory(classes.resolve("META-INF")).resolve("MANIFEST.MF"),
+        "Manifest-Version: 1.0\nMain-Verticle: com.acme.Shop\nMain-Class: com.acme.Program\n");
+    return UserJar.pack(classes, folder.resolve("shop-1.0.jar")).toString();
+  }
+
+  private static int freePort() throws IOException {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return socket.getLocalPort();
+    }
+  }
+
+  /** Returns both streams of a command that exits with {@code code}. */
+  private String mesh(int code, String line) {
+    StringWriter output = new StringWriter();
+    Console console = new Console(new PrintWriter(output), new PrintWriter(output), false, "mesh");
+    String[] arguments =
+        Stream.concat(Stream.of(line.split(" ")), Stream.of("--cluster=" + cluster))
+            .toArray(String[]::new);
+    assertThat(Main.run(console, new Await(console), arguments))
+        .as(() -> line + ": " + output + host.answers() + host.remarks())
+        .isEqualTo(code);
+    return output.toString();
+  }
+}
