@@ -52,10 +52,12 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -79,6 +81,9 @@ class Cluster {
   private final Vertx vertx;
   private final Mesh mesh;
   private final EventBusClient client;
+
+  /** Procs of earlier releases, which log a warning each time that they are asked for evidence. */
+  private final Set<String> withoutEvidence = new HashSet<>();
 
   /** Something that a client follows; {@code ended} fails if its source was lost. */
   record Followed(Future<Void> ended, Runnable cancel) {}
@@ -179,29 +184,43 @@ class Cluster {
   Future<List<ProcState>> replicaStates(String service) {
     // The first read fills the cache, which the registry then keeps up to date.
     Future<?> cached =
-        Registry.of(vertx).procs().cached().isEmpty() ? procs() : Future.succeededFuture();
+        knownProcs().findAny().isEmpty()
+            ? Registry.of(vertx).procs().list()
+            : Future.succeededFuture();
     return cached.compose(filled -> describeProcs(knownReplicas(service), true));
   }
 
   private Stream<String> knownReplicas(String service) {
     String procs = ServiceMessages.procMesh(service);
-    return Registry.of(vertx).procs().cached().stream()
-        .filter(proc -> proc.mesh().equals(procs))
-        .map(ProcRecord::id);
+    return knownProcs().filter(proc -> proc.mesh().equals(procs)).map(ProcRecord::id);
+  }
+
+  private Stream<ProcRecord> knownProcs() {
+    return Registry.of(vertx).procs().cached().stream();
   }
 
   private Future<List<ProcState>> describeProcs(Stream<String> procs, boolean evidence) {
-    DescribeProc question = new DescribeProc(false, evidence, 0);
     List<Future<ProcState>> asked =
         procs
             .distinct()
-            .map(Addresses::proc)
-            .map(
-                at -> client.ask(at, Action.DESCRIBE_PROC, question, ProcState.class, PROC_TIMEOUT))
+            .map(id -> describe(id, evidence && !withoutEvidence.contains(id)))
             .toList();
     return Future.join(asked)
         .otherwiseEmpty()
         .map(all -> asked.stream().filter(Future::succeeded).map(Future::result).toList());
+  }
+
+  private Future<ProcState> describe(String proc, boolean evidence) {
+    DescribeProc question = new DescribeProc(false, evidence, 0);
+    return client
+        .ask(Addresses.proc(proc), Action.DESCRIBE_PROC, question, ProcState.class, PROC_TIMEOUT)
+        .onSuccess(
+            state -> {
+              if (evidence && state.traffic().stream().anyMatch(one -> one.evidence().isEmpty())) {
+                withoutEvidence.retainAll(knownProcs().map(ProcRecord::id).toList());
+                withoutEvidence.add(proc);
+              }
+            });
   }
 
   /** Calls {@code listener} when a mesh's record is written, until the result is run. */
@@ -213,15 +232,19 @@ class Cluster {
   List<String> ownServices() {
     return Registry.of(vertx).meshes().cached().stream()
         .filter(one -> one.kind() == MeshKind.PROCS && !one.hasEnded())
-        .filter(one -> one.node().equals(mesh.nodeId()))
+        .filter(one -> one.node().equals(localNode()))
         .flatMap(one -> one.serviceName().stream())
         .toList();
+  }
+
+  private String localNode() {
+    return Registry.of(vertx).membership().localNode();
   }
 
   /** Answers {@link #askTraffic} of all nodes, until the result is run. */
   Runnable serveTraffic(Function<Query, Future<?>> reports) {
     ActionConsumer consumer =
-        ActionConsumer.at(vertx, Addresses.traffic(mesh.nodeId()))
+        ActionConsumer.at(vertx, Addresses.traffic(localNode()))
             .on(Action.GET_TRAFFIC, Query.class, reports);
     consumer.open().onFailure(failure -> LOG.debug("others cannot ask for traffic", failure));
     return () -> consumer.close().onFailure(failure -> LOG.debug("not unregistered", failure));

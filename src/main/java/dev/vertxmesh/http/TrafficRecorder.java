@@ -79,6 +79,7 @@ final class TrafficRecorder {
 
   /** The report of a service, from the host that records it if possible. */
   Future<TrafficReport> report(String service, int minutes) {
+    wake();
     Query query = new Query(service, minutes);
     return cluster
         .askTraffic(ServiceMessages.procMesh(service), query)

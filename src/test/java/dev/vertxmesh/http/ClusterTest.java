@@ -18,16 +18,24 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.HostState;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
+import dev.vertxmesh.protocol.ProcMessages.ProcState;
+import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.Registry;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -84,6 +92,52 @@ class ClusterTest {
       assertThatThrownBy(() -> await(cluster.events("other", Optional.empty(), 1)))
           .hasMessageContaining("mesh 'other' has ended");
     }
+  }
+
+  @Test
+  @DisplayName("only its controller's host samples a service; an older replica is asked plainly")
+  void recordsTraffic() {
+    try (TestCluster nodes = TestCluster.of(2)) {
+      Vertx owner = nodes.node(0);
+      Registry registry = Registry.of(owner);
+      List<Boolean> wanted = new CopyOnWriteArrayList<>();
+      await(
+          ActionConsumer.at(owner, Addresses.proc("old"))
+              .on(Action.DESCRIBE_PROC, DescribeProc.class, question -> older(question, wanted))
+              .open());
+      await(
+          registry.enter(
+              new ProcRecord("old", "shop-procs", 0, 1, "alpha", "n", "p", 18, Instant.EPOCH)));
+      for (Vertx node : nodes.nodes()) {
+        await(Registry.of(node).meshes().list());
+        node.runOnContext(now -> new TrafficRecorder(node, new Cluster(node, null)).start());
+      }
+      JsonObject procs =
+          Json.toJson(FakeCluster.STANDALONE_SHOP).put("node", registry.membership().localNode());
+      await(registry.meshes().put(Json.readNews(MeshRecord.class, procs)));
+      Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> wanted.size() >= 3);
+
+      Cluster other = new Cluster(nodes.node(1), null);
+      TrafficReport.Query query = new TrafficReport.Query("shop", 5);
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .ignoreExceptions()
+          .until(() -> !await(other.askTraffic("shop-procs", query)).points().isEmpty());
+      assertThat(other.ownServices()).isEmpty();
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> Collections.indexOfSubList(List.copyOf(wanted), List.of(false, false)) > 0);
+    }
+  }
+
+  private static Future<ProcState> older(DescribeProc question, List<Boolean> wanted) {
+    wanted.add(question.evidence());
+    if (question.evidence()) {
+      throw ErrorCode.BAD_REQUEST.because("field 'evidence' is not known; known here: metrics");
+    }
+    Traffic traffic = new Traffic("shop", List.of(80), List.of(), 9, 0, Optional.empty());
+    return Future.succeededFuture(
+        new ProcState("old", List.of(), Optional.empty(), List.of(traffic)));
   }
 
   @Test
