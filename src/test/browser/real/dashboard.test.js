@@ -1,5 +1,5 @@
 /**
- * The page in Chromium, before a real cluster: a mesh on a host with four procs, and a second host that serves the page. SCREENSHOT=1 writes docs/images/dashboard.png and dashboard-light.png.
+ * The page in Chromium, before a real cluster: a mesh on a host with four procs, and a second host that serves the page. SCREENSHOT=1 writes docs/images/dashboard-mesh.png.
  *
  * How soon a kill is seen: the least of three kills is held to a second. A machine that has other work delays any of
  * the six processes on that way at any time, but seldom all of them in three kills; a step that waits for a timer (a
@@ -7,12 +7,10 @@
  * held without any time in scale/dashboard.test.js, where its clock stands still. What each step took is printed.
  */
 import assert from "node:assert/strict";
-import { createServer } from "node:net";
-import { once } from "node:events";
 import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { openBrowser } from "../fixture/browser.js";
-import { MeshProcess } from "../fixture/mesh.js";
+import { MeshProcess, freePort } from "../fixture/mesh.js";
 import { startProxy } from "../fixture/proxy.js";
 import { listen } from "../fixture/sse.js";
 
@@ -52,14 +50,6 @@ async function startHost() {
   const started = (host = new MeshProcess("up", "--host", "lookout", ...joining, "--set", `mesh.admin.port=${port}`, "--set", "mesh.admin.url=http://ops.localhost/mesh/"));
   await started.said(/dashboard +http:/);
   return started;
-}
-
-async function freePort() {
-  const probe = createServer().listen(0, "127.0.0.1");
-  await once(probe, "listening");
-  const { port: free } = probe.address();
-  probe.close();
-  return free;
 }
 
 const api = async (path) => (await fetch(`http://127.0.0.1:${port}/api/v1/${path}`)).json();
@@ -149,11 +139,7 @@ test("from the grid to the cause and the log of the dead", async () => {
   await page.waitForFunction(() => (document.querySelector("#log pre")?.textContent.length ?? 0) > 10, undefined, PATIENCE);
   assert.equal(await page.locator("#log .problem").count(), 0);
   await page.mouse.move(5, 700);
-  await picture("dashboard.png");
-  await page.click("[aria-label='Light or dark']");
-  await page.mouse.move(5, 700);
-  await picture("dashboard-light.png");
-  await page.click("[aria-label='Light or dark']");
+  await picture("dashboard-mesh.png");
   await page.keyboard.press("Escape");
 });
 

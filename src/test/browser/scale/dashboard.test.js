@@ -96,7 +96,7 @@ test("an event changes the grid, the headline, the events and what is read aloud
 test("a page that is opened later shows restarts and what was given up, and reads on in pages", async () => {
   const ago = (index) => new Date(Date.now() - 3_600_000 - index * 1_000).toISOString();
   const kinds = ["gave-up", "restarted", "restarting"];
-  const past = Array.from({ length: 250 }, (_, index) => event(ago(250 - index), "canary", "1", kinds[(249 - index) % 3], "canary", "…"));
+  const past = Array.from({ length: 250 }, (_, index) => event(ago(250 - index), "canary", "1", kinds[(249 - index) % 3], "canary", `cause ${index}`));
   const canary = server.cluster.meshes.find(({ mesh }) => mesh === "canary");
   Object.assign(canary, { past, events: past.slice(150), earlier: 151 });
   await page.goto("about:blank");
@@ -260,21 +260,20 @@ test("a server that is started again: what changed meanwhile is there", async ()
   await visible("#touch.live, #touch.returned");
 });
 
-test("a service shows its version, traffic, rollout, waiting ranks and history", async () => {
+test("a mesh shows its traffic, rollout, waiting ranks and history", async () => {
   const versions = [{ number: 2, description: "shop-2.jar", "created-at": new Date().toISOString(), outcome: "rolling", cause: "" }];
   server.tell("mesh", {
     mesh: "shop", kind: "actors", extent: "replicas=3", status: "running", started: new Date().toISOString(), "out-of-reach": "",
     ranks: [rankRow("0-2", 3, "running")],
-    service: { jar: "shop-2.jar", verticle: "com.acme.Shop" },
     traffic: { ports: [8888], addresses: ["orders"], "request-rate": 1200.4, "error-rate": 400, problem: "33% of requests fail" },
     roll: { "under-way": true, message: "updating rank 1" },
     desired: { ranks: 3, ready: 3, updated: 1, version: 2, waiting: [{ ranks: "1", reason: "no host has room" }], versions },
   });
   await visible('article.failure[data-mesh="shop"] progress[value="1"]');
-  assert.match(await text('article[data-mesh="shop"]'), /shop-2\.jar.*port 8888 · orders.*1,200 requests\/s · 400 errors\/s.*no host has room/s);
+  assert.match(await text('article[data-mesh="shop"]'), /port 8888 · orders.*1,200 requests\/s · 400 errors\/s.*no host has room/s);
   assert.match(await text("#headline"), /shop: 33% of requests fail/);
   await page.evaluate(() => (location.hash = "#/mesh/shop"));
-  await visible('#detail .history:has-text("rolling")');
+  await visible('#detail .versions:has-text("shop-2.jar"):has-text("rolling")');
   assert.match(await text("#detail"), /3 ranks of version 2: 3 ready, 1 updated/);
 });
 

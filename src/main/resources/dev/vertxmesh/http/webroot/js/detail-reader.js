@@ -10,9 +10,10 @@ export class Detail {
   #route = { kind: "none" };
   #following;
   #followedProc;
+  #logEnded = false;
   #onChange;
 
-  /** What is known: `{query, rank?, event?, problem?, log?, logProblem?, threads?, threadsProblem?}`. */
+  /** What is known: `{query, proc?, rank?, event?, problem?, log?, logProblem?, threads?, threadsProblem?}`. */
   found = { query: QUERY };
 
   constructor(onChange) {
@@ -24,7 +25,7 @@ export class Detail {
   #onVisibility() {
     const { follow, stream } = this.found.query;
     if (follow) {
-      this.#following.close();
+      this.#following?.close();
       document.hidden || this.#follow(this.#followedProc, stream);
     }
   }
@@ -38,6 +39,16 @@ export class Detail {
       this.#readRank(true);
     } else if (route.kind === "proc") {
       this.readLog(route.proc, {});
+    }
+  }
+
+  /** Follows the log of a service's replica, which gets another proc with each restart. */
+  showReplica(proc) {
+    if (proc && proc !== this.found.proc) {
+      const query = this.found.proc ? this.found.query : { ...QUERY, follow: true };
+      this.#route = { ...this.#route };
+      this.found = { proc, query };
+      this.readLog(proc, { previous: false, follow: query.follow || this.#logEnded });
     }
   }
 
@@ -67,6 +78,7 @@ export class Detail {
     query.previous &&= !change.follow;
     query.follow &&= !query.previous;
     this.#following?.close();
+    this.#logEnded = false;
     this.found = { ...this.found, query };
     const { stream, previous } = query;
     if (query.follow) {
@@ -90,6 +102,7 @@ export class Detail {
     // The browser would open it again.
     const end = (more) => {
       following.close();
+      this.#logEnded = true;
       this.#add({ query: { ...this.found.query, follow: false }, ...more });
     };
     following.addEventListener("end", () => end({}));

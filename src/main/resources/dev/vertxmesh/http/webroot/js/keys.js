@@ -2,7 +2,8 @@
 
 export function listenToKeys({ actions, shown, root }) {
   const keys = {
-    "/": () => root.querySelector("#filter").focus(),
+    "/": () => root.querySelector("#filter")?.focus(),
+    s: () => focusNextService(root),
     t: () => focusTimeline(root),
     m: () => focusNextGrid(root),
     n: () => focusTrouble(root),
@@ -28,7 +29,9 @@ function isTyping(target) {
 
 /** Closes the pane first, then clears the filter. */
 function escape(actions, shown, root) {
-  if (shown.route.kind !== "none") {
+  if (shown.route.kind === "service") {
+    actions.open({ kind: "none" });
+  } else if (shown.route.kind !== "none") {
     const { mesh } = shown.route;
     actions.open({ kind: "none" });
     root.querySelector(mesh ? `rank-grid[data-mesh="${CSS.escape(mesh)}"]` : "rank-grid")?.focus();
@@ -40,8 +43,13 @@ function escape(actions, shown, root) {
 
 function focusTimeline(root) {
   const timeline = root.querySelector("#timeline");
-  (timeline.querySelector(".events a") ?? timeline).focus();
-  timeline.scrollIntoView({ block: "nearest" });
+  (timeline?.querySelector(".events a, summary") ?? timeline)?.focus();
+  timeline?.scrollIntoView({ block: "nearest" });
+}
+
+function focusNextService(root) {
+  const links = [...root.querySelectorAll("article.service h3 a")];
+  links[(links.indexOf(document.activeElement) + 1) % links.length]?.focus();
 }
 
 function focusNextGrid(root) {

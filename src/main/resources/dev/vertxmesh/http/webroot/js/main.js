@@ -9,10 +9,12 @@ import { Announcer } from "./view/announcer.js";
 import { Detail } from "./detail-reader.js";
 import { listenToKeys } from "./keys.js";
 import { Live } from "./net/live.js";
-import { eventsOf, unreadOf } from "./model/events.js";
+import { TrafficReader } from "./traffic-reader.js";
+import { eventsOf, grouped, unreadOf } from "./model/events.js";
 import { nextRank } from "./model/ranks.js";
 import { title } from "./model/overview.js";
 import { formatRoute, parseRoute } from "./model/route.js";
+import { serviceNames, servicesOf } from "./model/services.js";
 import { EMPTY, reduce } from "./model/state.js";
 import { applyTheme, initialTheme } from "./theme.js";
 import { page } from "./view/page.js";
@@ -20,21 +22,28 @@ import { render } from "./view/lit.js";
 
 const CLOCK_MILLISECONDS = 5_000;
 const EVENTS_AT_A_TIME = 100;
+const SERVICE_EVENTS_AT_FIRST = 8;
+const TRAFFIC_MINUTES = 15;
 
 const root = document.getElementById("page");
 const announcer = new Announcer(document.getElementById("announcer"));
 const reader = new Detail(() => draw());
+const traffic = new TrafficReader(() => draw());
 let drawing = false;
-let shownLog;
+/** What to focus once it has been rendered. */
+let destination;
 
 const shown = {
   state: EMPTY,
   touch: { phase: "connecting", since: new Date() },
-  route: parseRoute(location.hash),
+  route: { kind: "none" },
   theme: initialTheme(),
   filter: "",
   timelineMesh: "",
   shownEvents: EVENTS_AT_A_TIME,
+  /** The span of the charts if one was chosen, and the time that they are read at. */
+  minutes: undefined,
+  cursor: undefined,
 };
 
 const actions = {
@@ -44,6 +53,8 @@ const actions = {
   filter: (text) => change({ filter: text }),
   timelineOf: (mesh) => change({ timelineMesh: mesh, shownEvents: EVENTS_AT_A_TIME }),
   moreEvents,
+  showMinutes: (minutes) => change({ minutes }),
+  moveCursor: (cursor) => change({ cursor }),
   readLog: (proc, query) => reader.readLog(proc, query),
   readThreads: (proc) => reader.readThreads(proc),
   nextOf,
@@ -61,9 +72,10 @@ const actions = {
 /** Shows more events, and reads older ones once those that are known are all shown. */
 async function moreEvents() {
   change({ shownEvents: shown.shownEvents + EVENTS_AT_A_TIME });
-  const { state, timelineMesh } = shown;
-  if (shown.shownEvents > eventsOf(state, timelineMesh).length) {
-    await Promise.all([...unreadOf(state, timelineMesh)].map(readOlder));
+  const { state, route } = shown;
+  const [name, services] = [route.service ?? shown.timelineMesh, serviceNames(state)];
+  if (shown.shownEvents > grouped(eventsOf(state, name, services), services).length) {
+    await Promise.all(unreadOf(state, name, services).map(readOlder));
   }
 }
 
@@ -94,22 +106,38 @@ function draw() {
     drawing = true;
     requestAnimationFrame(() => {
       drawing = false;
-      document.title = `${title(shown.state)} · vertx-mesh`;
-      document.body.dataset.touch = shown.touch.phase;
-      document.body.dataset.detail = shown.route.kind;
-      const log = reader.found.log;
-      render(page({ ...shown, detail: reader.found, actions, now: Date.now() }), root);
-      showEnd(log);
+      paint();
     });
   }
 }
 
-/** A log is read from its end. */
-function showEnd(log) {
-  if (log !== shownLog) {
-    shownLog = log;
-    const text = root.querySelector("#log pre");
-    text?.scrollTo(0, text.scrollHeight);
+function paint() {
+  const { state, route } = shown;
+  const now = Date.now();
+  const services = servicesOf(state, now);
+  const service = services.find(({ name }) => name === route.service);
+  const inView = services.filter((each) => !each.stopped && (route.kind !== "service" || each === service));
+  traffic.want(inView.map(({ name }) => name), Math.max(TRAFFIC_MINUTES, (service && shown.minutes) ?? 0));
+  reader.showReplica((service?.replicas[route.rank] ?? service?.replicas[0])?.proc);
+  document.title = `${service ? `${service.name} · ` : ""}${title(state)} · vertx-mesh`;
+  document.body.dataset.touch = shown.touch.phase;
+  document.body.dataset.detail = route.kind;
+  keepingLogEnd(() => render(page({ ...shown, services, service, traffic: traffic.found, detail: reader.found, actions, now }), root));
+  const target = destination && root.querySelector(destination);
+  if (target) {
+    destination = undefined;
+    target.focus({ preventScroll: true });
+    target.id === "service" ? scrollTo(0, 0) : target.scrollIntoView({ block: "nearest" });
+  }
+}
+
+/** A log stays at its end, unless the reader has scrolled up. */
+function keepingLogEnd(update) {
+  const log = () => root.querySelector("#log pre");
+  const atEnd = !log() || log().scrollHeight - log().scrollTop - log().clientHeight < 20;
+  update();
+  if (atEnd) {
+    log()?.scrollTo(0, log().scrollHeight);
   }
 }
 
@@ -133,9 +161,22 @@ function onTouch(touch) {
 }
 
 function onHash() {
-  change({ route: parseRoute(location.hash) });
-  reader.open(shown.route);
+  const [before, route] = [shown.route, parseRoute(location.hash)];
+  if (route.service !== before.service) {
+    change({ shownEvents: route.service ? SERVICE_EVENTS_AT_FIRST : EVENTS_AT_A_TIME });
+  }
+  destination = destinationOf(route, before);
+  change({ route });
+  reader.open(route);
   showMesh();
+}
+
+/** A service's page replaces the overview, so the focus has to move with it. */
+function destinationOf(route, before) {
+  if (route.service) {
+    return route.service === before.service ? "#log select" : "#service";
+  }
+  return before.service && route.kind === "none" ? `article[data-service="${CSS.escape(before.service)}"] h3 a` : undefined;
 }
 
 /** Brings the mesh that is open into view, once what is known of it has been rendered. */
@@ -150,6 +191,5 @@ applyTheme(shown.theme, false);
 addEventListener("hashchange", onHash);
 listenToKeys({ actions, shown, root });
 setInterval(draw, CLOCK_MILLISECONDS);
-draw();
+onHash();
 new Live(onMessage, onTouch).start();
-reader.open(shown.route);

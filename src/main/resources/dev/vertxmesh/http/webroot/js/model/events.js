@@ -1,11 +1,14 @@
 /** Events: which is which, whom one concerns, and how many there were when. Pure. */
-import { hasRank, parseRanks } from "./ranks.js";
+import { formatRanks, hasRank, parseRanks, union } from "./ranks.js";
 
 const FAULTS = new Set(["failed", "gave-up", "controller-lost", "cluster-lost"]);
-const WARNINGS = new Set(["restarting", "out-of-reach", "stalled", "observer-degraded"]);
+const WARNINGS = new Set(["restarting", "out-of-reach", "stalled", "threw", "observer-degraded"]);
 const ENDS = ["failed", "stopped", "restarting", "restarted", "gave-up"];
 const LOOKS = new Set([...ENDS, "out-of-reach", "back-in-reach", "stalled", "answers-again"]);
 const GLYPHS = { fault: "▨", warning: "◉", note: "○" };
+
+/** Equal events that are further apart than this are not grouped. */
+const EPISODE_MILLISECONDS = 10 * 60_000;
 
 /** What makes two tellings the same event. */
 export function eventKey(event) {
@@ -32,12 +35,44 @@ export function isAbout(event, mesh, rank) {
   return event.mesh === mesh && (event.ranks === "all" || hasRank(parseRanks(event.ranks), rank));
 }
 
-/** "ranks 2-3", "rank 7", "all ranks". */
-export function whom(event) {
+/** "ranks 2-3", "rank 7", "all ranks"; `member` is what a rank is called. */
+export function whom(event, member = "rank") {
   if (event.ranks === "all") {
-    return "all ranks";
+    return `all ${member}s`;
   }
-  return /[-,]/.test(event.ranks) ? `ranks ${event.ranks}` : `rank ${event.ranks}`;
+  return `${member}${/[-,]/.test(event.ranks) ? "s" : ""} ${event.ranks}`;
+}
+
+/**
+ * Equal events as one, newest first: the latest of them with the `ranks` of all, their `count`, and the `oldest`.
+ * Exceptions are equal if their type and top frame are. What both meshes of a service report counts once.
+ *
+ * @param services the service of each mesh that is part of one
+ */
+export function grouped(events, services) {
+  const groups = [];
+  const open = new Map();
+  for (const event of events) {
+    const { thrown } = event;
+    const key = JSON.stringify([services.get(event.mesh) ?? event.mesh, event.event, thrown?.stack.length ? [thrown.type, thrown.stack[0]] : event.cause]);
+    if (!open.has(key) || Date.parse(open.get(key).oldest.time) - Date.parse(event.time) > EPISODE_MILLISECONDS) {
+      open.set(key, { ...event, byMesh: new Map() });
+      groups.push(open.get(key));
+    }
+    const group = open.get(key);
+    group.byMesh.set(event.mesh, (group.byMesh.get(event.mesh) ?? 0) + 1);
+    group.count = Math.max(...group.byMesh.values());
+    group.oldest = event;
+    group.ranks = bothRanks(group.ranks, event.ranks);
+  }
+  return groups;
+}
+
+function bothRanks(left, right) {
+  if (left === right || left === "all" || right === "all") {
+    return left === right ? left : "all";
+  }
+  return formatRanks(union(parseRanks(left), parseRanks(right)));
 }
 
 /** How many faults, warnings and notes fall into each of `slots` equal spans that end now, oldest first. */
@@ -53,17 +88,17 @@ export function density(events, now, span, slots) {
   return counts;
 }
 
-/** What is known of a mesh, or of all if none is given. */
-export function eventsOf({ events }, mesh) {
-  return mesh ? events.filter((event) => event.mesh === mesh) : events;
+/** What is known of a mesh or a service, or of all if none is given. */
+export function eventsOf({ events }, name, services = new Map()) {
+  return name ? events.filter(({ mesh }) => (services.get(mesh) ?? mesh) === name) : events;
 }
 
 /** The meshes whose older events were not read yet, among those in view. */
-export function unreadOf({ earlier }, mesh) {
-  return [...earlier.keys()].filter((each) => !mesh || each === mesh);
+export function unreadOf({ earlier }, name, services = new Map()) {
+  return [...earlier.keys()].filter((mesh) => !name || (services.get(mesh) ?? mesh) === name);
 }
 
-/** The meshes that events tell of, by name. */
-export function meshesOf(events) {
-  return [...new Set(events.map((event) => event.mesh))].sort();
+/** The meshes and services that have events, by name. */
+export function meshesOf(events, services = new Map()) {
+  return [...new Set(events.map(({ mesh }) => services.get(mesh) ?? mesh))].sort();
 }

@@ -31,6 +31,23 @@ export function duration(milliseconds) {
   return `${Math.floor(milliseconds / unit)} ${long}${rest ? ` ${rest} ${short}` : ""}`;
 }
 
+/** A rate per second: "0.4", "1,200". */
+export function rate(perSecond) {
+  return perSecond < 10 ? String(perSecond) : number(Math.round(perSecond));
+}
+
+/** "0.8 ms", "14 ms", "1.2 s". */
+export function latency(milliseconds) {
+  const short = (value) => (value < 10 ? String(Number(value.toFixed(value < 0.1 ? 2 : 1))) : number(Math.round(value)));
+  return milliseconds < SECOND ? `${short(milliseconds)} ms` : `${short(milliseconds / SECOND)} s`;
+}
+
+/** "12%", "0.3%"; a part that is not zero never reads as zero. */
+export function percent(part, whole) {
+  const share = part ? (100 * part) / Math.max(part, whole) : 0;
+  return share && share < 0.1 ? "<0.1%" : `${Number(share.toFixed(share < 10 ? 1 : 0))}%`;
+}
+
 /** "83 MiB" */
 export function mebibytes(bytes) {
   return `${number(Math.round(bytes / 2 ** 20))} MiB`;

@@ -1,7 +1,8 @@
 /** The cluster in one sentence and a few numbers. Pure. */
-import { number } from "./format.js";
+import { number, plural } from "./format.js";
 import { counts } from "./looks.js";
 import { countRanks } from "./ranks.js";
+import { plainMeshes, servicesOf, weight as weightOfLevel } from "./services.js";
 import { STATUSES } from "./statuses.js";
 
 /** Ranks of all meshes by look: a Map from status name to a count, heaviest first. */
@@ -35,11 +36,33 @@ export function title(state) {
 const said = ({ name, sentence, news }) => news ?? `${name}: ${sentence}`;
 
 /** `{level: "well" | "trouble" | "failure" | "nothing", text}`: what somebody who was just woken should know first. */
-export function headline(state) {
-  const meshes = [...state.meshes.values()];
-  if (!meshes.length) {
-    return { level: "nothing", text: "No mesh yet" };
+export function headline(state, services = servicesOf(state, Date.now())) {
+  const meshes = plainMeshes(state);
+  if (!services.length) {
+    return meshes.length ? ofMeshes(meshes) : { level: "nothing", text: "Nothing is deployed yet" };
   }
+  const [own, rest] = [ofServices(services), meshes.length ? ofMeshes(meshes) : undefined];
+  return rest && weightOfLevel(rest.level) > weightOfLevel(own.level) ? rest : own;
+}
+
+function ofServices(services) {
+  const present = services.filter(({ stopped }) => !stopped);
+  const [worst, ...others] = present.filter(({ level }) => level === "failure" || level === "trouble").sort((left, right) => weightOfLevel(right.level) - weightOfLevel(left.level));
+  if (worst) {
+    const more = others.length > 2 ? `${others.length} more services` : others.map(({ name }) => name).join(" and ");
+    const { traffic, desired, health } = worst.mesh;
+    const what = health === "unknown" ? "its controller does not answer" : traffic?.problem ?? desired?.waiting[0]?.reason ?? worst.summary;
+    return { level: worst.level, text: `${worst.name}: ${what}${more && `; look at ${more} too`}` };
+  }
+  const updating = present.find(({ mesh }) => mesh.roll?.["under-way"] && mesh.desired);
+  if (updating) {
+    return { level: "well", text: `${updating.name}: updating to version ${updating.mesh.desired.version}` };
+  }
+  const one = present.find(({ level }) => level !== "well") ?? (present.length === 1 ? present[0] : undefined);
+  return { level: "well", text: one ? `${one.name}: ${one.summary}` : present.length ? `All ${plural(present.length, "service")} running` : "No service is running" };
+}
+
+function ofMeshes(meshes) {
   const failing = meshes.find(({ traffic }) => traffic?.problem);
   if (failing) {
     return { level: "failure", text: `${failing.name}: ${failing.traffic.problem}` };

@@ -1,12 +1,15 @@
 /** What the address of the page shows, so that it can be pasted into a chat. Pure. */
 
-/** Reads "#/mesh/pi/rank/3", "#/mesh/pi", "#/proc/ID", "#/host/NAME"; anything else shows nothing. */
+/** Reads "#/service/shop", "#/service/shop/replica/1", "#/mesh/pi/rank/3", "#/mesh/pi", "#/proc/ID", "#/host/NAME"; anything else shows nothing. */
 export function parseRoute(hash) {
   const [kind, name, word, rank] = hash.replace(/^#\/?/, "").split("/").map(decode);
   if (kind === "mesh" && name && word === "rank" && /^\d+$/.test(rank ?? "")) {
     return { kind: "rank", mesh: name, rank: Number(rank) };
   }
-  return ["mesh", "proc", "host"].includes(kind) && name && word === undefined ? { kind, [kind]: name } : { kind: "none" };
+  if (kind === "service" && name && word === "replica" && /^\d+$/.test(rank ?? "")) {
+    return { kind, service: name, rank: Number(rank) };
+  }
+  return ["service", "mesh", "proc", "host"].includes(kind) && name && word === undefined ? { kind, [kind]: name } : { kind: "none" };
 }
 
 /** The hash of a route. */
@@ -14,6 +17,8 @@ export function formatRoute(route) {
   switch (route.kind) {
     case "rank":
       return `#/mesh/${encodeURIComponent(route.mesh)}/rank/${route.rank}`;
+    case "service":
+      return `#/service/${encodeURIComponent(route.service)}${route.rank === undefined ? "" : `/replica/${route.rank}`}`;
     case "none":
       return "#/";
     default:

@@ -12,6 +12,7 @@ const path = (...parts) => `api/v1/${parts.map(encodeURIComponent).join("/")}`;
 export const cluster = () => get(path("cluster"));
 export const events = (mesh, before) => get(`${path("meshes", mesh, "events")}?${new URLSearchParams({ before })}`);
 export const rank = (mesh, number) => get(path("meshes", mesh, "ranks", String(number)));
+export const traffic = (service, minutes) => get(`${path("meshes", service, "traffic")}?${new URLSearchParams({ minutes })}`);
 export const threads = (proc) => get(path("procs", proc, "threads"), SLOW_TIMEOUT_MILLISECONDS);
 export const log = (proc, query) => get(`${path("logs", proc)}?${new URLSearchParams(query)}`, SLOW_TIMEOUT_MILLISECONDS);
 export const logStreamUrl = (proc, query) => `${path("logs", proc)}?${new URLSearchParams({ ...query, follow: "true" })}`;
@@ -35,7 +36,7 @@ function unanswered(row, problem) {
 }
 
 /** Asks for some at a time: the server bounds how many questions it takes at once. */
-async function few(items, ask) {
+export async function few(items, ask) {
   const answers = new Array(items.length);
   let next = 0;
   const worker = async () => {

@@ -4,12 +4,14 @@ import { ago, clock, curve, duration, mebibytes, number, plural } from "../model
 import { counts } from "../model/looks.js";
 import { formatRanks, hasRank } from "../model/ranks.js";
 import { formatRoute } from "../model/route.js";
+import { serviceNames } from "../model/services.js";
 import { versionsOf } from "../model/state.js";
 import { status } from "../model/statuses.js";
 import { evidence } from "./evidence.js";
 import { html, nothing } from "./lit.js";
 import { log, threads } from "./log.js";
-import { history, traffic } from "./service.js";
+import { traffic } from "./meshes.js";
+import { versions } from "./rollout.js";
 
 const VIEWS = { rank: rankView, proc: procView, host: hostView, mesh: meshView };
 const MOST_EVENTS = 50;
@@ -54,13 +56,14 @@ function procView(page) {
   const { state, route, now } = page;
   const proc = state.procs.get(route.proc);
   const usage = proc?.usage;
+  const service = serviceNames(state).get(proc?.mesh);
   const here = [...state.meshes.values()].flatMap((mesh) =>
     mesh.places.filter(({ agent }) => agent === route.proc).map(({ ranks }) => ({ mesh, ranks })));
   return html`
     <h2>${route.proc}</h2>
     <p class="badge"><span class="kind">proc</span>${proc ? nothing : html`<b>not found in the cluster</b>`}</p>
     ${facts([
-      ["rank", proc?.mesh && rankLink(proc.mesh, proc.rank)],
+      service ? ["replica", html`<a href=${formatRoute({ kind: "service", service, rank: proc.rank })}>${service} ${proc.rank}</a>`] : ["rank", proc?.mesh && rankLink(proc.mesh, proc.rank)],
       ["incarnation", proc && proc.incarnation > 1 ? `${proc.incarnation} (restarted)` : undefined],
       ["host", proc?.host && link("host", proc.host)],
       ["pid", proc && String(proc.pid)],
@@ -69,7 +72,7 @@ function procView(page) {
       ["threads", usage && String(usage.threads)],
       ["version", proc?.version],
       ["up", proc && `${duration(now - Date.parse(proc.started))}, since ${clock(proc.started, now)}`],
-      ["runs", here.length ? here.map(({ mesh, ranks }) => html`${link("mesh", mesh.name)} ranks ${formatRanks(ranks)} `) : undefined],
+      ["runs", here.length && !service ? here.map(({ mesh, ranks }) => html`${link("mesh", mesh.name)} ranks ${formatRanks(ranks)} `) : undefined],
     ])}
     ${log(page, route.proc)}${threads(page, route.proc)}
     ${commands([`mesh logs ${route.proc} --follow`])}
@@ -122,7 +125,7 @@ function meshView({ state, route, theme, now }) {
       ["queue depth", mesh.waiting && mesh.waiting.map(({ rank, messages, "idle-ms": idle }) => html`${rankLink(mesh.name, rank)}: ${plural(messages, "message")}, no progress for ${duration(idle)} `)],
       ["subscribers", plural(mesh.subscribers ?? 0, "subscriber")],
     ]) : nothing}
-    ${mesh ? html`${traffic(mesh)}${history(mesh, now)}` : nothing}
+    ${mesh ? html`${traffic(mesh)}${versions(mesh, "rank", now)}` : nothing}
     ${mesh?.places.length ? html`<details><summary>${plural(mesh.places.length, "place")}</summary><table><tbody>
       ${mesh.places.map(({ agent, ranks }) => html`<tr><td>${link(mesh.kind === "hosts" ? "host" : "proc", agent)}<td>${formatRanks(ranks)}</tr>`)}
     </tbody></table></details>` : nothing}
@@ -145,6 +148,6 @@ function rankLink(mesh, rank) {
   return html`<a href=${formatRoute({ kind: "rank", mesh, rank })}>${mesh}[${rank}]</a>`;
 }
 
-function commands(lines) {
+export function commands(lines) {
   return html`<p class="commands" aria-label="Equivalent commands">${lines.map((line) => html`<code>${line}</code>`)}</p>`;
 }

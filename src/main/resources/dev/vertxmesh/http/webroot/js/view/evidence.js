@@ -24,9 +24,16 @@ export function evidence(event, now) {
       <p class="sentence">${event.cause}</p>
       <p class="quiet">${whom(event)} · ${clock(event.time, now)} · learned because ${LEARNED[event.learned] ?? event.learned}</p>
     </section>
+    ${attachments(event, now)}
+  `;
+}
+
+/** What an event carries besides its cause. */
+export function attachments(event, now) {
+  return html`
     ${event.thrown ? exception(event.thrown) : nothing}
     ${event["post-mortem"] ? postMortem(event["post-mortem"], event, now) : nothing}
-    ${event.output?.length ? html`<h3>Last output</h3><pre class="output">${event.output.join("\n")}</pre>` : nothing}
+    ${event.output?.length ? html`<h3>Last output</h3><pre class="output" tabindex="0">${event.output.join("\n")}</pre>` : nothing}
   `;
 }
 

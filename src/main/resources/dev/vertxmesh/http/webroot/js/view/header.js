@@ -1,6 +1,7 @@
 /** The head of the page: which cluster, whether in touch, and the one sentence that matters. */
 import { ago, clock, number, plural } from "../model/format.js";
 import { headline, title, totals } from "../model/overview.js";
+import { plainMeshes, tally } from "../model/services.js";
 import { status } from "../model/statuses.js";
 import { html, nothing } from "./lit.js";
 
@@ -50,9 +51,10 @@ function touchBanner(touch) {
     : nothing;
 }
 
-export function overview({ state, theme }) {
-  const meshes = [...state.meshes.values()];
-  const { level, text } = headline(state);
+export function overview({ state, services, theme }) {
+  const meshes = plainMeshes(state);
+  const { level, text } = headline(state, services);
+  const replicas = tally(services.filter(({ stopped }) => !stopped).flatMap((service) => service.replicas));
   const sums = [...totals(meshes)];
   return html`
     <section class="overview ${level}" aria-label="The cluster at a glance">
@@ -60,7 +62,10 @@ export function overview({ state, theme }) {
         <span class="sign" aria-hidden="true">${HEADLINE_GLYPHS[level]}</span>${state.loaded ? text : "Reading the cluster…"}
       </p>
       <p class="tally">
-        ${figure(state.hosts.size, "host")}${figure(state.procs.size, "proc")}${figure(meshes.length, "mesh", "meshes")}
+        ${services.length ? figure(services.length, "service") : nothing}
+        ${replicas.map(({ count, label }) => figure(count, `replica ${label}`, `replicas ${label}`))}
+        ${figure(state.hosts.size, "host")}
+        ${meshes.length ? html`${figure(state.procs.size, "proc")}${figure(meshes.length, "mesh", "meshes")}` : nothing}
         ${sums.map(
           ([name, count]) => html`<span class="sum"
             ><status-swatch status=${name} theme=${theme}></status-swatch><b>${number(count)}</b> ${status(name).label}</span

@@ -1,13 +1,13 @@
 /** The tail of a proc's log, and its threads. */
 import { html, nothing } from "./lit.js";
 
-export function log({ detail, actions }, proc) {
+export function log({ detail, actions }, proc, chooser = nothing) {
   const { stream, previous, follow } = detail.query;
   const choose = (change) => () => actions.readLog(proc, change);
   return html`
     <section class="log" id="log">
       <div class="bar">
-        <h3>Log</h3>
+        <h3>Log</h3>${chooser}
         <div class="choices" role="group" aria-label="Which log">
           ${choice("stdout", stream === "out", choose({ stream: "out" }))}
           ${choice("stderr", stream === "err", choose({ stream: "err" }))}

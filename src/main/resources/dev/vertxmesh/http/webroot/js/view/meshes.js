@@ -1,38 +1,58 @@
-/** Meshes: a card for each, with its grid and a legend that counts. */
+/** Meshes that are no part of a service: a card for each, with its grid and a legend that counts. */
 import { formatPoint } from "../model/extent.js";
-import { duration, number, plural, simpleName } from "../model/format.js";
+import { duration, number, plural, rate, simpleName } from "../model/format.js";
 import { counts } from "../model/looks.js";
 import { hasRank } from "../model/ranks.js";
 import { formatRoute } from "../model/route.js";
+import { plainMeshes } from "../model/services.js";
 import { WIDE_FROM } from "../model/state.js";
 import { html, nothing, repeat } from "./lit.js";
-import { rollout, traffic } from "./service.js";
+import { rollout } from "./rollout.js";
 
-export function meshes({ state, route, theme, filter, actions, now }) {
-  const all = [...state.meshes.values()];
-  const shown = all.filter((mesh) => matches(mesh, filter));
+export function meshes({ state, services, route, theme, filter, actions, now }) {
+  const all = plainMeshes(state);
+  const shown = all.filter((mesh) => matches([mesh.name, mesh.kind, mesh.on, mesh.actor, mesh.status, ...mesh.looks.keys()], filter));
+  if (services.length && !all.length) {
+    return nothing;
+  }
   return html`
     <section class="meshes" aria-labelledby="meshes-title">
       <div class="bar">
         <h2 id="meshes-title">Meshes <small>${shown.length === all.length ? all.length : `${shown.length} of ${all.length}`}</small></h2>
-        <input id="filter" type="search" placeholder="Filter meshes   /" aria-label="Filter meshes" autocomplete="off"
-          .value=${filter} @input=${(event) => actions.filter(event.target.value)}>
+        ${services.length ? nothing : filterInput({ filter, actions })}
       </div>
       <div class="cards" @open-rank=${(event) => actions.open({ kind: "rank", ...event.detail })}>
         ${repeat(shown, (mesh) => mesh.name, (mesh) => card(mesh, { state, route, theme, now, actions }))}
       </div>
       ${state.loaded && !all.length
-        ? html`<p class="empty">No mesh yet. Deploy a jar: <code>mesh deploy app.jar</code>, or see one at work: <code>mesh demo</code></p>`
+        ? html`<p class="empty">Deploy a jar: <code>mesh deploy app.jar</code>, or see a mesh at work: <code>mesh demo</code></p>`
         : nothing}
       ${all.length && !shown.length ? html`<p class="empty">No mesh matches “${filter}”. Esc clears the filter.</p>` : nothing}
     </section>
   `;
 }
 
-function matches(mesh, filter) {
-  const words = filter.toLowerCase().split(/\s+/).filter(Boolean);
-  const text = [mesh.name, mesh.kind, mesh.on, mesh.actor, mesh.status, ...mesh.looks.keys()].join(" ").toLowerCase();
-  return words.every((word) => text.includes(word));
+export function filterInput({ filter, actions }) {
+  return html`<input id="filter" type="search" placeholder="Filter   /" aria-label="Filter services and meshes" autocomplete="off"
+    .value=${filter} @input=${(event) => actions.filter(event.target.value)}>`;
+}
+
+/** Whether each word of the filter occurs in one of the texts. */
+export function matches(texts, filter) {
+  const text = texts.join(" ").toLowerCase();
+  return filter.toLowerCase().split(/\s+/).every((word) => text.includes(word));
+}
+
+export function traffic({ traffic: served }) {
+  if (!served) {
+    return nothing;
+  }
+  const listeners = [...served.ports.map((port) => `port ${port}`), ...served.addresses].join(" · ");
+  return html`
+    <p class="about" title=${listeners}>${listeners}</p>
+    <p class="traffic"><b>${rate(served["request-rate"])}</b> requests/s · <b>${rate(served["error-rate"])}</b> errors/s</p>
+    ${served.problem ? html`<p class="message">${served.problem}</p>` : nothing}
+  `;
 }
 
 function card(mesh, { state, route, theme, now, actions }) {
@@ -47,14 +67,14 @@ function card(mesh, { state, route, theme, now, actions }) {
   return html`
     <article class=${classes.join(" ")} data-mesh=${mesh.name} aria-label=${`mesh ${mesh.name}`}>
       <header>
-        <h3><a href=${formatRoute({ kind: "mesh", mesh: mesh.name })}>${(mesh.service && mesh["service-name"]) || mesh.name}</a></h3>
-        <span class="kind">${mesh.service ? "service" : mesh.kind}</span>
+        <h3><a href=${formatRoute({ kind: "mesh", mesh: mesh.name })}>${mesh.name}</a></h3>
+        <span class="kind">${mesh.kind}</span>
         ${mesh.status === "running" ? nothing : html`<span class="state">${mesh.status}</span>`}
         <span class="extent">${number(mesh.size)}<small>${mesh.extent || "1 rank"}</small></span>
       </header>
       <p class="about">${about(mesh, now)}</p>
       ${mesh.message && mesh.health !== "running" ? html`<p class="message">${mesh.message}</p>` : nothing}
-      ${traffic(mesh)}${rollout(mesh)}
+      ${traffic(mesh)}${rollout(mesh, "ranks")}
       <rank-grid .mesh=${mesh} .theme=${theme} .open=${open} .describe=${(rank) => describe(state, mesh.name, rank)}
         aria-label=${label(mesh)} data-mesh=${mesh.name}></rank-grid>
       ${legend(mesh, theme, actions)}
@@ -63,10 +83,8 @@ function card(mesh, { state, route, theme, now, actions }) {
 }
 
 function about(mesh, now) {
-  const verticle = mesh.service?.verticle ?? mesh.actor;
   const parts = [
-    verticle ? html`<code title=${verticle}>${simpleName(verticle)}</code>` : nothing,
-    mesh.service?.runtime === "standalone" ? "standalone" : nothing,
+    mesh.actor ? html`<code title=${mesh.actor}>${simpleName(mesh.actor)}</code>` : nothing,
     mesh.on ? html`on <a href=${formatRoute({ kind: "mesh", mesh: mesh.on })}>${mesh.on}</a>` : nothing,
     html`up ${duration(now - Date.parse(mesh.started))}`,
   ].filter((part) => part !== nothing);

@@ -1,8 +1,9 @@
 /** The time line: how much happened in the last quarter of an hour, and what, newest first. */
-import { density, eventKey, eventsOf, meshesOf, severity, severityGlyph, unreadOf, whom } from "../model/events.js";
-import { ago, clock, plural } from "../model/format.js";
+import { density, eventKey, eventsOf, grouped, meshesOf, severity, severityGlyph, unreadOf, whom } from "../model/events.js";
+import { ago, clock, number, plural } from "../model/format.js";
 import { parseRanks } from "../model/ranks.js";
 import { formatRoute } from "../model/route.js";
+import { serviceNames } from "../model/services.js";
 import { html, nothing, repeat, svg } from "./lit.js";
 
 const SPAN_MILLISECONDS = 15 * 60_000;
@@ -11,21 +12,23 @@ const SLOT_WIDTH = 6;
 const STRIP_HEIGHT = 44;
 
 export function timeline({ state, timelineMesh, shownEvents, actions, now }) {
-  const events = eventsOf(state, timelineMesh);
-  const hidden = Math.max(0, events.length - shownEvents);
-  const unread = unreadOf(state, timelineMesh).length > 0;
+  const services = serviceNames(state);
+  const events = eventsOf(state, timelineMesh, services);
+  const groups = grouped(events, services);
+  const hidden = Math.max(0, groups.length - shownEvents);
+  const unread = unreadOf(state, timelineMesh, services).length > 0;
   return html`
     <section class="timeline" id="timeline" tabindex="-1" aria-labelledby="timeline-title">
       <div class="bar">
         <h2 id="timeline-title">Events <small>${events.length}${unread ? "+" : ""}</small></h2>
-        <select aria-label="Events of which mesh" @change=${(event) => actions.timelineOf(event.target.value)}>
-          <option value="" ?selected=${!timelineMesh}>all meshes</option>
-          ${meshesOf(state.events).map((mesh) => html`<option value=${mesh} ?selected=${mesh === timelineMesh}>${mesh}</option>`)}
+        <select aria-label="Events of which service or mesh" @change=${(event) => actions.timelineOf(event.target.value)}>
+          <option value="" ?selected=${!timelineMesh}>all</option>
+          ${meshesOf(state.events, services).map((mesh) => html`<option value=${mesh} ?selected=${mesh === timelineMesh}>${mesh}</option>`)}
         </select>
       </div>
       ${strip(events, now)}
       <ol class="events">
-        ${repeat(events.slice(0, shownEvents), eventKey, (event) => row(event, now))}
+        ${repeat(groups.slice(0, shownEvents), (event) => eventKey(event.oldest), (event) => row(event, services.get(event.mesh), now))}
       </ol>
       ${hidden || unread
         ? html`<button type="button" class="more" @click=${actions.moreEvents}>
@@ -64,14 +67,19 @@ function column(slot, index, most) {
     );
 }
 
-function row(event, now) {
+/** How many events a group stands for. */
+export function times({ count }) {
+  return count > 1 ? html` <span class="times" aria-label=${plural(count, "time")}>${number(count)} ×</span>` : nothing;
+}
+
+function row(event, service, now) {
   const first = event.ranks === "all" ? 0 : parseRanks(event.ranks)[0];
-  const hash = formatRoute({ kind: "rank", mesh: event.mesh, rank: first });
+  const hash = formatRoute(service ? { kind: "service", service } : { kind: "rank", mesh: event.mesh, rank: first });
   return html`
     <li class=${severity(event)}>
       <a href=${hash}>
         <span class="sign" aria-hidden="true">${severityGlyph(event)}</span>
-        <span class="what"><b>${event.mesh}</b> ${whom(event)} <em>${event.event.replaceAll("-", " ")}</em></span>
+        <span class="what"><b>${service ?? event.mesh}</b> ${whom(event, service && "replica")} <em>${event.event.replaceAll("-", " ")}</em>${times(event)}</span>
         <time datetime=${event.time} title=${`${clock(event.time, now)} (${event.time})`}>${ago(event.time, now)}</time>
         <span class="cause">${event.cause}</span>
       </a>

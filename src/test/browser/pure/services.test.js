@@ -1,0 +1,51 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { frameOf, pathsOf, pointAt, topOf } from "../../../main/resources/dev/vertxmesh/http/webroot/js/model/chart.js";
+import { grouped } from "../../../main/resources/dev/vertxmesh/http/webroot/js/model/events.js";
+import { latency, percent } from "../../../main/resources/dev/vertxmesh/http/webroot/js/model/format.js";
+import { headline } from "../../../main/resources/dev/vertxmesh/http/webroot/js/model/overview.js";
+import { plainMeshes, servicesOf } from "../../../main/resources/dev/vertxmesh/http/webroot/js/model/services.js";
+import { EMPTY, reduce } from "../../../main/resources/dev/vertxmesh/http/webroot/js/model/state.js";
+import { event, rankRow } from "../fixture/mock-cluster.js";
+import { MockServices } from "../fixture/mock-services.js";
+
+const cluster = new MockServices();
+const [shop, shopProcs, billing] = cluster.meshes;
+const stateOf = (meshes, procs = cluster.procs) => reduce(EMPTY, { type: "loaded", body: { hosts: [], procs, meshes } });
+const only = (...meshes) => servicesOf(stateOf(meshes), cluster.now)[0];
+
+test("the meshes of a service are one, whichever has its replicas", () => {
+  assert.equal(only(shop, shopProcs).summary, "1 of 3 replicas failing, 1 unhealthy");
+  assert.equal(only(shopProcs).mesh.name, "shop-procs", "before its actors start");
+  assert.equal(only({ ...shop, status: "ended" }, shopProcs).mesh.name, "shop-procs", "once it is standalone");
+  assert.deepEqual(plainMeshes(stateOf([shop, { ...shopProcs, "service-name": undefined }])), [], "of an earlier release");
+  assert.equal(only({ ...billing, extent: "replicas=0", ranks: [], places: [] }).summary, "scaled to 0 replicas");
+});
+
+test("uncaught exceptions mark their replica for a minute, and a replacement is listed beside its replica", () => {
+  const threw = (minutes) => only({ ...billing, events: [event(cluster.ago(minutes), billing.mesh, "1", "threw", "", "boom")] });
+  assert.deepEqual([threw(0.5).summary, threw(0.5).problem, threw(2).summary], ["1 of 2 replicas throwing", "boom", "2 replicas running"]);
+  const next = { ...cluster.procs.at(-1), proc: "next", incarnation: 2 };
+  const [{ beside }] = servicesOf(stateOf([billing], [...cluster.procs, next]), cluster.now);
+  assert.deepEqual(beside.map(({ rank, state }) => [rank, state.label]), [[1, "new"]]);
+});
+
+test("the headline speaks of services, unless a mesh is worse off", () => {
+  assert.deepEqual(headline(stateOf([billing])), { level: "well", text: "billing: 2 replicas running" });
+  assert.match(headline(stateOf([billing, cluster.scores()])).text, /^scores: /);
+  assert.deepEqual(headline(stateOf([{ ...billing, ranks: [rankRow("0", 1, "running"), rankRow("1", 1, "failed")] }])), { level: "failure", text: "billing: 1 of 2 replicas failed" });
+});
+
+test("equal events are grouped within an episode", () => {
+  const events = [[1, "0", "a"], [2, "0", "b"], [3, "2", "a"], [60, "0", "a"]].map(([minutes, ranks, cause]) => event(cluster.ago(minutes), "pi", ranks, "threw", "", cause));
+  assert.deepEqual(grouped(events, new Map()).map(({ cause, ranks, count }) => [cause, ranks, count]), [["a", "0,2", 2], ["b", "0", 1], ["a", "0", 1]]);
+});
+
+test("a line is interrupted where samples or values are missing", () => {
+  const points = [[-70, 9], [-60, 0], [-54, 1], [-48], [-42, 2], [0, 1]].map(([seconds, value]) => ({ time: new Date(seconds * 1_000).toISOString(), value }));
+  const frame = frameOf({ "step-ms": 5_000, points }, 1, 12_345);
+  assert.equal(pathsOf(frame, ({ value }) => value, 2).line, "M0.00,100.00L10.00,50.00h0M30.00,0.00h0M100.00,50.00h0");
+  assert.deepEqual([pointAt(frame).at, pointAt(frame, -53_000).at], [0, -54_000]);
+  assert.deepEqual([[], [0.2], [3, undefined], [610]].map(topOf), [1, 1, 4, 1_000]);
+  assert.deepEqual([latency(0.04), latency(14.2), latency(1_250), percent(1, 9_000), percent(0, 0)], ["0.04 ms", "14 ms", "1.3 s", "<0.1%", "0%"]);
+});
