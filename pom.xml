@@ -60,6 +60,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <bench.classes>${project.build.directory}/bench-classes</bench.classes>
     <test.groups/>
+    <test.jit.level>1</test.jit.level>
     <test.excluded.groups>endurance</test.excluded.groups>
     <test.class.archive>${project.build.directory}/class-archive.jsa</test.class.archive>
     <test.jvm.options>-Xmx2g --add-modules java.se --add-exports java.base/jdk.internal.ref=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.management/sun.management=ALL-UNNAMED --add-opens jdk.management/com.sun.management.internal=ALL-UNNAMED</test.jvm.options>
@@ -423,7 +424,7 @@
         <version>3.5.4</version>
         <configuration>
           <!-- JVMs that live for two minutes spend more on their second compiler than it saves. -->
-          <argLine>${test.jvm.options} -XX:TieredStopAtLevel=1</argLine>
+          <argLine>${test.jvm.options} -XX:TieredStopAtLevel=${test.jit.level}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <testFailureIgnore>${unit.failures.wait}</testFailureIgnore>
           <groups>${test.groups}</groups>
@@ -650,6 +651,7 @@
       <id>endurance</id>
       <properties>
         <test.groups>endurance</test.groups>
+        <test.jit.level>4</test.jit.level>
         <test.excluded.groups/>
       </properties>
     </profile>

@@ -183,7 +183,7 @@ final class HostRegistration {
           isLoopback()
               ? options.directory().resolve("voters").resolve(options.name())
               : StateDirectory.of(options.settings(), joinInfo().clusterName(), options.name());
-      return NodeQuorum.of(vertx).join(options.name(), state, options.settings(), leases);
+      return NodeQuorum.join(vertx, options.name(), state, options.settings(), leases);
     }
 
     Future<?> leaveQuorum() {

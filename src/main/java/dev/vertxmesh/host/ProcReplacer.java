@@ -9,6 +9,8 @@ import dev.vertxmesh.protocol.AgentMessages.LeaveHost.Successor;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.registry.Membership.MembershipChange;
+import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
@@ -21,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -138,9 +139,8 @@ final class ProcReplacer {
 
   /** The registry, which may be slow, is only read if the controller is not where it was. */
   private Future<Void> tell(String controller, LeaveHost leave) {
-    Supplier<Future<Void>> tell =
-        () -> client.tell(controller, Action.LEAVE_HOST, leave, leave.deadline());
-    return tell.get()
+    return client
+        .tell(controller, Action.LEAVE_HOST, leave, leave.deadline())
         .recover(
             failure -> {
               Optional<String> mesh = Addresses.meshOf(controller);
@@ -148,9 +148,17 @@ final class ProcReplacer {
                   EventBusClient.isNobodyThere(failure)
                       || ErrorCode.of(failure).filter(ErrorCode.STALE_EPOCH::equals).isPresent();
               return moved && mesh.isPresent()
-                  ? directory.tellController(mesh.get(), leave.deadline(), tell)
+                  ? tellCurrent(mesh.get(), leave)
                   : Future.failedFuture(failure);
             });
+  }
+
+  /** Waits for a failover that is under way. */
+  private Future<Void> tellCurrent(String mesh, LeaveHost leave) {
+    return directory.tellController(
+        mesh,
+        leave.deadline(),
+        () -> client.tell(Addresses.controller(mesh), Action.LEAVE_HOST, leave, leave.deadline()));
   }
 
   /** A controller that is gone, or too old for this, has its own ways to notice an end. */
@@ -198,8 +206,21 @@ final class ProcReplacer {
         .transform(over -> Future.succeededFuture(new TreeMap<>(refusals)));
   }
 
+  /** A controller that is lost with its host does not answer, and its successor has to be asked. */
   private Future<Void> moveOut(String controller, LeaveHost leave) {
-    return tell(controller, leave)
+    Promise<Void> answer = Promise.promise();
+    Registration losses =
+        directory.watch(
+            change -> {
+              if (change.kind() == MembershipChange.Kind.LEFT && change.data()) {
+                Addresses.meshOf(controller)
+                    .ifPresent(mesh -> tellCurrent(mesh, leave).onSuccess(answer::tryComplete));
+              }
+            });
+    tell(controller, leave).onComplete(answer::tryComplete, answer::tryFail);
+    return answer
+        .future()
+        .onComplete(done -> losses.close())
         .onFailure(
             failure ->
                 LOG.info(

@@ -1,20 +1,22 @@
 package dev.vertxmesh.quorum;
 
-import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.QuorumLease;
+import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.quorum.Roster.Liveness;
 import dev.vertxmesh.registry.Majority;
 import dev.vertxmesh.registry.Majority.Verdict;
+import dev.vertxmesh.registry.Members;
+import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
-import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.Shareable;
@@ -22,11 +24,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,26 +46,58 @@ public final class NodeQuorum implements Quorum, Shareable {
   /** A host that is partitioned as an upgrade completes keeps the older rule, and fences later. */
   private static final Duration UPGRADE_OVERLAP = Duration.ofMinutes(2);
 
-  private final Vertx vertx;
-  private final Registry registry;
+  private final Ports ports;
   private final Majority majority;
   private final Scheduler scheduler;
-  private final Map<Runnable, Context> listeners = new ConcurrentHashMap<>();
+  private final Map<Runnable, Executor> listeners =
+      Collections.synchronizedMap(new LinkedHashMap<>());
   private volatile Optional<Vote> vote = Optional.empty();
   private volatile boolean hasReplica;
 
-  private NodeQuorum(Vertx vertx) {
-    this.vertx = vertx;
-    this.registry = Registry.of(vertx);
-    this.majority = Majority.of(vertx);
-    this.scheduler = Scheduler.of(vertx, Ticker.sinceBoot());
+  /**
+   * What the quorum uses of its node.
+   *
+   * @param hosts the nodes that share a registry with this one, and may be hosts
+   * @param meshes the registry as far as this node knows it
+   */
+  public record Ports(
+      Scheduler scheduler,
+      Transport transport,
+      Members members,
+      Majority majority,
+      Supplier<List<String>> hosts,
+      Supplier<List<MeshRecord>> meshes) {}
+
+  public NodeQuorum(Ports ports) {
+    this.ports = ports;
+    this.majority = ports.majority();
+    this.scheduler = ports.scheduler();
   }
 
   public static NodeQuorum of(Vertx vertx) {
     return vertx
         .sharedData()
         .<String, NodeQuorum>getLocalMap(NodeQuorum.class.getName())
-        .computeIfAbsent("", absent -> new NodeQuorum(vertx));
+        .computeIfAbsent("", absent -> new NodeQuorum(portsOf(vertx)));
+  }
+
+  private static Ports portsOf(Vertx vertx) {
+    Registry registry = Registry.of(vertx);
+    return new Ports(
+        Scheduler.of(vertx, Ticker.sinceBoot()),
+        new EventBusClient(vertx),
+        registry.membership(),
+        Majority.of(vertx),
+        () -> hostsOf(registry.membership()),
+        registry.meshes()::cached);
+  }
+
+  private static List<String> hostsOf(Membership membership) {
+    try {
+      return membership.dataNodes();
+    } catch (IllegalStateException leftCluster) {
+      return List.of();
+    }
   }
 
   /** Announces, before {@link #join}, that this host will have a replica of the meshes. */
@@ -68,29 +105,43 @@ public final class NodeQuorum implements Quorum, Shareable {
     hasReplica = true;
   }
 
-  /**
-   * Makes this node a voter, on the caller's context.
-   *
-   * @param leases is called each time the quorum is extended
-   */
-  public Future<Void> join(
-      String host, Path directory, Settings settings, Consumer<QuorumLease> leases) {
-    String node = registry.membership().localNode();
-    String machine = registry.membership().localHost();
+  /** Makes a host a voter, with its voter list in {@code directory}. */
+  public static Future<Void> join(
+      Vertx vertx, String host, Path directory, Settings settings, Consumer<QuorumLease> leases) {
+    Membership membership = Registry.of(vertx).membership();
+    String node = membership.localNode();
+    String machine = membership.localHost();
     Duration timeout = settings.get(MeshSettings.QUORUM_TIMEOUT);
     return vertx
         .executeBlocking(() -> new VoterFile(vertx, directory, host, node, machine, timeout), false)
         .compose(
-            file -> {
-              Vote joining = new Vote(file, settings, leases);
-              vote = Optional.of(joining);
-              return joining.start();
-            });
+            file -> of(vertx).join(file.host(), membership.localAddress(), file, settings, leases));
+  }
+
+  /**
+   * Makes this node a voter, on the caller's context.
+   *
+   * @param address where its member listens, as {@code host:port}
+   * @param leases is called each time the quorum is extended
+   */
+  public Future<Void> join(
+      Voter self,
+      String address,
+      VoterStore store,
+      Settings settings,
+      Consumer<QuorumLease> leases) {
+    Vote joining = new Vote(self, address, store, settings, leases);
+    vote = Optional.of(joining);
+    return joining.start();
+  }
+
+  private Optional<Vote> vote() {
+    return vote.filter(own -> !own.hasExpired());
   }
 
   /** Gives up the vote. The procs of this host must have exited. */
   public Future<?> leave() {
-    return vote.isPresent() ? vote.get().stop() : Future.succeededFuture();
+    return vote().<Future<?>>map(Vote::stop).orElseGet(Future::succeededFuture);
   }
 
   /**
@@ -109,7 +160,7 @@ public final class NodeQuorum implements Quorum, Shareable {
             isHost ->
                 isHost
                     ? Future.succeededFuture(true)
-                    : voting.get().forgetCluster(name, registry.meshes().cached()));
+                    : voting.get().forgetCluster(name, ports.meshes().get()));
   }
 
   /** On one machine no cluster is out of reach, and the voter list does not survive a reboot. */
@@ -119,12 +170,12 @@ public final class NodeQuorum implements Quorum, Shareable {
   }
 
   private boolean isLoopback() {
-    return vote.filter(own -> own.isLoopback).isPresent();
+    return vote().filter(own -> own.isLoopback).isPresent();
   }
 
   @Override
   public void onStoredMeshes(List<String> clusterIds) {
-    vote.ifPresent(own -> own.voting.onStoredMeshes(clusterIds));
+    vote().ifPresent(own -> own.voting.onStoredMeshes(clusterIds));
   }
 
   @Override
@@ -139,8 +190,8 @@ public final class NodeQuorum implements Quorum, Shareable {
     return rule().unsyncedNodes();
   }
 
-  private Optional<VotingQuorum> voting() {
-    return vote.filter(any -> !majority.verdict().hasOlderHosts()).map(own -> own.voting);
+  Optional<VotingQuorum> voting() {
+    return vote().filter(any -> !majority.verdict().hasOlderHosts()).map(own -> own.voting);
   }
 
   private Quorum rule() {
@@ -210,7 +261,7 @@ public final class NodeQuorum implements Quorum, Shareable {
   @Override
   public boolean fencesItself(String node) {
     return rule().fencesItself(node)
-        && vote.filter(own -> scheduler.now().compareTo(own.upgradedAt) >= 0).isPresent();
+        && vote().filter(own -> scheduler.now().compareTo(own.upgradedAt) >= 0).isPresent();
   }
 
   @Override
@@ -226,7 +277,7 @@ public final class NodeQuorum implements Quorum, Shareable {
 
   @Override
   public Registration watch(Runnable listener) {
-    listeners.put(listener, vertx.getOrCreateContext());
+    listeners.put(listener, scheduler.here());
     Registration members = majority.watch(listener);
     return () -> {
       listeners.remove(listener);
@@ -236,9 +287,8 @@ public final class NodeQuorum implements Quorum, Shareable {
 
   private void notifyListeners() {
     listeners.forEach(
-        (listener, context) ->
-            Contexts.dispatch(
-                context,
+        (listener, caller) ->
+            caller.execute(
                 () -> {
                   if (listeners.containsKey(listener)) {
                     listener.run();
@@ -246,18 +296,10 @@ public final class NodeQuorum implements Quorum, Shareable {
                 }));
   }
 
-  private List<String> hosts() {
-    try {
-      return registry.membership().dataNodes();
-    } catch (IllegalStateException leftCluster) {
-      return List.of();
-    }
-  }
-
   /** The participation of this host under both rules. */
   private final class Vote {
 
-    private final VoterFile file;
+    private final VoterStore store;
     private final Voter self;
     private final boolean isLoopback;
     private final Majority.Voter entry;
@@ -265,27 +307,30 @@ public final class NodeQuorum implements Quorum, Shareable {
     private final Consumer<QuorumLease> leases;
     private final List<Registration> watches = new ArrayList<>();
     private volatile Duration upgradedAt = scheduler.now();
+    private volatile Optional<Duration> expiresAt = Optional.empty();
     private Future<?> looking = Future.succeededFuture();
     private Verdict notified = majority.verdict();
 
-    Vote(VoterFile file, Settings settings, Consumer<QuorumLease> leases) {
-      this.file = file;
-      this.self = file.host();
+    Vote(
+        Voter self,
+        String address,
+        VoterStore store,
+        Settings settings,
+        Consumer<QuorumLease> leases) {
+      this.store = store;
+      this.self = self;
       this.isLoopback = HostLock.isLoopback(self.machine());
       this.leases = leases;
-      this.entry =
-          Majority.Voter.current(
-              self.name(), self.node(), registry.membership().localAddress(), self.startedAt());
+      this.entry = Majority.Voter.current(self.name(), self.node(), address, self.startedAt());
       this.voting =
-          new VotingQuorum(
-              self, scheduler, new EventBusClient(vertx), NodeQuorum.this::hosts, file, settings);
+          new VotingQuorum(self, scheduler, ports.transport(), ports.hosts(), store, settings);
     }
 
     Future<Void> start() {
       voting.useReplica(hasReplica);
       voting.onExtended(this::onExtended);
       watches.add(voting.watch(NodeQuorum.this::notifyListeners));
-      watches.add(registry.membership().watch(this::onMembership));
+      watches.add(ports.members().watch(this::onMembership));
       watches.add(scheduler.every(Voter.heartbeatInterval(self.timeout()), this::onTick)::run);
       return Future.all(majority.join(entry).compose(joined -> look()), voting.start()).mapEmpty();
     }
@@ -293,14 +338,17 @@ public final class NodeQuorum implements Quorum, Shareable {
     /** The last answers stay valid until they expire: controllers are handed over meanwhile. */
     Future<?> stop() {
       watches.forEach(Registration::close);
-      Contexts.run(vertx, () -> vertx.timer(self.timeoutMs()))
-          .onSuccess(expired -> vote = vote.filter(current -> current != this));
-      return Future.join(voting.leave(), majority.leave(entry)).eventually(file::close);
+      expiresAt = Optional.of(scheduler.now().plus(self.timeout()));
+      return Future.join(voting.leave(), majority.leave(entry)).eventually(store::close);
+    }
+
+    boolean hasExpired() {
+      return expiresAt.filter(time -> scheduler.now().compareTo(time) >= 0).isPresent();
     }
 
     private void onExtended() {
       if (voting().isPresent()) {
-        leases.accept(voting.lease(registry.meshes()::cached));
+        leases.accept(voting.lease(ports.meshes()));
       }
     }
 
@@ -317,7 +365,8 @@ public final class NodeQuorum implements Quorum, Shareable {
       Verdict known = majority.verdict();
       List<String> present = known.present().stream().map(Majority.Voter::node).sorted().toList();
       boolean isCurrent =
-          known.silent().isEmpty() && present.equals(hosts().stream().sorted().toList());
+          known.silent().isEmpty()
+              && present.equals(ports.hosts().get().stream().sorted().toList());
       if (looking.isComplete() && (known.hasOlderHosts() || !isCurrent)) {
         looking = look();
       }

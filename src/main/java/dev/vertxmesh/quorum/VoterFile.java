@@ -150,7 +150,8 @@ final class VoterFile implements VoterStore {
     return other.machine().equals(host.machine()) || HostLock.isLoopback(other.machine());
   }
 
-  Future<Void> close() {
+  @Override
+  public Future<Void> close() {
     return lastWrite.transform(written -> vertx.executeBlocking(lock::release, false));
   }
 }

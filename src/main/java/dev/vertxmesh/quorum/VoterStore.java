@@ -32,4 +32,7 @@ public interface VoterStore {
 
   /** Whether {@code other} ran on this machine, and its lock has been released. */
   Future<Boolean> hasReleasedLock(Voter other);
+
+  /** Releases the lock of this host, after the last write. */
+  Future<Void> close();
 }

@@ -125,7 +125,9 @@ public final class VotingQuorum implements Quorum {
   }
 
   private Future<Void> warn(Throwable late) {
-    LOG.warn("host {} starts without quorum: {}", self.name(), reason());
+    if (!holds()) {
+      LOG.warn("host {} starts without quorum: {}", self.name(), reason());
+    }
     return Future.succeededFuture();
   }
 

@@ -32,8 +32,8 @@ public final class Majority implements Quorum, Shareable {
   private static final String VOTERS = "mesh.voters";
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
-  private final Vertx vertx;
-  private final Registry registry;
+  private final Members members;
+  private final Listing listing;
   private volatile Verdict verdict = new Verdict(true, List.of(), List.of());
 
   /**
@@ -85,16 +85,32 @@ public final class Majority implements Quorum, Shareable {
     }
   }
 
-  private Majority(Vertx vertx) {
-    this.vertx = vertx;
-    this.registry = Registry.of(vertx);
+  /** The list of hosts, of which every member has a copy. */
+  public interface Listing {
+
+    Future<List<Voter>> list();
+
+    Future<?> put(Voter host);
+
+    /** Leaves another run of the same host listed. */
+    Future<?> remove(Voter host);
+
+    /** Whether the machine of {@code host} answers, and nobody listens there. */
+    Future<Boolean> isRefusing(Voter host);
+  }
+
+  public Majority(Members members, Listing listing) {
+    this.members = members;
+    this.listing = listing;
   }
 
   public static Majority of(Vertx vertx) {
+    Registry registry = Registry.of(vertx);
     return vertx
         .sharedData()
         .<String, Majority>getLocalMap(Majority.class.getName())
-        .computeIfAbsent("", absent -> new Majority(vertx));
+        .computeIfAbsent(
+            "", absent -> new Majority(registry.membership(), new Replicated(vertx, registry)));
   }
 
   /** Fewer than half may be silent; with half of them, the side with the oldest host may act. */
@@ -116,33 +132,14 @@ public final class Majority implements Quorum, Shareable {
     return verdict;
   }
 
-  private Future<List<Voter>> storedVoters() {
-    return registry.blocking(
-        "list voters",
-        () ->
-            map().values().stream()
-                .map(json -> Json.readNews(Voter.class, json.getValue()))
-                .toList());
-  }
-
-  private ReplicatedMap<String, HazelcastJsonValue> map() {
-    return Registry.hazelcast(vertx).getReplicatedMap(VOTERS);
-  }
-
   /** This host counts from now on, in place of an earlier run of it. */
   public Future<?> join(Voter host) {
-    return registry.blocking("join voters", () -> map().put(host.name(), RecordMap.encode(host)));
+    return listing.put(host);
   }
 
   /** This host no longer counts, because it says goodbye or is known to be dead. */
   public Future<?> leave(Voter host) {
-    return registry.blocking(
-        "leave voters",
-        () ->
-            map()
-                .computeIfPresent(
-                    host.name(),
-                    (name, known) -> known.equals(RecordMap.encode(host)) ? null : known));
+    return listing.remove(host);
   }
 
   /**
@@ -182,34 +179,16 @@ public final class Majority implements Quorum, Shareable {
 
   /** Updates the verdict without probing silent hosts. */
   public Future<Verdict> look() {
-    return storedVoters()
-        .map(voters -> judge(voters, registry.membership()::isPresent))
+    return listing
+        .list()
+        .map(voters -> judge(voters, members::isPresent))
         .onSuccess(found -> verdict = found);
   }
 
   private Future<?> leaveIfDead(Voter silent) {
-    NetClient probe =
-        vertx.createNetClient(
-            new NetClientOptions().setConnectTimeout((int) PROBE_TIMEOUT.toMillis()));
-    // Closed at the end, and so kept until then: Vert.x ends what a client does that is garbage.
-    return probe
-        .connect(addressOf(silent))
-        .eventually(probe::close)
-        .recover(
-            failure -> isRefused(failure) ? leave(silent).mapEmpty() : Future.succeededFuture());
-  }
-
-  private static SocketAddress addressOf(Voter voter) {
-    int colon = voter.address().lastIndexOf(':');
-    String host = voter.address().substring(0, colon).replace("[", "").replace("]", "");
-    return SocketAddress.inetSocketAddress(
-        Integer.parseInt(voter.address().substring(colon + 1)), host);
-  }
-
-  /** The machine answers, and nobody listens there: that process is dead. */
-  private static boolean isRefused(Throwable failure) {
-    return failure instanceof ConnectException
-        && String.valueOf(failure.getMessage()).contains("refused");
+    return listing
+        .isRefusing(silent)
+        .compose(dead -> dead ? leave(silent).mapEmpty() : Future.succeededFuture());
   }
 
   @Override
@@ -240,6 +219,62 @@ public final class Majority implements Quorum, Shareable {
 
   @Override
   public Registration watch(Runnable listener) {
-    return registry.membership().watch(change -> listener.run());
+    return members.watch(change -> listener.run());
+  }
+
+  private record Replicated(Vertx vertx, Registry registry) implements Listing {
+
+    private ReplicatedMap<String, HazelcastJsonValue> map() {
+      return Registry.hazelcast(vertx).getReplicatedMap(VOTERS);
+    }
+
+    @Override
+    public Future<List<Voter>> list() {
+      return registry.blocking(
+          "list voters",
+          () ->
+              map().values().stream()
+                  .map(json -> Json.readNews(Voter.class, json.getValue()))
+                  .toList());
+    }
+
+    @Override
+    public Future<?> put(Voter host) {
+      return registry.blocking("join voters", () -> map().put(host.name(), RecordMap.encode(host)));
+    }
+
+    @Override
+    public Future<?> remove(Voter host) {
+      return registry.blocking(
+          "leave voters",
+          () ->
+              map()
+                  .computeIfPresent(
+                      host.name(),
+                      (name, known) -> known.equals(RecordMap.encode(host)) ? null : known));
+    }
+
+    @Override
+    public Future<Boolean> isRefusing(Voter host) {
+      NetClient probe =
+          vertx.createNetClient(
+              new NetClientOptions().setConnectTimeout((int) PROBE_TIMEOUT.toMillis()));
+      // Closed at the end, and so kept until then: Vert.x ends what a client does that is garbage.
+      return probe
+          .connect(addressOf(host))
+          .eventually(probe::close)
+          .map(false)
+          .otherwise(
+              failure ->
+                  failure instanceof ConnectException
+                      && String.valueOf(failure.getMessage()).contains("refused"));
+    }
+
+    private static SocketAddress addressOf(Voter voter) {
+      int colon = voter.address().lastIndexOf(':');
+      String host = voter.address().substring(0, colon).replace("[", "").replace("]", "");
+      return SocketAddress.inetSocketAddress(
+          Integer.parseInt(voter.address().substring(colon + 1)), host);
+    }
   }
 }

@@ -11,11 +11,15 @@ import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.QuorumLease;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.registry.Members;
+import dev.vertxmesh.registry.Membership.MembershipChange;
+import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Setting;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -53,6 +57,8 @@ public final class SimulatedHostAgent {
     Transport transport(long takeovers);
 
     Quorum quorum();
+
+    Members members();
 
     List<String> classPathEntries();
 
@@ -93,6 +99,11 @@ public final class SimulatedHostAgent {
       @Override
       Future<Void> tellController(String mesh, Duration patience, Supplier<Future<Void>> tell) {
         return host.tellController(mesh, patience, tell);
+      }
+
+      @Override
+      Registration watch(Handler<MembershipChange> handler) {
+        return host.members().watch(handler);
       }
     };
   }

@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Reads stored rosters for the simulation. */
+/** Reads the state of the quorum for the simulation. */
 public final class Rosters {
 
   private Rosters() {}
@@ -20,5 +20,9 @@ public final class Rosters {
         .flatMap(roster -> roster.lists().stream())
         .map(list -> list.voters().stream().map(Voter::seat).toList())
         .toList();
+  }
+
+  public static VotingQuorum voting(NodeQuorum quorum) {
+    return quorum.voting().orElseThrow();
   }
 }

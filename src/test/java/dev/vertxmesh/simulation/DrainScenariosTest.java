@@ -1,5 +1,6 @@
 package dev.vertxmesh.simulation;
 
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -127,5 +128,25 @@ class DrainScenariosTest extends Scenario {
 
     poolConvergesOn(3, V1);
     assertThat(hostsOf(SHOP)).containsExactlyInAnyOrder("a", "b", "c");
+  }
+
+  @ParameterizedTest(name = "the power fails after {0} ms")
+  @ValueSource(ints = {0, 20})
+  void drainMigratesAlthoughTheHostOfTheControllerIsLostAsItBegins(int delay) {
+    world.start("a", "b", "c");
+    world.spawn("b", Spec.pool(1));
+    world.spawn("b", Spec.actors(SHOP));
+    world.run(ofSeconds(30));
+    assertThat(hostsOf(SHOP)).containsExactly("a");
+    IntSummaryStatistics procs = watchRunningRanks(POOL);
+    Command drain = operator.drain(world.host("a"));
+    world.run(ofMillis(delay));
+
+    faults.powerOff(world.host("b"));
+
+    succeeds(drain);
+    assertThat(drain.duration()).isLessThan(ofSeconds(40));
+    assertThat(procs.getMin()).isOne();
+    assertThat(hostsOf(SHOP)).containsExactly("c");
   }
 }

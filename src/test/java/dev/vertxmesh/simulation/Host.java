@@ -11,10 +11,12 @@ import dev.vertxmesh.protocol.QuorumLease;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.protocol.ServiceMessages.Deployed;
 import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.quorum.Voter;
-import dev.vertxmesh.quorum.VotingQuorum;
 import dev.vertxmesh.registry.ControllerStore;
 import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.registry.Majority;
+import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.service.Deployer;
 import dev.vertxmesh.settings.MeshSettings;
@@ -48,7 +50,8 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
   private final World world;
   private final RegistryClient registry;
   private final HostRecord record;
-  private final VotingQuorum quorum;
+  private final NodeQuorum quorum;
+  private final Supplier<Future<Void>> joinQuorum;
   private final MeshStore store;
   private final SimulatedHostAgent agent;
   private final SimulatedControllers controllers;
@@ -78,12 +81,22 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
             HostRecord.PROTOCOL);
     String seat = machine.disk.voters().map(stored -> stored.host().seat()).orElse(node);
     Duration timeout = settings.get(MeshSettings.QUORUM_TIMEOUT);
-    Voter voter = new Voter(seat, name, node, name, "", timeout.toMillis(), now);
+    String ip = world.oneMachine ? "127.0.0.1" : name;
+    Voter voter = new Voter(seat, name, node, ip, "", timeout.toMillis(), now);
     Scheduler heartbeats = new QuorumScheduler(world, jvm, Voter.heartbeatInterval(timeout));
     SimulatedDisk.Mount disk =
         machine.disk.mount(
             jvm, other -> Optional.ofNullable(world.oneMachine ? world.host(other) : null));
-    this.quorum = new VotingQuorum(voter, heartbeats, transport(0), member::nodes, disk, settings);
+    this.quorum =
+        new NodeQuorum(
+            new NodeQuorum.Ports(
+                heartbeats,
+                transport(0),
+                member,
+                new Majority(member, registry.voters()),
+                member::nodes,
+                this::meshesThatMayFailOver));
+    this.joinQuorum = () -> quorum.join(voter, ip + ":5701", disk, settings, this::onLease);
     MeshStore.Ports ports =
         new MeshStore.Ports(
             jvm.main::execute,
@@ -96,7 +109,7 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
             registry::reserveEpoch,
             disk,
             disk);
-    this.store = new MeshStore(ports, settings, name, Path.of("/state", name));
+    this.store = new MeshStore(ports, settings, name, stateDirectory());
     this.agent = new SimulatedHostAgent(this, record, settings);
     this.controllers = new SimulatedControllers(this, settings);
   }
@@ -105,27 +118,23 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
     world.cluster.join(member);
     member.side.hosts.removeIf(earlier -> earlier.name().equals(machine.name));
     member.side.hosts.put(record);
-    quorum.onExtended(this::onExtended);
-    member.watch(
-        change -> {
-          if (change.data()) {
-            quorum.onMembership(change.addressesForgotten());
-          }
-        });
-    quorum.useReplica(true);
+    quorum.expectReplica();
     jvm.main
         .call(
             () ->
                 agent
                     .open()
-                    .compose(open -> quorum.start())
+                    .compose(open -> joinQuorum.get())
                     .compose(voting -> store.start())
                     .compose(restored -> controllers.start()))
-        .onSuccess(done -> started = true);
+        .onComplete(done -> started = true, failure -> crash());
   }
 
-  private void onExtended() {
-    QuorumLease lease = quorum.lease(this::meshesThatMayFailOver);
+  Path stateDirectory() {
+    return Path.of("/state", machine.name);
+  }
+
+  private void onLease(QuorumLease lease) {
     if (quorumUntil.compareTo(jvm.now()) <= 0 && lease.deadline().compareTo(jvm.now()) > 0) {
       quorumSince = jvm.now();
       quorumTerms++;
@@ -137,7 +146,11 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
   /** Members that miss heartbeats because of the {@link QuorumScheduler} are not suspects. */
   private List<MeshRecord> meshesThatMayFailOver() {
     return member.side.meshes.list().stream()
-        .filter(mesh -> !world.isReliable() || !member.isPresent(mesh.node()))
+        .filter(
+            mesh ->
+                !world.isReliable()
+                    || !member.isPresent(mesh.node())
+                    || mesh.isForeignTo(quorum.clusterIds()))
         .toList();
   }
 
@@ -232,8 +245,7 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
 
   /** Declares all hosts of those clusters dead, as an operator would. */
   void forgetForeignClusters() {
-    jvm.execute(
-        () -> foreignClusters().forEach(id -> quorum.forgetCluster(id, member.side.meshes.list())));
+    foreignClusters().forEach(this::forget);
   }
 
   ControllerStore store() {
@@ -256,8 +268,13 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
   }
 
   @Override
-  public VotingQuorum quorum() {
+  public NodeQuorum quorum() {
     return quorum;
+  }
+
+  @Override
+  public Members members() {
+    return member;
   }
 
   @Override

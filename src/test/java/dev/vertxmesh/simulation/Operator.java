@@ -130,12 +130,13 @@ final class Operator {
 
   Command drain(Host host) {
     Command command = issue("host " + host, new Command.Drain(host));
+    List<Host> others = world.hostsUp().stream().filter(other -> other != host).toList();
     StopAll request = new StopAll("a drain", DEADLINE);
     String address = Addresses.host(host.machine.name);
     via(host)
         .ask(address, Action.STOP_HOST, request, HostStopped.class, DEADLINE.plus(MARGIN))
         .onComplete(done -> complete("host " + host, command, done))
-        .onSuccess(stopped -> world.outcomes.checkDrain(command, host));
+        .onSuccess(stopped -> world.outcomes.checkDrain(command, host, others));
     return command;
   }
 

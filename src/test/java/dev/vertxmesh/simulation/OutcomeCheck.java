@@ -155,7 +155,8 @@ final class OutcomeCheck {
     }
   }
 
-  void checkDrain(Command command, Host host) {
+  /** {@code others} were up when the drain began. Without any, it can only stop the ranks. */
+  void checkDrain(Command command, Host host, List<Host> others) {
     if (!command.hasSucceeded()) {
       return;
     }
@@ -164,7 +165,7 @@ final class OutcomeCheck {
     }
     // Near its deadline a drain stops what has not migrated.
     boolean inTime = command.duration().compareTo(Operator.DEADLINE.minusSeconds(10)) < 0;
-    if (world.hostsUp().size() > 1 && inTime) {
+    if (!others.isEmpty() && world.hostsUp().size() > 1 && inTime) {
       requireStillRunning(command, "a drain", Intent::hasRestartPolicy);
     } else {
       world.coverage.count(Check.BYSTANDERS, false);

@@ -6,6 +6,7 @@ import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.ControllerStore;
 import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.registry.Majority;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
@@ -88,6 +89,31 @@ final class RegistryClient implements SimulatedControllers.Storage {
 
   Records<ControllerRecord> controllerMap() {
     return new RemoteTable<>(ControllerRecord.class, side -> side.controllers);
+  }
+
+  /** Reads are local. No connection is refused, so only {@code forget} removes a lost host. */
+  Majority.Listing voters() {
+    return new Majority.Listing() {
+      @Override
+      public Future<List<Majority.Voter>> list() {
+        return Future.succeededFuture(List.copyOf(member.side.voters.values()));
+      }
+
+      @Override
+      public Future<?> put(Majority.Voter host) {
+        return call(() -> true, side -> side.voters.put(host.name(), host));
+      }
+
+      @Override
+      public Future<?> remove(Majority.Voter host) {
+        return call(() -> true, side -> side.voters.remove(host.name(), host));
+      }
+
+      @Override
+      public Future<Boolean> isRefusing(Majority.Voter host) {
+        return Future.succeededFuture(false);
+      }
+    };
   }
 
   Future<?> reserveEpoch(long used) {

@@ -4,10 +4,13 @@ import dev.vertxmesh.protocol.AttachMessages;
 import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.registry.Majority;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** The members on one side of a network partition, and their copy of the registry. */
@@ -25,6 +28,10 @@ final class Side {
   final Table<ControllerRecord> controllers =
       new Table<>(
           ControllerRecord::mesh, ControllerRecord::term, any -> "", ControllerRecord::generation);
+
+  /** The hosts by the rule of the first two releases. Every member has a copy. */
+  final Map<String, Majority.Voter> voters = new TreeMap<>();
+
   private List<String> nodes = List.of();
   private long epoch;
 
@@ -63,6 +70,7 @@ final class Side {
     Side part = new Side();
     Predicate<String> hasOwner = key -> group.contains(ownerOf(key));
     Predicate<String> hasBackup = key -> group.contains(backupOf(key));
+    part.voters.putAll(voters);
     part.hosts.merge(hosts);
     part.procs.merge(procs);
     part.meshes.inherit(meshes, hasOwner, hasBackup);
@@ -75,6 +83,7 @@ final class Side {
   void absorb(Side smaller) {
     smaller.clean();
     clean();
+    smaller.voters.forEach(voters::putIfAbsent);
     hosts.merge(smaller.hosts);
     procs.merge(smaller.procs);
     meshes.merge(smaller.meshes);

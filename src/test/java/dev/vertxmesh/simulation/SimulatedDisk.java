@@ -8,6 +8,7 @@ import dev.vertxmesh.storage.JarCache;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -82,6 +83,29 @@ final class SimulatedDisk {
 
   boolean wasErased() {
     return wasErased;
+  }
+
+  /** The files in the folders of replaced meshes, by their path in a state directory. */
+  Map<Path, byte[]> replaced() {
+    Map<Path, byte[]> kept = new TreeMap<>();
+    files.forEach(
+        (file, content) -> {
+          if (file.getName(2).toString().equals("replaced")) {
+            kept.put(file.subpath(4, file.getNameCount()), content);
+          }
+        });
+    return kept;
+  }
+
+  /** Whether a mesh file has {@code text}, be it in use or replaced. */
+  boolean has(String text) {
+    return files.values().stream()
+        .anyMatch(content -> new String(content, StandardCharsets.UTF_8).contains(text));
+  }
+
+  /** Copies files into a state directory, as an operator would. */
+  void copyTo(Path directory, Map<Path, byte[]> copied) {
+    copied.forEach((file, content) -> files.put(directory.resolve(file), content));
   }
 
   void losePower() {
@@ -251,6 +275,11 @@ final class SimulatedDisk {
               .apply(other.name())
               .flatMap(host -> host.machine.disk.voters())
               .map(Stored::roster));
+    }
+
+    @Override
+    public Future<Void> close() {
+      return lastVoters.<Void>mapEmpty().otherwiseEmpty();
     }
 
     @Override
