@@ -211,7 +211,7 @@ public final class Reconciler {
     if (rollout.isRunning()) {
       int unavailable = draft.ranks(slot -> slot.change().isPresent()).size();
       Ranks idle = draft.ranks(slot -> slot.isIdle() && !slot.is(Reason.UPDATE));
-      replace(outdated().intersect(idle), unavailable, Reason.UPDATE);
+      replace(outdated().intersect(idle).minus(returning()), unavailable, Reason.UPDATE);
     }
     Ranks astray = draft.ranks(slot -> slot.change().isEmpty() && isAstray(slot));
     if (!astray.isEmpty()) {
@@ -219,6 +219,23 @@ public final class Reconciler {
           draft.ranks(slot -> slot.is(Reason.UPDATE) || slot.is(Reason.RESTORE)).size();
       replace(rollout.isRunning() ? astray.minus(outdated()) : astray, unavailable, Reason.RESTORE);
     }
+  }
+
+  /**
+   * Ranks that count as down, but may be running behind a partition. An update waits until they are
+   * back or have been restarted, because it would stop them all at once.
+   */
+  private Ranks returning() {
+    Ranks returning = Ranks.none();
+    for (Placed leftover : draft.leftovers) {
+      Instance lost = leftover.instance();
+      Predicate<Slot> waits =
+          slot ->
+              Observations.mayReinstate(draft.policy, slot, lost)
+                  && (slot.is(Reason.FAILURE) || starts.blocks(lost));
+      returning = returning.union(draft.ranks(waits).intersect(leftover.ranks()));
+    }
+    return returning;
   }
 
   private void replace(Ranks candidates, int unavailable, Reason reason) {

@@ -127,7 +127,7 @@ final class Starts {
   }
 
   /** A proc that is shutting down has no actors left; one on a lost host may have. */
-  private boolean blocks(Instance leftover) {
+  boolean blocks(Instance leftover) {
     if (draft.isLost(leftover.member())) {
       return !draft.policy.startFirst();
     }

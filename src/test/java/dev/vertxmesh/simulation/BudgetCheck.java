@@ -52,8 +52,7 @@ final class BudgetCheck {
         && before == Status.RUNNING
         && !world.instances.runs(instance.mesh, instance.rank)
         && !instance.isOrphaned
-        && world.coverage.count(
-            Check.BUDGET, !hasLostItsSuccessor(instance) && !instance.isWrittenOff)) {
+        && world.coverage.count(Check.BUDGET, !hasLostItsSuccessor(instance))) {
       absences.add(new Absence(instance, world.timeline.now(), accountOf(instance)));
       absences.removeIf(this::isExempt);
       check(world.intent(instance.mesh));

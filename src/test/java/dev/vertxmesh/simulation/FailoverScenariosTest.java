@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.simulation.Network.Block;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -271,5 +274,22 @@ class FailoverScenariosTest extends Scenario {
     }
 
     poolConvergesOn(3, V1);
+  }
+
+  /** The registry names the successor before its first write, which gets no majority. */
+  @Test
+  void takeoverThatFailsIsRepeated() {
+    world.start("a", "b", "c");
+    world.spawn("a", Spec.pool(3));
+    world.run(ofSeconds(30));
+    IntStream.range(0, 25).forEach(write -> faults.loseNext(Action.STORE_MESH));
+
+    faults.powerOff(world.host("a"));
+    world.await(
+        "a controller", () -> !world.network.listeners(Addresses.controller(POOL)).isEmpty());
+
+    MeshRecord listing = world.host("b").member.side.meshes.get(POOL).orElseThrow();
+    assertThat(listing.term().takeovers()).isGreaterThan(2);
+    convergesOn(POOL, 3, V1);
   }
 }

@@ -106,7 +106,6 @@ final class FakeActor {
     }
     if (instance.status() != Status.STOPPING) {
       instance.isOrphaned = stop.cause().learned() != DetectedBy.REQUEST;
-      instance.isWrittenOff = stop.cause().message().endsWith("its host was lost");
       move(Status.STOPPING);
     }
     Future<?> answered = Future.join(openRequests.stream().map(Promise::future).toList());

@@ -38,9 +38,6 @@ final class Instance {
   /** Whether it stops because its lease has expired, or its host is gone. */
   boolean isOrphaned;
 
-  /** Whether its controller stops it because it had counted its host as lost. */
-  boolean isWrittenOff;
-
   private Status status = Status.NOT_EXIST;
   private long readyAt = NEVER;
   private long endedAt = NEVER;

@@ -1,11 +1,14 @@
 package dev.vertxmesh.simulation;
 
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.simulation.Network.Block;
 import dev.vertxmesh.simulation.Version.Defect;
+import java.util.IntSummaryStatistics;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -105,5 +108,51 @@ class RollScenariosTest extends Scenario {
     assertThat(world.instances.of(POOL).filter(proc -> proc.proc.host.isUp()))
         .as("no lease expires on the surviving hosts")
         .noneMatch(proc -> proc.status().isFailure());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"stop-first", "start-first"})
+  void rollKeepsItsBudgetForRanksThatAPartitionHasHidden(String order) {
+    deploy(Spec.pool(3), Spec.actors(SHOP).each("actors", 3).with("update-order", order));
+    faults.partition(world.machine("c"), Block.REJECT, ofSeconds(10));
+    world.run(ofSeconds(5));
+    IntSummaryStatistics running = watchRunningRanks(SHOP);
+
+    succeeds(operator.through(world.host("a")).roll(SHOP, V2));
+
+    assertThat(running.getMin()).isEqualTo(order.equals("stop-first") ? 8 : 9);
+    convergesOn(SHOP, 9, V2);
+  }
+
+  @Test
+  void rollThatCompletesOnTheMinoritySideIsNotReportedAsSuccess() {
+    deploy(Spec.pool(1));
+    Command roll = operator.through(world.host("a")).roll(SHOP, V2);
+    world.await(
+        "the new actor", () -> running(SHOP).stream().anyMatch(one -> one.version.equals(V2)));
+
+    faults.partition(world.machine("a"), Block.DROP, ofMinutes(3));
+
+    fails(roll);
+    world.run(faults.remaining());
+    convergesOn(SHOP, 1, V2);
+  }
+
+  @Test
+  void rankThatIsRemovedBeforeItsAgentHasAnsweredBlocksNoUpdate() {
+    deploy(Spec.pool(2));
+    succeeds(operator.drain(world.host("a")));
+    for (int failures = 0; failures < 4; failures++) {
+      world.await("the restart", () -> running(SHOP).size() == 2);
+      faults.fail(actor(1));
+      world.run(ofMillis(20));
+    }
+    faults.freeze(instance(POOL, 1).proc.jvm, ofSeconds(8));
+    shutDown(world.host("a"));
+
+    succeeds(operator.scale(SHOP, 1));
+    succeeds(operator.roll(POOL, V2));
+
+    convergesOn(POOL, 2, V2);
   }
 }
