@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The persistent meshes in a state directory: {@code meshes/NAME.json} and {@code jars/JAR}. Reads
- * and writes block.
+ * The persistent meshes in a state directory: {@code meshes/NAME.json} and {@code jars/JAR}. Each
+ * folder in {@code replaced} has the same layout. Reads and writes block.
  */
 final class MeshFiles {
 
@@ -38,6 +38,7 @@ final class MeshFiles {
       Pattern.compile("\\{\"format\":1,\"crc32c\":\"(\\w+)\",\"mesh\":(.*)}\\s*", Pattern.DOTALL);
 
   private final Disk disk;
+  private final Path directory;
   private final Path meshes;
   private final Path jars;
   private final Map<String, StoredMesh> written = new HashMap<>();
@@ -49,6 +50,7 @@ final class MeshFiles {
 
   MeshFiles(Disk disk, Path directory) {
     this.disk = disk;
+    this.directory = directory;
     this.meshes = directory.resolve("meshes");
     this.jars = directory.resolve("jars");
   }
@@ -148,11 +150,31 @@ final class MeshFiles {
     protectedFiles.remove(mesh.name());
     Optional<StoredMesh> onDisk = Optional.ofNullable(exists ? written.get(mesh.name()) : null);
     if (onDisk.isEmpty() || mesh.addsTo(onDisk.get())) {
+      if (onDisk.filter(old -> !old.isTombstone() && old.epoch() < mesh.epoch()).isPresent()) {
+        keep(onDisk.get());
+      }
       StoredMesh merged = onDisk.map(known -> known.merge(mesh)).orElse(mesh);
       disk.write(file, encode(merged));
       written.put(mesh.name(), merged);
       deleteUnusedJars();
     }
+  }
+
+  /**
+   * A cluster that was formed separately can spawn a name that is taken here. That cannot be told
+   * from a stop and a spawn that this host has missed.
+   */
+  private void keep(StoredMesh replaced) throws IOException {
+    Path folder =
+        StateDirectory.replaced(directory).resolve(replaced.name() + "-" + replaced.epoch());
+    MeshFiles kept = new MeshFiles(disk, folder);
+    for (String name : replaced.jars()) {
+      if (disk.exists(jar(name))) {
+        disk.copy(jar(name), kept.jar(name));
+      }
+    }
+    disk.write(kept.file(replaced.name()), encode(replaced));
+    LOG.warn(StateDirectory.describeReplaced(List.of(folder)));
   }
 
   /** Deletes nothing while it is unknown which jars an unreadable file needs. */

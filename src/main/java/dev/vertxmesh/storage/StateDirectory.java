@@ -7,8 +7,10 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Locates the files of a host that must survive a reboot. */
@@ -25,13 +27,30 @@ public final class StateDirectory {
     return root(settings).toAbsolutePath().resolve(folder).resolve(host);
   }
 
+  /** Where a state directory keeps the meshes that were replaced without having been stopped. */
+  static Path replaced(Path directory) {
+    return directory.resolve("replaced");
+  }
+
+  static String describeReplaced(List<Path> folders) {
+    return ("a later mesh has replaced a stored one of the same name, which is kept in %s. If you"
+            + " have stopped it yourself, delete that. Otherwise two clusters have merged: see"
+            + " the manual on persistence")
+        .formatted(folders.stream().map(Path::toString).collect(Collectors.joining(" and ")));
+  }
+
   /**
-   * Names the remedy if a state directory has no meshes while another one beside it has, as after a
-   * change of the machine's name. Blocks.
+   * Names the remedy if a state directory keeps replaced meshes, or has no meshes while another one
+   * beside it has, as after a change of the machine's name. Blocks.
    *
    * @param isRunning whether the host of that name is known to be another one
    */
   public static Optional<String> strayState(Path directory, Predicate<String> isRunning) {
+    String[] kept = replaced(directory).toFile().list();
+    if (kept != null && kept.length > 0) {
+      return Optional.of(
+          describeReplaced(Stream.of(kept).sorted().map(replaced(directory)::resolve).toList()));
+    }
     if (hasMeshes(directory) || !Files.isDirectory(directory.getParent())) {
       return Optional.empty();
     }

@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 
 /**
  * Deploys one service through the shipped code, and checks invariants 6 to 8 for it. Only the first
- * deployment sets the environment, so a replica without it shows that the service was erased.
+ * deployment sets the environment, so a replica without it shows that the service was erased. A
+ * deployment through a cluster that was formed separately may replace it; then disks must keep it.
  */
 final class Deployments {
 
@@ -27,10 +28,11 @@ final class Deployments {
   static final String PROCS = ServiceMessages.procMesh(SERVICE);
 
   private static final Duration CONVERGENCE = Duration.ofMinutes(10);
-  private static final String SECRET = "SECRET";
+  static final String SECRET = "SECRET";
 
   private final World world;
   private final List<Deployment> all = new ArrayList<>();
+  private boolean mayBeReplaced;
 
   /** A request, and what is known of its outcome. */
   final class Deployment {
@@ -87,6 +89,7 @@ final class Deployments {
     }
     Deployment deployment = new Deployment(host, version, replicas);
     all.add(deployment);
+    mayBeReplaced |= !host.isInFirstCluster();
     String text = "deployment " + all.size();
     world.history.step(text + " through " + host + ": " + version + ", replicas " + replicas);
     host.deploy(Json.read(DeployService.class, request))
@@ -100,9 +103,7 @@ final class Deployments {
   }
 
   private void onChange(Instance instance, Status before) {
-    if (before != Status.NOT_EXIST
-        || !instance.mesh.equals(PROCS)
-        || world.losses.includeMostDisks()) {
+    if (before != Status.NOT_EXIST || !instance.mesh.equals(PROCS) || !isJudged()) {
       return;
     }
     if (!instance.proc.request.service().orElseThrow().env().containsKey(SECRET)) {
@@ -121,7 +122,8 @@ final class Deployments {
     if (!world.timeline.runUntil(() -> all.stream().allMatch(Deployment::isOver), CONVERGENCE)) {
       throw new Violation(Invariant.CONVERGENCE, "a deployment is never answered", SERVICE);
     }
-    if (world.losses.includeMostDisks()) {
+    if (!isJudged()) {
+      requireKept();
       return Optional.empty();
     }
     int calm = 0;
@@ -136,6 +138,20 @@ final class Deployments {
       if (problem.isPresent() && world.timeline.now() > end) {
         throw problem.get();
       }
+    }
+  }
+
+  private boolean isJudged() {
+    return !mayBeReplaced && !world.losses.includeMostDisks();
+  }
+
+  /** Only the hosts of the first deployment are certain to have had it. */
+  private void requireKept() {
+    world.run(Duration.ofMinutes(1));
+    List<SimulatedDisk> disks = world.machines().stream().map(machine -> machine.disk).toList();
+    if (disks.stream().filter(SimulatedDisk::wasErased).count() < 2
+        && disks.stream().noneMatch(disk -> disk.has(SECRET))) {
+      throw new Violation(Invariant.DURABLE, "a service that was replaced is not kept", SERVICE);
     }
   }
 
@@ -178,8 +194,7 @@ final class Deployments {
 
   void count() {
     for (Deployment one : all) {
-      world.coverage.count(
-          one.isConfirmed() ? Check.SURVIVAL : Check.REFUSAL, !world.losses.includeMostDisks());
+      world.coverage.count(one.isConfirmed() ? Check.SURVIVAL : Check.REFUSAL, isJudged());
     }
   }
 }

@@ -92,7 +92,7 @@ final class RandomFaults {
       restart(host, 0.05);
       world.run(timeline.between(0, gap));
       Host again = world.host(host.machine.name);
-      if (again.isUp() && again.isInFirstCluster() && timeline.chance(0.5)) {
+      if (again.isUp() && timeline.chance(0.5)) {
         script.accept(again);
       }
     }

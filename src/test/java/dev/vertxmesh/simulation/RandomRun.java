@@ -73,7 +73,7 @@ final class RandomRun {
 
   private void spawnAgain(Host host) {
     Intent pool = world.intent(Spec.POOL);
-    if (!world.losses.mayInclude(pool) && !pool.mayBeTerminated()) {
+    if (host.isInFirstCluster() && !world.losses.mayInclude(pool) && !pool.mayBeTerminated()) {
       world.operator.spawnAgain(host, Spec.POOL);
     }
   }
@@ -114,7 +114,7 @@ final class RandomRun {
   }
 
   private BooleanSupplier deploy(Deployments service) {
-    List<Host> hosts = world.hostsUp().stream().filter(Host::isInFirstCluster).toList();
+    List<Host> hosts = world.hostsUp();
     if (hosts.isEmpty()) {
       return () -> true;
     }

@@ -5,8 +5,11 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.simulation.Network.Block;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -142,5 +145,39 @@ class SeparateClustersTest extends Scenario {
 
     assertThat(hostsOf(SHOP)).singleElement().isNotEqualTo("d");
     poolConvergesOn(1, V1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"d", "d e"})
+  void serviceThatANewClusterReplacesIsKeptAndCanBeRestored(String hosts) {
+    world.start("a", "b", "c");
+    Deployments service = new Deployments(world);
+    world.await(
+        "a deployment", service.deploy(world.host("a"), Optional.of(V1), Optional.of(3))::isOver);
+    faults.partition(machines(hosts.split(" ")), Block.DROP, ofMinutes(1));
+    world.start(hosts.split(" "));
+    Deployments.Deployment second =
+        service.deploy(world.host("d"), Optional.of(V2), Optional.of(1));
+
+    world.run(faults.remaining().plusMinutes(3));
+
+    assertThat(second.result()).isEqualTo("created");
+    assertThat(running(Deployments.PROCS)).extracting(proc -> proc.version).containsExactly(V2);
+    assertThat(running(Deployments.SERVICE)).hasSize(1);
+    assertThat(machines("a", "b", "c")).allMatch(machine -> machine.disk.has(Deployments.SECRET));
+
+    Map<Path, byte[]> kept = world.machine("b").disk.replaced();
+    world.hostsUp().forEach(this::shutDown);
+    world.hosts().forEach(host -> host.machine.disk.copyTo(host.stateDirectory(), kept));
+    world.machines().forEach(machine -> world.launch(machine.name));
+    world.run(ofMinutes(2));
+
+    assertThat(running(Deployments.PROCS))
+        .hasSize(3)
+        .allMatch(proc -> proc.version.equals(V1))
+        .allMatch(
+            proc ->
+                proc.proc.request.service().orElseThrow().env().containsKey(Deployments.SECRET));
+    assertThat(running(Deployments.SERVICE)).hasSize(3);
   }
 }

@@ -3,6 +3,7 @@ package dev.vertxmesh.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -22,5 +23,32 @@ class StateDirectoryTest {
         .endsWith("mesh.host.name=old-name");
     assertThat(StateDirectory.strayState(now, "old-name"::equals)).isEmpty();
     assertThat(StateDirectory.strayState(before, name -> false)).isEmpty();
+  }
+
+  @Test
+  void meshThatIsReplacedWithoutAStopIsKeptWithItsJar(@TempDir Path host) throws IOException {
+    String jar = "app.jar@0123456789abcdef";
+    StoredMesh first = Samples.pool(1, jar);
+    MeshFiles files = Samples.files(host);
+    files.save(first, Map.of(jar, Files.writeString(host.resolve("upload"), "classes")));
+
+    files.save(StoredMesh.tombstone("pool", Samples.EPOCH + 1, true), Map.of());
+
+    Path kept = host.resolve("replaced/pool-" + Samples.EPOCH);
+    assertThat(StateDirectory.strayState(host, name -> false).orElseThrow())
+        .contains("is kept in " + kept + ".");
+    assertThat(Samples.files(kept).load()).containsExactly(first);
+    assertThat(kept.resolve("jars").resolve(jar)).hasContent("classes");
+  }
+
+  @Test
+  void meshThatWasStoppedIsNotKept(@TempDir Path host) throws IOException {
+    MeshFiles files = Samples.files(host);
+    files.save(Samples.pool(1), Map.of());
+
+    files.save(StoredMesh.tombstone("pool", Samples.EPOCH, true), Map.of());
+    files.save(StoredMesh.tombstone("pool", Samples.EPOCH + 1, true), Map.of());
+
+    assertThat(host.resolve("replaced")).doesNotExist();
   }
 }
