@@ -68,7 +68,10 @@ final class ControlledMesh implements Poller.Listener {
   private Optional<NodeMonitor> nodes = Optional.empty();
   private Phase phase;
   private boolean up;
+
+  /** Whether only this controller has ended, and another one continues the mesh. */
   private boolean handedOver;
+
   private boolean suspended;
   private long stopTimer = Scheduler.NO_TIMER;
 
@@ -127,9 +130,15 @@ final class ControlledMesh implements Poller.Listener {
     return up;
   }
 
-  /** Whether only this controller has ended, and another one continues the mesh. */
-  boolean isHandedOver() {
-    return handedOver;
+  /** Refers a request to the successor, if there is one. Clients repeat it there. */
+  void requireNotHandedOver() {
+    if (handedOver) {
+      throw referral();
+    }
+  }
+
+  private RuntimeException referral() {
+    return ErrorCode.STALE_EPOCH.because("another host takes over mesh " + scope.mesh());
   }
 
   boolean isExhausted() {
@@ -384,10 +393,8 @@ final class ControlledMesh implements Poller.Listener {
   void leave() {
     handedOver |= phase != Phase.ENDED;
     phase = Phase.ENDED;
-    Throwable elsewhere =
-        ErrorCode.STALE_EPOCH.because("another host takes over mesh " + scope.mesh());
-    runner.refer(elsewhere);
-    finder.refer(elsewhere);
+    runner.refer(referral());
+    finder.refer(referral());
   }
 
   /** Whether nothing runs, and nothing will unless somebody asks. */

@@ -77,6 +77,7 @@ final class MeshCommands {
   }
 
   private void requireRunning() {
+    mesh.requireNotHandedOver();
     if (mesh.phase() != Phase.RUNNING) {
       String is = mesh.phase() == Phase.ENDED ? "over" : "starting or stopping";
       throw ErrorCode.CONFLICT.because("'" + scope.mesh() + "' is " + is);

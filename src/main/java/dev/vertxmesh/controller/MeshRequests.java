@@ -232,6 +232,7 @@ final class MeshRequests {
 
   /** A mesh that has ended is spawned again. */
   private Future<MeshState> restart(RestartRanks request) {
+    mesh.requireNotHandedOver();
     return mesh.phase() == Phase.ENDED
         ? Controller.spawn(scope.node(), mesh.spec(), scope.settings(), scope.owner())
             .map(MeshSpawnService.SpawnedMesh::state)

@@ -151,13 +151,15 @@ final class Succession {
    */
   Future<Void> commit(Supplier<PlanRunner.Saved> state, Runnable apply) {
     return inTurn(
-        () ->
-            (isStored() ? propose(state.get()) : Future.<Void>succeededFuture())
-                .map(
-                    written -> {
-                      apply.run();
-                      return null;
-                    }));
+        () -> {
+          mesh.requireNotHandedOver();
+          return (isStored() ? propose(state.get()) : Future.<Void>succeededFuture())
+              .map(
+                  written -> {
+                    apply.run();
+                    return null;
+                  });
+        });
   }
 
   private Future<Void> propose(PlanRunner.Saved state) {
@@ -299,11 +301,7 @@ final class Succession {
     Runnable apply = () -> mesh.stop(stop, byOwner).onComplete(stopped);
     if (stopStored || !isStored()) {
       apply.run();
-      // A mesh that has just ended by itself is still writing that.
-      return stopped
-          .future()
-          .compose(over -> stopStored ? Future.succeededFuture() : lastWrite.mapEmpty())
-          .compose(written -> requireStopStored());
+      return stopped.future().compose(over -> awaitStopStored());
     }
     return commit(() -> mesh.runner.save(stop, byOwner), apply)
         .recover(
@@ -312,22 +310,28 @@ final class Succession {
                     ? mesh.stop(stop, byOwner).onComplete(stopped)
                     : Future.failedFuture(failure))
         .compose(stored -> stopped.future())
-        .compose(over -> requireStopStored());
+        .compose(over -> awaitStopStored());
   }
 
   /** A mesh that has ended by itself may return until that is stored. */
-  private Future<Void> requireStopStored() {
-    if (mesh.isHandedOver()) {
-      // The hand-over writes the state as it was, so the stop has to be repeated at the successor.
-      return Future.failedFuture(
-          ErrorCode.STALE_EPOCH.because("another host takes over mesh " + scope.mesh()));
-    }
-    return stopStored || !scope.resident() || !mesh.isUp()
-        ? Future.succeededFuture()
-        : Future.failedFuture(
-            ErrorCode.UNAVAILABLE.because(
+  private Future<Void> awaitStopStored() {
+    Future<?> written = stopStored ? Future.succeededFuture() : lastWrite;
+    return written.map(
+        done -> {
+          // The hand-over writes the state as it was, so the successor has to get the stop too.
+          mesh.requireNotHandedOver();
+          if (!stopStored && scope.resident() && mesh.isUp()) {
+            throw ErrorCode.UNAVAILABLE.because(
                 "mesh '%s' has stopped here, but other hosts may keep it: check with `mesh describe`"
-                    .formatted(scope.mesh())));
+                    .formatted(scope.mesh()));
+          }
+          if (mesh.isUp() && mesh.noQuorum().isPresent()) {
+            throw ErrorCode.UNAVAILABLE.because(
+                "the stop of mesh '%s' is stored, but its ranks on other hosts may still run: %s"
+                    .formatted(scope.mesh(), mesh.noQuorum().get()));
+          }
+          return null;
+        });
   }
 
   /** The desired state now terminates the mesh. */

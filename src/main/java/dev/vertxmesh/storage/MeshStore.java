@@ -139,16 +139,23 @@ public final class MeshStore implements ControllerStore {
                 ? Future.succeededFuture(false)
                 : ports.controllers().put(record);
           }
-          return requireFreeName(mesh)
+          boolean isFirst = replica.revision(mesh.name()).epoch() < mesh.epoch();
+          return (isFirst ? requireFreeName(mesh) : Future.succeededFuture())
               .compose(free -> replication.write(mesh, durability))
               .onSuccess(confirmed -> replica.learn(mesh))
-              .compose(confirmed -> registry.publish(record))
+              .compose(confirmed -> publish(record, isFirst))
               .recover(
                   failure ->
                       is(ErrorCode.STALE_EPOCH, failure)
                           ? Future.succeededFuture(false)
                           : Future.failedFuture(failure));
         });
+  }
+
+  /** Waiting costs a round trip. Applications only need to find a mesh that has been spawned. */
+  private Future<Boolean> publish(ControllerRecord record, boolean isFirst) {
+    Future<Boolean> published = registry.publish(record);
+    return isFirst || replication.hasOlderHosts() ? published : Future.succeededFuture(true);
   }
 
   /** Hosts of the first two releases have no replica, and take over from the registry. */
@@ -158,9 +165,6 @@ public final class MeshStore implements ControllerStore {
 
   /** The first write of a mesh outranks all earlier epochs, even if it fails. */
   private Future<?> requireFreeName(StoredMesh mesh) {
-    if (replica.revision(mesh.name()).epoch() >= mesh.epoch()) {
-      return Future.succeededFuture();
-    }
     return replication
         .catchUp()
         .map(read -> replica.get(mesh.name()).flatMap(StoredMesh::listing))

@@ -12,10 +12,12 @@ import dev.vertxmesh.storage.StoredMesh.Revision;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -33,6 +35,10 @@ final class Replication {
   private final Replica replica;
   private final Transport transport;
   private final Round.Hosts hosts;
+
+  /** The other hosts that have shown that they fence and read a majority before a takeover. */
+  private final Set<String> fencing = new HashSet<>();
+
   private Future<?> reading = Future.succeededFuture();
   private Optional<Promise<Optional<String>>> nextRead = Optional.empty();
 
@@ -173,6 +179,15 @@ final class Replication {
   }
 
   private Future<Answer> ask(String node, Action action, Record request, Duration timeout) {
-    return transport.ask(Addresses.store(node), action, request, Answer.class, timeout);
+    return transport
+        .ask(Addresses.store(node), action, request, Answer.class, timeout)
+        .onSuccess(answer -> answer.roster().ifPresent(any -> fencing.add(node)));
+  }
+
+  /** Whether a host of an earlier release may take over, from what the registry has. */
+  boolean hasOlderHosts() {
+    List<String> replicas = hosts.quorum().replicas();
+    fencing.retainAll(replicas);
+    return hosts.quorum().roster().isEmpty() || !fencing.containsAll(replicas);
   }
 }

@@ -252,7 +252,8 @@ class StoreScenariosTest extends Scenario {
     world.run(ofSeconds(40));
     succeeds(operator.through(world.host("b")).terminate(SHOP));
 
-    world.run(faults.remaining().plusSeconds(15));
+    world.await("the merge", world.cluster::isWhole);
+    world.run(ofSeconds(10));
 
     assertThat(world.instances.live(SHOP)).isEmpty();
     Convergence.await(world);
@@ -289,5 +290,85 @@ class StoreScenariosTest extends Scenario {
 
     rollbacks.forEach(world::await);
     poolConvergesOn(2, V1);
+  }
+
+  /** Two hosts, so that each write needs both, and actors that nothing restarts. */
+  private void deployWithoutRestarts() {
+    world.start("a", "b");
+    world.spawn("a", Spec.pool(2));
+    world.spawn("a", Spec.actors(SHOP).without("restart"));
+    world.run(ofSeconds(30));
+  }
+
+  private boolean isListedAsEnded() {
+    return world.host("a").member.side.meshes.get(SHOP).orElseThrow().hasEnded();
+  }
+
+  @Test
+  void stopWaitsForTheEndThatIsBeingStored() {
+    deployWithoutRestarts();
+    faults.loseNext(Action.STORE_MESH);
+    world.actors().forEach(faults::fail);
+    world.await("the end", this::isListedAsEnded);
+
+    succeeds(operator.terminate(SHOP));
+  }
+
+  @Test
+  void stopThatWaitsForItsTurnSucceedsIfTheMeshEndsMeanwhile() {
+    deployWithoutRestarts();
+    faults.loseNext(Action.STORE_MESH);
+    faults.fail(actor(0));
+    world.run(ofMillis(500));
+    Command stop = operator.terminate(SHOP);
+    world.run(ofMillis(100));
+
+    faults.fail(actor(1));
+
+    world.await("the end", this::isListedAsEnded);
+    assertThat(stop.isAnswered()).isFalse();
+    succeeds(stop);
+  }
+
+  /** A roll is checked for some milliseconds, and one of these meets the hand-over. */
+  @ParameterizedTest(name = "the roll follows after {0} ms")
+  @ValueSource(ints = {30, 45, 60, 75, 90})
+  void rollIsNotRefusedBecauseItsControllerHandsOver(int delay) {
+    deploy(Spec.pool(1));
+    succeeds(operator.drain(world.host("a")));
+    faults.shutDown(world.host("a"));
+    world.run(ofMillis(delay));
+
+    Command roll = world.await(operator.roll(POOL, V2));
+
+    assertThat(roll.toString()).doesNotContain("is over");
+  }
+
+  @Test
+  void commandDoesNotWaitForTheRegistry() {
+    deployPersistent("a", "b", "c");
+    faults.partition(world.machine("a"), Block.DROP_MEMBERS, ofSeconds(10));
+
+    Command stop = operator.stop(SHOP, 0);
+
+    succeeds(stop);
+    assertThat(stop.duration()).isLessThan(ofMillis(200));
+  }
+
+  @Test
+  void stopWhoseControllerIsCutOffDoesNotReportThatAllRanksHaveStopped() {
+    deploy(Spec.pool(3));
+    Future<Void> request = actor(2).serve(ofSeconds(8));
+    Command stop = operator.through(world.host("a")).terminate(SHOP);
+    world.run(ofMillis(200));
+
+    faults.partition(world.machine("a"), Block.REJECT, ofMinutes(1));
+
+    fails(stop);
+    assertThat(stop.toString()).contains("is stored, but its ranks on other hosts may still run");
+    assertThat(request.isComplete()).isFalse();
+    world.run(faults.remaining());
+    assertThat(world.instances.live(SHOP)).isEmpty();
+    Convergence.await(world);
   }
 }
