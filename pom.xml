@@ -41,6 +41,7 @@
     <vertx-launcher-legacy.version>5.0.10</vertx-launcher-legacy.version>
     <errorprone.version>2.42.0</errorprone.version>
     <archunit.version>1.4.1</archunit.version>
+    <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <asm.version>9.10.1</asm.version>
     <assertj.version>3.27.6</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
@@ -179,6 +180,11 @@
       <artifactId>snakeyaml-engine</artifactId>
       <version>${snakeyaml-engine.version}</version>
       <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.hdrhistogram</groupId>
+      <artifactId>HdrHistogram</artifactId>
+      <version>${hdrhistogram.version}</version>
     </dependency>
     <dependency>
       <groupId>org.ow2.asm</groupId>

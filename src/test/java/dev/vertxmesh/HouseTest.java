@@ -73,6 +73,7 @@ class HouseTest {
           Map.entry("proc.HealthProbe", "proc.ServiceServersTest"),
           Map.entry("proc.LingeringShutdown", "proc.HandoverTest"),
           Map.entry("proc.Registrations", "proc.HandoverTest"),
+          Map.entry("proc.RoutedRequest", "proc.ClusteredEvidenceTest"),
           Map.entry("proc.TrackedConsumer", "proc.HandoverTest"),
           Map.entry("proc.TrackedServer", "proc.HandoverTest"),
           Map.entry("proc.SupervisedVertx", "proc.FailureTest"),
@@ -208,11 +209,18 @@ class HouseTest {
           .resideInAnyPackage(JAVA_AGENT, JAVA_AGENT + ".port", ROOT + ".serving")
           .should()
           .onlyDependOnClassesThat(
-              resideInAnyPackage("java..", "javax.net..", "org.objectweb.asm", ROOT + "..")
+              resideInAnyPackage(
+                      "java..",
+                      "javax.net..",
+                      "javax.management",
+                      "com.sun.management",
+                      "org.objectweb.asm",
+                      "org.HdrHistogram",
+                      ROOT + "..")
                   .and(not(resideInAnyPackage("java.util.logging", ROOT + ".logging")))
                   .and(not(belongToAnyOf(System.Logger.class)))
                   .and(not(resideInAnyPackage(LINKED))))
-          .as("the Java agent uses the JDK and ASM, and no logger: the application owns logging");
+          .as("the Java agent uses the JDK, ASM and HdrHistogram; the application owns logging");
 
   @ArchTest
   static final ArchRule LINKED_CLASSES_KNOW_NETTY_AND_VERTX_ONLY =

@@ -26,10 +26,15 @@ import dev.vertxmesh.protocol.ControlMessage;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
+import dev.vertxmesh.protocol.ProcMessages.Examination;
+import dev.vertxmesh.protocol.ProcMessages.ExamineProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ReplicaMessages;
 import dev.vertxmesh.protocol.ReplicaMessages.Blocked;
+import dev.vertxmesh.protocol.ReplicaMessages.Describe;
+import dev.vertxmesh.protocol.ReplicaMessages.Examine;
+import dev.vertxmesh.protocol.ReplicaMessages.Examined;
 import dev.vertxmesh.protocol.ReplicaMessages.Interrupted;
 import dev.vertxmesh.protocol.ReplicaMessages.Note;
 import dev.vertxmesh.protocol.ReplicaMessages.StartFailed;
@@ -51,6 +56,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,6 +72,9 @@ final class StandaloneReplica {
   /** Longer than callers wait: they take a refusal for a proc that counts nothing. */
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
 
+  /** Longer than the agent takes to give up both of its steps. */
+  private static final Duration EXAMINATION_LIMIT = Duration.ofSeconds(10);
+
   /** How long a JVM whose start has failed may take to print why, and to exit. */
   private static final Duration EXIT_LIMIT = Duration.ofSeconds(2);
 
@@ -80,7 +89,8 @@ final class StandaloneReplica {
   private final String cluster;
   private final RegistrationKeeper registration;
   private final Promise<String> ready = Promise.promise();
-  private final Map<Long, Promise<State>> questions = new HashMap<>();
+  private final Map<Long, Promise<Note>> questions = new HashMap<>();
+  private final ReplicaMessages.Reader reader = new ReplicaMessages.Reader();
   private long asked;
 
   StandaloneReplica(
@@ -104,6 +114,7 @@ final class StandaloneReplica {
             .on(Action.GET_STATES, GetStates.class, this::onGetStates)
             .on(Action.STREAM_STATES, StreamStates.class, request -> states(request.mesh()))
             .on(Action.DESCRIBE_PROC, DescribeProc.class, this::describe)
+            .on(Action.EXAMINE_PROC, ExamineProc.class, this::examine)
             .on(Action.DUMP_THREADS, DumpThreads.class, threads)
             .onMessage(Action.SPAWN_ACTORS, request -> refuseActors())
             .onMessage(Action.REPLACE_ACTORS, request -> refuseActors());
@@ -207,7 +218,7 @@ final class StandaloneReplica {
   }
 
   private Future<ProcState> describe(DescribeProc request) {
-    return ask()
+    return ask(request)
         .map(
             state ->
                 new ProcState(
@@ -225,30 +236,54 @@ final class StandaloneReplica {
         ServiceMessages.serviceOf(plan.mesh()),
         state.ports(),
         state.addresses(),
-        state.requests() + state.messages(),
-        state.failures() + state.failedMessages(),
+        state.requests(),
+        state.failures(),
         state.unhealthy(),
-        Optional.of(state.warnings()).filter(all -> !all.isEmpty()));
+        Optional.of(state.warnings()).filter(all -> !all.isEmpty()),
+        state.evidence(),
+        state.heap(),
+        state.blocked());
+  }
+
+  private Future<Examination> examine(ExamineProc request) {
+    return ask(number -> new Examine(number, request.withdraw()), EXAMINATION_LIMIT)
+        .map(Examined.class::cast)
+        .map(answer -> new Examination(answer.threads(), answer.histogram()));
   }
 
   private Future<State> ask() {
+    return ask(new DescribeProc(false));
+  }
+
+  private Future<State> ask(DescribeProc request) {
+    return ask(number -> new Describe(number, request.evidence(), request.shed()), ANSWER_LIMIT)
+        .map(State.class::cast);
+  }
+
+  private Future<Note> ask(LongFunction<Note> question, Duration limit) {
     long number = ++asked;
-    Promise<State> answer = Promise.promise();
+    Promise<Note> answer = Promise.promise();
     questions.put(number, answer);
-    process.send(ReplicaMessages.describe(number)).onFailure(answer::tryFail);
-    return Deadlines.within(vertx, ANSWER_LIMIT, "the answer of " + proc.id(), answer.future())
+    process.send(question.apply(number).message()).onFailure(answer::tryFail);
+    return Deadlines.within(vertx, limit, "the answer of " + proc.id(), answer.future())
         .onComplete(done -> questions.remove(number));
+  }
+
+  private void onAnswer(long question, Note answer) {
+    Optional.ofNullable(questions.get(question)).ifPresent(one -> one.tryComplete(answer));
   }
 
   // What the agent says
 
   /** Takes a message of the Java agent, if it is one of its notes. */
   boolean hear(ControlMessage message) {
-    Optional<Note> read = ReplicaMessages.read(message);
+    Optional<Note> read = reader.read(message);
     Note note = read.orElse(null);
     if (note instanceof State state) {
       proc.listens(!state.ports().isEmpty());
-      Optional.ofNullable(questions.get(state.question())).ifPresent(one -> one.tryComplete(state));
+      onAnswer(state.question(), state);
+    } else if (note instanceof Examined examined) {
+      onAnswer(examined.question(), examined);
     } else if (note instanceof Thrown thrown) {
       warn(Kind.THREW, thrown.cause());
     } else if (note instanceof Blocked blocked) {

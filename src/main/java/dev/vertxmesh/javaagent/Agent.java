@@ -18,12 +18,17 @@ import dev.vertxmesh.protocol.ReplicaMessages;
 import dev.vertxmesh.protocol.ReplicaMessages.AgentOptions;
 import dev.vertxmesh.protocol.ReplicaMessages.Blocked;
 import dev.vertxmesh.protocol.ReplicaMessages.Describe;
+import dev.vertxmesh.protocol.ReplicaMessages.Examine;
+import dev.vertxmesh.protocol.ReplicaMessages.Examined;
 import dev.vertxmesh.protocol.ReplicaMessages.Interrupted;
 import dev.vertxmesh.protocol.ReplicaMessages.Lease;
 import dev.vertxmesh.protocol.ReplicaMessages.Note;
 import dev.vertxmesh.protocol.ReplicaMessages.StartFailed;
 import dev.vertxmesh.protocol.ReplicaMessages.Stop;
 import dev.vertxmesh.protocol.ReplicaMessages.Thrown;
+import dev.vertxmesh.serving.Examiner;
+import dev.vertxmesh.serving.LoopWatch;
+import dev.vertxmesh.serving.Recorder;
 import dev.vertxmesh.serving.ThreadDumper;
 import java.io.IOException;
 import java.lang.instrument.Instrumentation;
@@ -31,6 +36,7 @@ import java.lang.instrument.UnmodifiableClassException;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,6 +56,8 @@ public final class Agent {
   private static final Duration STARTING_POLL = Duration.ofMillis(50);
   private static final Duration RUNNING_POLL = Duration.ofMillis(250);
   private static final Duration HEALTH_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration WITHDRAWAL_LIMIT = Duration.ofMinutes(1);
+  private static final int MAX_FRAMES = 32;
   private static final Duration FLUSH_LIMIT = Duration.ofSeconds(1);
   private static final Duration FENCE_FLUSH_LIMIT = Duration.ofMillis(100);
 
@@ -68,12 +76,14 @@ public final class Agent {
   private final AtomicBoolean stopping = new AtomicBoolean();
   private volatile Optional<ControlSocket> host = Optional.empty();
   private volatile boolean hostGone;
+  private volatile boolean withdrawn;
 
   private Agent(AgentOptions options, Path temporary) {
     this.options = options;
     this.replica = new Replica(options, temporary, exceptions);
     this.readiness = new Readiness(options.expectsPort(), options.health().isPresent());
-    this.loops = new LoopWatch(options.hangTimeout(), cause -> send(new Blocked(cause)));
+    Optional<Recorder> owner = Optional.of(replica.recorder());
+    this.loops = new LoopWatch(loop -> owner, options.hangTimeout(), this::onHang);
     this.health = options.health().map(path -> new HealthCheck(replica, path));
   }
 
@@ -137,8 +147,8 @@ public final class Agent {
   }
 
   private Duration probe(HealthCheck check) {
-    if (!stopping.get()) {
-      check.probe();
+    if (!stopping.get() && !withdrawn) {
+      check.probe(() -> !withdrawn);
     }
     return replica.isStarting() ? STARTING_POLL.multipliedBy(2) : HEALTH_INTERVAL;
   }
@@ -146,7 +156,7 @@ public final class Agent {
   private Duration monitor() {
     exceptions.poll(false);
     if (!replica.isStarting()) {
-      loops.poll(RUNNING_POLL);
+      return loops.poll();
     } else if (!startReported.get() && !stopping.get()) {
       switch (readiness.judge(STARTING_POLL, observe())) {
         case READY -> becomeReady();
@@ -156,6 +166,22 @@ public final class Agent {
       return STARTING_POLL;
     }
     return RUNNING_POLL;
+  }
+
+  private void onHang(Thread loop, StackTraceElement[] stack) {
+    List<String> frames = Arrays.stream(stack).limit(MAX_FRAMES).map(Object::toString).toList();
+    send(
+        new Blocked(
+            new Cause(
+                DetectedBy.PING,
+                "event loop %s has been blocked for more than %s ms"
+                    .formatted(loop.getName(), options.hangTimeout().toMillis()),
+                Optional.of(
+                    new ExceptionInfo(
+                        "io.vertx.core.VertxException", "Thread blocked", frames, List.of())),
+                Optional.empty(),
+                List.of(),
+                Optional.empty())));
   }
 
   private Observation observe() {
@@ -217,7 +243,10 @@ public final class Agent {
       if (note instanceof Lease lease) {
         fence.extend(lease.deadline());
       } else if (note instanceof Describe describe) {
-        send(replica.state(describe.question(), unhealthy()));
+        replica.servers().forEach(server -> server.shed(describe.shed()));
+        answer(replica.state(describe, unhealthy(), loops.blocked(replica.recorder())));
+      } else if (note instanceof Examine examine) {
+        examine(examine);
       } else if (note instanceof Stop stop) {
         stop(stop.drainTimeout(), stop.reason());
       } else if (message.verb() == Verb.STOP) {
@@ -236,6 +265,23 @@ public final class Agent {
         : health.flatMap(HealthCheck::failure);
   }
 
+  private synchronized void answer(Note note) {
+    note.parts().forEach(part -> send(part.verb(), part.text()));
+  }
+
+  private void examine(Examine request) {
+    Examiner.examine(
+        (threads, histogram) -> {
+          if (request.withdraw()) {
+            withdrawn = true;
+          }
+          answer(new Examined(request.question(), threads, histogram));
+          if (request.withdraw()) {
+            Drain.run(replica, WITHDRAWAL_LIMIT, stopping::get);
+          }
+        });
+  }
+
   private void dumpThreads(ThreadDumpPart question) {
     ThreadDumpPart.answer(question.question(), String.join("\n", ThreadDumper.lines()))
         .forEach(part -> send(part.verb(), part.text()));
@@ -247,7 +293,7 @@ public final class Agent {
           "mesh-stop",
           () -> {
             try {
-              int interrupted = Drain.run(replica, drainTimeout);
+              int interrupted = Drain.run(replica, drainTimeout, () -> false);
               if (interrupted > 0) {
                 send(new Interrupted(interrupted));
               }

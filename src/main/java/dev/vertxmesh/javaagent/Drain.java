@@ -3,6 +3,7 @@ package dev.vertxmesh.javaagent;
 import dev.vertxmesh.javaagent.boot.Hooks;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /** Takes a replica out of service: closes its ports, and waits for its connections. */
 public final class Drain {
@@ -28,8 +29,12 @@ public final class Drain {
 
   private Drain() {}
 
-  /** Blocks for at most {@code timeout}, and returns how many requests are still open then. */
-  static int run(Replica replica, Duration timeout) {
+  /**
+   * Blocks for at most {@code timeout}, and returns how many requests are still open then.
+   *
+   * @param superseded whether a later drain waits to take over
+   */
+  static synchronized int run(Replica replica, Duration timeout, BooleanSupplier superseded) {
     long start = System.nanoTime();
     Duration linger = LINGER.compareTo(timeout.dividedBy(2)) < 0 ? LINGER : timeout.dividedBy(2);
     int lingerPolls = (int) linger.dividedBy(POLL);
@@ -37,7 +42,7 @@ public final class Drain {
     Hooks.beginDrain();
     while (true) {
       Duration left = timeout.minusNanos(System.nanoTime() - start);
-      if (left.isNegative()) {
+      if (left.isNegative() || superseded.getAsBoolean()) {
         return replica.participants().stream().mapToInt(Participant::openRequests).sum();
       }
       // The first pause lets connections that were just accepted become known.

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
@@ -72,14 +73,18 @@ public final class HealthCheck {
   }
 
   /**
-   * Probes once; blocks. A port that gave no HTTP response is asked again only for want of others.
+   * Probes once; blocks. A port that gave no HTTP response is asked again only for want of others,
+   * and one that has passed before must go on answering, whatever the others say.
+   *
+   * @param counts asked afterwards whether the verdict is still wanted
    */
-  void probe() {
+  void probe(BooleanSupplier counts) {
     List<Integer> tcpPorts = replica.tcpPorts();
     List<Listener> listeners = candidates(tcpPorts);
     servers.keySet().retainAll(listeners);
     boolean pathFound = servers.values().stream().anyMatch(server -> server.knowsPath);
     List<Integer> statuses = new ArrayList<>();
+    boolean silent = false;
     String problem = "the application has no HTTP server yet";
     for (Listener listener : listeners) {
       Server server = servers.computeIfAbsent(listener, Server::new);
@@ -88,16 +93,24 @@ public final class HealthCheck {
         try {
           int status = server.status();
           server.knowsPath = status != NOT_FOUND;
+          server.passed |= status / 100 == 2;
           statuses.add(status);
         } catch (IOException unanswered) {
-          problem = "port " + listener.port() + ": " + unanswered.getMessage();
+          String reason =
+              unanswered instanceof SocketTimeoutException
+                  ? "no response within " + server.timeoutMs + " ms"
+                  : unanswered.getMessage();
+          problem = silent ? problem : "port " + listener.port() + ": " + reason;
+          silent |= server.passed;
         }
       }
     }
-    failure =
-        statuses.isEmpty()
-            ? failed(problem)
-            : HealthVerdict.failure(statuses).flatMap(this::failed);
+    if (counts.getAsBoolean()) {
+      failure =
+          silent || statuses.isEmpty()
+              ? failed(problem)
+              : HealthVerdict.failure(statuses).flatMap(this::failed);
+    }
   }
 
   /** Beside a fixed port, one that the kernel chose is for the application's internal use. */
@@ -118,6 +131,7 @@ public final class HealthCheck {
     private boolean tried;
     private boolean knowsPath;
     private boolean answered;
+    private boolean passed;
     private boolean secure;
     private int sourcePort;
     private int timeoutMs = FIRST_TIMEOUT_MS;

@@ -17,9 +17,21 @@ public enum Hook {
   CONTEXT_EXCEPTION("io/vertx/core/impl/ContextImpl", "reportException", ""),
   CONSUMER_REGISTERED("io/vertx/core/eventbus/impl/HandlerRegistration", "register", ""),
   CONSUMER_UNREGISTERED("io/vertx/core/eventbus/impl/MessageConsumerImpl", "unregister", ""),
-  MESSAGE_RECEIVED("io/vertx/core/eventbus/impl/MessageConsumerImpl", "doReceive", ""),
+  MESSAGE_HANDLED(
+      "io/vertx/core/eventbus/impl/MessageConsumerImpl",
+      "dispatch",
+      "ContextInternal;Lio/vertx/core/Handler;)V"),
+  MESSAGE_PROCESSED(
+      "io/vertx/core/eventbus/impl/MessageConsumerImpl",
+      "dispatchMessage",
+      "ContextInternal;Ljava/util/function/Function;Lio/vertx/core/Completable;)V"),
   MESSAGE_ANSWERED("io/vertx/core/eventbus/impl/MessageImpl", "reply", "DeliveryOptions;)V"),
+  MESSAGE_CONTINUED(
+      "io/vertx/core/eventbus/impl/MessageImpl",
+      "replyAndRequest",
+      "DeliveryOptions;)Lio/vertx/core/Future;"),
   ROUTE_MATCHED("io/vertx/ext/web/impl/RouteState", "handleContext", ""),
+  ROUTE_THREW("io/vertx/ext/web/impl/RoutingContextImpl", "fail", "(ILjava/lang/Throwable;)V"),
   ROUTE_FAILED("io/vertx/ext/web/impl/RoutingContextImplBase", "unhandledFailure", ""),
   QUARKUS_ROUTE_FAILED("io/quarkus/vertx/http/runtime/QuarkusErrorHandler", "handle", "");
 
@@ -28,6 +40,11 @@ public enum Hook {
 
     /** The arguments are those of {@code Hooks.onEntry}; a returned value is {@code first}. */
     void on(Hook hook, Object self, Object first, Object second, int number);
+
+    /** Returns what is called in place of the handler of a message. */
+    default Object wrap(Hook hook, Object handler) {
+      return handler;
+    }
   }
 
   final String owner;
@@ -43,6 +60,11 @@ public enum Hook {
   /** Whether the hook gets what the method returns, and not its arguments. */
   boolean observesResult() {
     return this == DEPLOYMENT || this == TCP_SERVER_CREATED;
+  }
+
+  /** Whether the hook replaces the third argument, a handler. */
+  boolean wrapsHandler() {
+    return this == MESSAGE_HANDLED || this == MESSAGE_PROCESSED;
   }
 
   boolean matches(String type, String name, String descriptor) {

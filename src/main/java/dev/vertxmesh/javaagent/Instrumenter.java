@@ -244,6 +244,8 @@ final class Instrumenter implements ClassFileTransformer {
   }
 
   private static final class Observed extends Caller {
+    private static final int HANDLER_SLOT = 3;
+
     private final Hook hook;
     private final Type[] arguments;
 
@@ -256,7 +258,12 @@ final class Instrumenter implements ClassFileTransformer {
     @Override
     public void visitCode() {
       super.visitCode();
-      if (!hook.observesResult()) {
+      if (hook.wrapsHandler()) {
+        mv.visitVarInsn(Opcodes.ALOAD, HANDLER_SLOT);
+        report("wrap", "(Ljava/lang/Object;Ljava/lang/Class;I)Ljava/lang/Object;");
+        mv.visitTypeInsn(Opcodes.CHECKCAST, arguments[HANDLER_SLOT - 1].getInternalName());
+        mv.visitVarInsn(Opcodes.ASTORE, HANDLER_SLOT);
+      } else if (!hook.observesResult()) {
         mv.visitVarInsn(Opcodes.ALOAD, 0);
         load(Type.OBJECT, 0, Opcodes.ACONST_NULL);
         load(Type.OBJECT, 1, Opcodes.ACONST_NULL);

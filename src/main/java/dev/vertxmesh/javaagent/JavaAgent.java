@@ -42,7 +42,7 @@ public final class JavaAgent {
 
   /** A name in a class file, of a class that the agent may need. */
   private static final Pattern CLASS_NAME =
-      Pattern.compile("(dev/vertxmesh|org/objectweb/asm)/[\\w/$]+");
+      Pattern.compile("(dev/vertxmesh|org/objectweb/asm|org/HdrHistogram)/[\\w/$]+");
 
   private static final LocalDateTime ENTRY_TIME = LocalDateTime.of(2000, 1, 1, 0, 0);
 

@@ -37,6 +37,16 @@ final class Libraries extends ClassValue<Receiver> implements Hooks.Observer {
   }
 
   @Override
+  public Object wrap(Class<?> owner, int hook, Object handler) {
+    try {
+      return handler == null ? null : get(owner).wrap(HOOKS[hook], handler);
+    } catch (RuntimeException | LinkageError failure) {
+      warn(owner, failure);
+      return handler;
+    }
+  }
+
+  @Override
   protected Receiver computeValue(Class<?> owner) {
     if (owner == Thread.class) {
       return (hook, thread, failure, none, zero) ->

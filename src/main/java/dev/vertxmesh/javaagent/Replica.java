@@ -2,11 +2,17 @@ package dev.vertxmesh.javaagent;
 
 import dev.vertxmesh.javaagent.port.Ports;
 import dev.vertxmesh.protocol.ReplicaMessages.AgentOptions;
-import dev.vertxmesh.protocol.ReplicaMessages.Count;
+import dev.vertxmesh.protocol.ReplicaMessages.Describe;
 import dev.vertxmesh.protocol.ReplicaMessages.State;
-import dev.vertxmesh.serving.TrafficCounters;
+import dev.vertxmesh.serving.Heap;
+import dev.vertxmesh.serving.LoopWatch;
+import dev.vertxmesh.serving.Names;
+import dev.vertxmesh.serving.Recorder;
+import dev.vertxmesh.serving.Recorder.Totals;
+import dev.vertxmesh.serving.Shedding;
 import java.net.BindException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,14 +27,15 @@ public final class Replica {
 
   private static final int MAX_WARNINGS = 10;
   private static final int MAX_WARNING_LENGTH = 300;
+  private static final int MAX_LISTED = 100;
   private static final int MAX_CONSUMERS = 1000;
   private static final int MAX_TCP_SERVERS = 1000;
 
   private final Ports ports;
   private final ExceptionReporter exceptions;
   private final Thread main = Thread.currentThread();
-  private final TrafficCounters routes = new TrafficCounters();
-  private final TrafficCounters messages = new TrafficCounters();
+  private final Recorder recorder = new Recorder();
+  private final Set<Shedding> servers = ConcurrentHashMap.newKeySet();
   private final Map<Object, String> consumers = new ConcurrentHashMap<>();
   private final Set<String> warnings = ConcurrentHashMap.newKeySet();
   private final List<Drain.Participant> participants = new CopyOnWriteArrayList<>();
@@ -55,12 +62,13 @@ public final class Replica {
     return ports;
   }
 
-  public TrafficCounters routes() {
-    return routes;
+  public Recorder recorder() {
+    return recorder;
   }
 
-  public TrafficCounters messages() {
-    return messages;
+  /** The open servers that can shed connections; they add and remove themselves. */
+  public Set<Shedding> servers() {
+    return servers;
   }
 
   public void onConsumer(Object consumer, String address) {
@@ -104,6 +112,12 @@ public final class Replica {
   }
 
   public void onException(Throwable exception) {
+    recorder.uncaught(exception);
+    report(exception);
+  }
+
+  /** Reports an exception that is recorded with its request. */
+  public void report(Throwable exception) {
     exceptions.add(exception);
   }
 
@@ -196,35 +210,29 @@ public final class Replica {
     }
   }
 
-  State state(long question, Optional<String> unhealthy) {
-    List<Count> byRoute = counts(routes);
-    List<Count> byAddress = counts(messages);
-    Runtime jvm = Runtime.getRuntime();
+  State state(Describe question, Optional<String> unhealthy, Optional<Duration> blocked) {
+    Totals totals = recorder.totals();
+    long maximum = Runtime.getRuntime().maxMemory();
+    // The JDK's management classes take memory that a replica with room to spare need not give.
+    boolean measures = question.evidence() || Heap.used() > maximum / 2;
     return new State(
-        question,
+        question.question(),
         ports.numbers(),
         consumers.values().stream()
-            .map(TrafficCounters::shortened)
+            .map(Names::harmless)
             .distinct()
             .sorted()
-            .limit(TrafficCounters.MAX_NAMES)
+            .limit(MAX_LISTED)
             .toList(),
-        byRoute.stream().mapToLong(Count::requests).sum(),
-        byRoute.stream().mapToLong(Count::failures).sum(),
-        byAddress.stream().mapToLong(Count::requests).sum(),
-        byAddress.stream().mapToLong(Count::failures).sum(),
+        totals.requests(),
+        totals.failed(),
         unhealthy,
-        jvm.totalMemory() - jvm.freeMemory(),
-        jvm.maxMemory(),
+        Heap.used(),
+        maximum,
         LoopWatch.threads().size(),
-        byRoute,
-        byAddress,
-        warnings.stream().sorted().toList());
-  }
-
-  private static List<Count> counts(TrafficCounters counters) {
-    return counters.snapshot().stream()
-        .map(total -> new Count(total.name(), total.requests(), total.failures()))
-        .toList();
+        warnings.stream().sorted().toList(),
+        question.evidence() ? Optional.of(recorder.evidence()) : Optional.empty(),
+        measures ? Heap.live() : Optional.empty(),
+        blocked);
   }
 }

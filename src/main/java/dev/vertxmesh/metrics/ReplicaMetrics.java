@@ -19,8 +19,8 @@ public final class ReplicaMetrics {
     gauge(registry, "jvm.memory.used", "bytes", state.heapUsed(), "area", "heap", "id", "all");
     gauge(registry, "jvm.memory.max", "bytes", state.heapMax(), "area", "heap", "id", "all");
     gauge(registry, "jvm.threads.live", "threads", state.threads());
-    count(registry, MeshMetric.REPLICA_REQUESTS, state.requests() + state.messages());
-    count(registry, MeshMetric.REPLICA_FAILURES, state.failures() + state.failedMessages());
+    count(registry, MeshMetric.REPLICA_REQUESTS, state.requests());
+    count(registry, MeshMetric.REPLICA_FAILURES, state.failures());
     return registry.scrape();
   }
 

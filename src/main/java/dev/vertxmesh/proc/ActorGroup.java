@@ -13,6 +13,7 @@ import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.AgentMessages.StopRanks;
 import dev.vertxmesh.protocol.AgentMessages.WaitStatus;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.settings.MeshSettings;
@@ -85,15 +86,15 @@ final class ActorGroup {
     return spawns.stream().allMatch(SpawnedActors::isAllTerminated);
   }
 
-  Traffic traffic() {
+  Traffic traffic(DescribeProc question) {
     List<SpawnedActors> serving =
         spawns.stream().filter(spawn -> !spawn.current().isEmpty()).toList();
-    return Endpoints.traffic(
-        mesh,
-        serving.stream()
-            .flatMap(spawn -> spawn.endpoints().existing(spawn.current()).values().stream())
-            .toList(),
-        serving.stream().flatMap(spawn -> spawn.endpoints().unhealthy().stream()).findFirst());
+    serving.forEach(spawn -> spawn.endpoints().shed(question.shed()));
+    return Endpoints.traffic(mesh, serving, question.evidence());
+  }
+
+  void withdraw() {
+    spawns.forEach(SpawnedActors::withdraw);
   }
 
   private Ranks collect(Function<SpawnedActors, Ranks> part) {

@@ -14,6 +14,7 @@ import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.AgentMessages.StopRanks;
 import dev.vertxmesh.protocol.AgentMessages.WaitStatus;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.protocol.ServiceDefinition;
@@ -98,11 +99,15 @@ final class ActorHost {
     return fatalError.future();
   }
 
-  List<Traffic> traffic() {
+  List<Traffic> traffic(DescribeProc question) {
     return groups.values().stream()
         .filter(group -> !group.isAllTerminated())
-        .map(ActorGroup::traffic)
+        .map(group -> group.traffic(question))
         .toList();
+  }
+
+  void withdraw() {
+    groups.values().forEach(ActorGroup::withdraw);
   }
 
   void stopReports() {

@@ -5,6 +5,7 @@ import dev.vertxmesh.model.Ranks;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -74,28 +75,35 @@ final class Drain {
     if (stopping.isEmpty()) {
       return;
     }
-    Duration linger = Collections.min(List.of(quiet, limit.dividedBy(2)));
-    Future<?> withdrawn =
-        Registrations.withdraw(
-                vertx.eventBus(), stopping.values().stream().flatMap(Drain::serving).toList())
-            .onFailure(
-                failure -> LOG.warn("Cannot withdraw the consumers of stopping actors", failure));
-    stopping
-        .values()
-        .forEach(endpoints -> endpoints.servers().forEach(TrackedServer::markDraining));
+    Duration linger = linger(limit);
+    Future<?> withdrawn = withdraw(stopping.values(), limit);
     stopping.forEach(
         (rank, endpoints) -> {
           Future<?> closed =
-              Future.join(
-                  endpoints.servers().stream()
-                      .map(server -> server.shutDown(linger, limit.plus(COUNTING)))
-                      .toList());
+              Future.join(endpoints.closingServers().stream().map(TrackedServer::closed).toList());
           long quietPolls =
               serving(endpoints).findAny().isPresent() ? linger.toMillis() / POLL_MS : 0;
           actors.put(rank, new Progress(endpoints, withdrawn, closed, quietPolls));
         });
     vertx.cancelTimer(timer);
     timer = vertx.setTimer(1, fired -> poll());
+  }
+
+  /** Makes the actors take no more traffic; completes when their consumers are withdrawn. */
+  Future<?> withdraw(Collection<Endpoints> leaving, Duration limit) {
+    Future<?> withdrawn =
+        Registrations.withdraw(vertx.eventBus(), leaving.stream().flatMap(Drain::serving).toList())
+            .onFailure(
+                failure -> LOG.warn("Cannot withdraw the consumers of stopping actors", failure));
+    List<TrackedServer> servers =
+        leaving.stream().flatMap(endpoints -> endpoints.servers().stream()).toList();
+    servers.forEach(TrackedServer::markDraining);
+    servers.forEach(server -> server.shutDown(linger(limit), limit.plus(COUNTING)));
+    return withdrawn;
+  }
+
+  private Duration linger(Duration limit) {
+    return Collections.min(List.of(quiet, limit.dividedBy(2)));
   }
 
   /** Local subscribers are left alone: a request in flight may depend on them. */

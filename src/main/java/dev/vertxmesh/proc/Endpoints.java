@@ -1,16 +1,23 @@
 package dev.vertxmesh.proc;
 
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
+import dev.vertxmesh.serving.Call;
+import dev.vertxmesh.serving.Heap;
+import dev.vertxmesh.serving.Recorder;
+import dev.vertxmesh.serving.Recorder.Totals;
+import dev.vertxmesh.verdict.Evidence;
 import io.vertx.core.Future;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The consumers and servers of one actor and its child verticles, and the requests that they
@@ -25,8 +32,8 @@ final class Endpoints {
   private final Set<TrackedConsumer> consumers = new HashSet<>();
   private final List<TrackedServer> servers = new ArrayList<>();
   private final List<Future<?>> starting = new ArrayList<>();
-  private final LongAdder requests = new LongAdder();
-  private final LongAdder failures = new LongAdder();
+  private final Recorder recorder;
+  private final Set<Integer> fixedPorts = ConcurrentHashMap.newKeySet();
   private final AtomicInteger openMessages = new AtomicInteger();
   private final AtomicInteger connections = new AtomicInteger();
   private final List<Supplier<Future<?>>> held = new ArrayList<>();
@@ -40,7 +47,8 @@ final class Endpoints {
    * {@code reporter} receives the failures of {@code listen()} that do not fail the start. If
    * {@code holding}, servers get no connections before {@link #release}.
    */
-  Endpoints(boolean started, boolean holding, Consumer<Throwable> reporter) {
+  Endpoints(boolean started, boolean holding, Recorder recorder, Consumer<Throwable> reporter) {
+    this.recorder = recorder;
     this.holding = holding;
     this.started = started;
     this.reporter = reporter;
@@ -58,7 +66,7 @@ final class Endpoints {
   }
 
   synchronized void add(TrackedServer server) {
-    servers.removeIf(known -> known == server || !known.isListening());
+    servers.removeIf(known -> known == server || !(known.isListening() || known.isClosing()));
     servers.add(server);
     if (started) {
       listenFailure = Optional.empty();
@@ -73,6 +81,16 @@ final class Endpoints {
     return servers.stream().filter(TrackedServer::isListening).toList();
   }
 
+  /** The servers that a stop must wait for. */
+  synchronized List<TrackedServer> closingServers() {
+    return servers.stream().filter(TrackedServer::isClosing).toList();
+  }
+
+  /** The ports that the actor has chosen and bound, also through a Vertx that is not supervised. */
+  Set<Integer> fixedPorts() {
+    return fixedPorts;
+  }
+
   // Starting
 
   /** The actor is not ready before {@code step} completes, even if its start() does not wait. */
@@ -83,6 +101,7 @@ final class Endpoints {
   }
 
   synchronized void onListenFailure(Throwable failure) {
+    recorder.thrown(failure);
     listenFailure = Optional.of(failure);
     if (started) {
       reporter.accept(failure);
@@ -141,17 +160,14 @@ final class Endpoints {
     return openMessages.get() + connections.get();
   }
 
-  void onRequest() {
-    requests.increment();
+  Recorder recorder() {
+    return recorder;
   }
 
-  void onFailure() {
-    failures.increment();
-  }
-
-  void onMessage() {
-    onRequest();
+  Call onMessage(String address) {
     openMessages.incrementAndGet();
+    // The address of an inbox names its incarnation, and would differ between two versions.
+    return recorder.message(SupervisedEventBus.isInbox(address) ? "(inbox)" : address);
   }
 
   void onMessageDone(boolean remote) {
@@ -174,12 +190,20 @@ final class Endpoints {
     return active;
   }
 
-  /** Sums up what the given actors of a mesh serve. */
-  static Traffic traffic(String mesh, List<Endpoints> actors, Optional<String> unhealthy) {
+  /** Sums up what the given spawns of a mesh serve. */
+  static Traffic traffic(String mesh, List<SpawnedActors> spawns, boolean withEvidence) {
+    List<SpawnEndpoints> all = spawns.stream().map(SpawnedActors::endpoints).toList();
+    List<Endpoints> actors =
+        spawns.stream()
+            .flatMap(spawn -> spawn.endpoints().existing(spawn.current()).values().stream())
+            .toList();
     List<Integer> ports =
         actors.stream()
-            .flatMap(actor -> actor.servers().stream())
-            .map(TrackedServer::port)
+            .flatMap(
+                actor ->
+                    Stream.concat(
+                        actor.servers().stream().map(TrackedServer::port),
+                        actor.fixedPorts.stream()))
             .filter(port -> port > 0)
             .distinct()
             .sorted()
@@ -195,19 +219,24 @@ final class Endpoints {
             .sorted()
             .limit(MAX_LISTED)
             .toList();
-    long failures = actors.stream().mapToLong(actor -> actor.failures.sum()).sum();
-    long requests = actors.stream().mapToLong(actor -> actor.requests.sum()).sum();
-    Optional<String> notListening =
-        actors.stream()
-            .flatMap(actor -> actor.listenFailure().stream())
-            .map(Throwable::toString)
-            .findFirst();
+    List<Totals> totals = all.stream().map(spawn -> spawn.recorder().totals()).toList();
+    long failures = totals.stream().mapToLong(one -> one.failed() + one.uncaught()).sum();
+    long requests = totals.stream().mapToLong(Totals::requests).sum();
+    Stream<String> notListening =
+        actors.stream().flatMap(actor -> actor.listenFailure().stream()).map(Throwable::toString);
     return new Traffic(
         mesh,
         ports,
         addresses,
         Math.max(requests, failures),
         failures,
-        unhealthy.or(() -> notListening));
+        Stream.concat(all.stream().flatMap(spawn -> spawn.unhealthy().stream()), notListening)
+            .findFirst(),
+        Optional.empty(),
+        withEvidence
+            ? all.stream().map(spawn -> spawn.recorder().evidence()).reduce(Evidence::plus)
+            : Optional.empty(),
+        Heap.live(),
+        all.stream().flatMap(spawn -> spawn.blocked().stream()).max(Comparator.naturalOrder()));
   }
 }

@@ -11,6 +11,8 @@ import dev.vertxmesh.proc.BlockedLoop.Notice;
 import dev.vertxmesh.proc.EventLoopMonitor.Pings.Verdict;
 import dev.vertxmesh.protocol.HostMessages.HangReport;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.serving.LoopWatch;
+import dev.vertxmesh.serving.Recorder;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.MeshSettings.HangAction;
 import dev.vertxmesh.settings.Settings;
@@ -54,6 +56,8 @@ final class EventLoopMonitor implements AutoCloseable {
   private final BiConsumer<String, HangReport> reporter;
   private final Map<Object, Loop> loops = new HashMap<>();
   private final CountDownLatch closed = new CountDownLatch(1);
+  private final LoopWatch holds = new LoopWatch(this::recorder, Duration.ZERO, (loop, stack) -> {});
+  private boolean watchesHolds;
 
   /** Calls {@code reporter}, which sends a report to a controller, on the pinging thread. */
   EventLoopMonitor(
@@ -76,6 +80,38 @@ final class EventLoopMonitor implements AutoCloseable {
       thread.setDaemon(true);
       thread.start();
     }
+  }
+
+  /** Records short holds too from now on, which takes a dozen polls a second. */
+  synchronized void watchHolds() {
+    if (!watchesHolds) {
+      watchesHolds = true;
+      Thread thread = new Thread(this::pollHolds, "mesh-loop-watch");
+      thread.setDaemon(true);
+      thread.start();
+    }
+  }
+
+  private void pollHolds() {
+    try {
+      Duration pause = Duration.ZERO;
+      while (!closed.await(pause.toNanos(), TimeUnit.NANOSECONDS)) {
+        pause = holds.poll();
+      }
+    } catch (InterruptedException end) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private Optional<Recorder> recorder(Thread loop) {
+    return contextOf(loop)
+        .flatMap(context -> SupervisedVertx.actorOf((ContextInternal) context))
+        .flatMap(actor -> actor.spawn().recorderFor(this));
+  }
+
+  /** For how long the actors of {@code owner} have held an event loop, if for over a second. */
+  Optional<Duration> blocked(Recorder owner) {
+    return holds.blocked(owner);
   }
 
   @Override

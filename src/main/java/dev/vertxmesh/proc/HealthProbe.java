@@ -19,9 +19,13 @@ import io.vertx.core.internal.http.HttpServerRequestInternal;
 import io.vertx.core.internal.http.HttpServerRequestWrapper;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Requests the health path of one actor. Its own port may be shared with other instances, or need
@@ -41,6 +45,7 @@ final class HealthProbe {
   private final String path;
   private final HttpClient client;
   private final Map<TrackedServer, Future<HttpServer>> mirrors = new HashMap<>();
+  private final Set<TrackedServer> passedBefore = new HashSet<>();
   private final Promise<Void> passed = Promise.promise();
   private Optional<String> failure;
   private long timer = -1;
@@ -81,25 +86,47 @@ final class HealthProbe {
   }
 
   private void probe() {
-    List<Future<Integer>> statuses =
-        endpoints.servers().stream()
-            .filter(server -> server.handler().isPresent())
-            .map(this::status)
-            .toList();
-    Future.join(statuses)
+    Map<TrackedServer, Future<Integer>> statuses = new LinkedHashMap<>();
+    endpoints.servers().stream()
+        .filter(server -> server.handler().isPresent())
+        .forEach(server -> statuses.put(server, status(server)));
+    Future.join(List.copyOf(statuses.values()))
         .onComplete(
             done -> {
-              failure = judge(statuses);
+              if (closed) {
+                return;
+              }
+              failure = silence(statuses).or(() -> judge(List.copyOf(statuses.values())));
               if (failure.isEmpty()) {
                 passed.tryComplete();
               }
-              if (!closed) {
-                timer =
-                    vertx.setTimer(
-                        passed.future().isComplete() ? INTERVAL_MS : STARTING_INTERVAL_MS,
-                        fired -> probe());
-              }
+              timer =
+                  vertx.setTimer(
+                      passed.future().isComplete() ? INTERVAL_MS : STARTING_INTERVAL_MS,
+                      fired -> probe());
             });
+  }
+
+  /** A server that has passed before must go on answering, whatever the others say. */
+  private Optional<String> silence(Map<TrackedServer, Future<Integer>> statuses) {
+    passedBefore.retainAll(statuses.keySet());
+    statuses.forEach(
+        (server, status) -> {
+          if (status.succeeded() && status.result() / 100 == 2) {
+            passedBefore.add(server);
+          }
+        });
+    return passedBefore.stream()
+        .map(statuses::get)
+        .filter(Future::failed)
+        .findFirst()
+        .flatMap(silent -> failed(reason(silent.cause())));
+  }
+
+  private static String reason(Throwable failure) {
+    return failure instanceof TimeoutException
+        ? "no response within " + TIMEOUT_MS + " ms"
+        : failure.getMessage();
   }
 
   private Optional<String> judge(List<Future<Integer>> responses) {
@@ -109,7 +136,7 @@ final class HealthProbe {
     List<Integer> statuses =
         responses.stream().filter(Future::succeeded).map(Future::result).toList();
     if (statuses.isEmpty()) {
-      return failed(responses.get(0).cause().getMessage());
+      return failed(reason(responses.get(0).cause()));
     }
     return HealthVerdict.failure(statuses).flatMap(this::failed);
   }

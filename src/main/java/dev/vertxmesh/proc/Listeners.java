@@ -192,6 +192,10 @@ public final class Listeners {
         port = ((InetSocketAddress) channel.localAddress()).getPort();
         listeners.add(this);
         channel.closeFuture().addListener(closed -> listeners.remove(this));
+        if (address.getPort() != 0) {
+          owner.fixedPorts().add(port);
+          channel.closeFuture().addListener(closed -> owner.fixedPorts().remove(port));
+        }
         promise.setSuccess();
       } else {
         promise.setFailure(failure instanceof BindException ? explain(address, failure) : failure);

@@ -35,10 +35,13 @@ import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.HangReport;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
+import dev.vertxmesh.protocol.ProcMessages.Examination;
+import dev.vertxmesh.protocol.ProcMessages.ExamineProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcBootstrap;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.serving.Examiner;
 import dev.vertxmesh.serving.ThreadDumper;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.MeshSettings.HangAction;
@@ -212,6 +215,7 @@ public final class ProcAgent extends AgentVerticle {
             .on(Action.STOP_ALL, StopAll.class, stop -> acknowledge(() -> onStopAll(stop)))
             .on(Action.DUMP_THREADS, DumpThreads.class, this::onDumpThreads)
             .on(Action.DESCRIBE_PROC, DescribeProc.class, question -> describe(inboxes, question))
+            .on(Action.EXAMINE_PROC, ExamineProc.class, this::examine)
             .on(Action.GET_STATES, GetStates.class, this::onGetStates)
             .on(Action.STREAM_STATES, StreamStates.class, this::onStreamStates)
             .on(Action.WAIT_STATUS, WaitStatus.class, this::onWaitStatus)
@@ -306,16 +310,29 @@ public final class ProcAgent extends AgentVerticle {
     return vertx.executeBlocking(() -> new ThreadDump(proc(), ThreadDumper.lines()), false);
   }
 
+  /** Only metrics need the worker pool, which the actors may have used up. */
   private Future<ProcState> describe(Inboxes inboxes, DescribeProc question) {
-    List<Traffic> traffic = actors.traffic();
-    return vertx.executeBlocking(
-        () ->
-            new ProcState(
-                proc(),
-                inboxes.backlogs(),
-                question.metrics() ? ProcMetrics.scrape(vertx) : Optional.empty(),
-                traffic),
-        false);
+    List<Traffic> traffic = actors.traffic(question);
+    Future<Optional<String>> metrics =
+        question.metrics()
+            ? vertx.executeBlocking(() -> ProcMetrics.scrape(vertx), false)
+            : Future.succeededFuture(Optional.empty());
+    return metrics.map(text -> new ProcState(proc(), inboxes.backlogs(), text, traffic));
+  }
+
+  private Future<Examination> examine(ExamineProc request) {
+    Promise<Examination> examined = Contexts.promise(vertx);
+    Examiner.examine(
+        (threads, histogram) -> examined.complete(new Examination(threads, histogram)));
+    return examined
+        .future()
+        .andThen(
+            done -> {
+              if (request.withdraw()) {
+                LOG.info("proc {}: takes no more traffic, as requested", proc());
+                actors.withdraw();
+              }
+            });
   }
 
   private Future<StateReport> onGetStates(GetStates query) {

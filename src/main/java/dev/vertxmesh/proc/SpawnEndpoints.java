@@ -3,6 +3,7 @@ package dev.vertxmesh.proc;
 import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.serving.Recorder;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -24,6 +25,7 @@ final class SpawnEndpoints {
   private final BiConsumer<Integer, Throwable> reporter;
   private final Map<Integer, Endpoints> endpoints = new ConcurrentHashMap<>();
   private final Map<Integer, HealthProbe> probes = new HashMap<>();
+  private final Recorder recorder = new Recorder();
   private final BitSet deployed = new BitSet();
 
   SpawnEndpoints(
@@ -44,7 +46,10 @@ final class SpawnEndpoints {
   private Endpoints create(int rank) {
     synchronized (deployed) {
       return new Endpoints(
-          deployed.get(rank), healthPath.isPresent(), failure -> reporter.accept(rank, failure));
+          deployed.get(rank),
+          healthPath.isPresent(),
+          recorder,
+          failure -> reporter.accept(rank, failure));
     }
   }
 
@@ -78,6 +83,24 @@ final class SpawnEndpoints {
 
   Optional<String> unhealthy() {
     return probes.values().stream().flatMap(probe -> probe.failure().stream()).findFirst();
+  }
+
+  /** What all these actors have served; for any thread. */
+  Recorder recorder() {
+    return recorder;
+  }
+
+  Optional<Duration> blocked() {
+    return agent.loops().blocked(recorder);
+  }
+
+  void shed(double share) {
+    endpoints.values().forEach(actor -> actor.servers().forEach(server -> server.shed(share)));
+  }
+
+  /** Stops probing, and keeps the latest verdicts. */
+  void freezeProbes() {
+    probes.values().forEach(HealthProbe::close);
   }
 
   void stopProbes(Ranks ranks) {

@@ -16,6 +16,7 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.protocol.ServiceMessages;
+import dev.vertxmesh.serving.Recorder;
 import dev.vertxmesh.settings.EscapeAction;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Context;
@@ -264,9 +265,17 @@ final class SpawnedActors {
 
   private void onRunning(Ranks ranks) {
     change(states.move(ranks, Status.RUNNING));
-    if (states.isAllRunning()) {
-      allRunning.tryComplete();
+    if (states.isAllRunning() && allRunning.tryComplete()) {
+      if (startsFirst() || type.service().isPresent()) {
+        agent.loops().watchHolds();
+      }
     }
+  }
+
+  /** What records the holds that {@code monitor} finds, once the start is over; on any thread. */
+  Optional<Recorder> recorderFor(EventLoopMonitor monitor) {
+    return Optional.of(endpoints.recorder())
+        .filter(any -> agent.loops() == monitor && allRunning.future().succeeded());
   }
 
   /** The actor is about to start on {@code context}, on the thread that calls this. */
@@ -290,6 +299,7 @@ final class SpawnedActors {
 
   /** An exception escaped on the actor's context, on whose thread this is called. */
   void onEscape(int rank, Throwable failure) {
+    endpoints.recorder().uncaught(failure);
     Cause cause = Cause.thrown(DetectedBy.ESCAPE, failure).in(Traces.current());
     EscapeAction action =
         spawn.onEscape().orElseGet(() -> agent.settings().get(MeshSettings.ON_ESCAPE));
@@ -297,7 +307,6 @@ final class SpawnedActors {
       onAgent(() -> fail(rank, cause, failure));
       return;
     }
-    endpoints.of(rank).onFailure();
     String name = name(Ranks.of(rank));
     LOG.warn(
         "{}: uncaught exception; the actor continues, because on-escape = report", name, failure);
@@ -369,6 +378,16 @@ final class SpawnedActors {
       after(stop.forAnswers(), () -> stopWaiting(live));
     }
     after(stop.deadline(), () -> giveUp(live, stop));
+  }
+
+  /** Takes the consumers and servers out of service; the actors run until they are stopped. */
+  void withdraw() {
+    Duration limit =
+        type.service()
+            .flatMap(ServiceDefinition::stopTimeout)
+            .orElseGet(() -> agent.settings().get(MeshSettings.ACTOR_STOP_TIMEOUT));
+    endpoints.freezeProbes();
+    drain.withdraw(endpoints.existing(live(current)).values(), limit);
   }
 
   /** Ends those of {@code ranks} that run at once, and begins to undeploy them. */

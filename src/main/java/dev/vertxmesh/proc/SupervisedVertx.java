@@ -161,7 +161,7 @@ final class SupervisedVertx {
     return actorOf(ContextInternal.current());
   }
 
-  private static Optional<SupervisedActor> actorOf(ContextInternal context) {
+  static Optional<SupervisedActor> actorOf(ContextInternal context) {
     DeploymentContext deployed =
         context == null || context.deploymentID() == null ? null : context.deployment();
     if (deployed == null) {

@@ -1,6 +1,7 @@
 package dev.vertxmesh.proc;
 
 import dev.vertxmesh.model.Cause.ExceptionInfo;
+import dev.vertxmesh.serving.Call;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.MultiMap;
@@ -18,7 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
-/** An actor's event-bus consumer: counts its requests and reports what its handler throws. */
+/** An actor's event-bus consumer: records its messages and reports what its handler throws. */
 final class TrackedConsumer {
 
   private static final int NO_FAILURE_CODE = -1;
@@ -95,7 +96,7 @@ final class TrackedConsumer {
         message ->
             endpoints.isPresent()
                 ? track(processor, message, endpoints.get())
-                : process(processor, message));
+                : process(processor, message, escaped -> {}));
     endpoints.ifPresent(owner -> owner.add(this));
     return consumer;
   }
@@ -106,29 +107,31 @@ final class TrackedConsumer {
       pointToPoint = true;
     }
     boolean remote = message instanceof ClusteredMessage<?, ?> clustered && clustered.isFromWire();
-    owner.onMessage();
+    Call call = owner.onMessage(consumer.address());
     if (message.replyAddress() != null) {
-      return process(processor, new OpenRequest(message, owner, remote));
+      return process(processor, new OpenRequest(message, owner, remote, call), call::threw);
     }
-    Future<?> processed = process(processor, message);
+    Future<?> processed = process(processor, message, call::threw);
     Objects.requireNonNullElse(processed, Future.succeededFuture())
-        .onComplete(done -> owner.onMessageDone(remote));
+        .onComplete(
+            done -> {
+              call.replied(done.failed());
+              owner.onMessageDone(remote);
+            });
     return processed;
   }
 
   /** The sender of a request gets an exception as its reply, once the agent has it. */
   private static Future<?> process(
-      Function<Message<Object>, Future<?>> processor, Message<Object> message) {
+      Function<Message<Object>, Future<?>> processor,
+      Message<Object> message,
+      Handler<Throwable> onThrown) {
     try {
       return processor.apply(message);
     } catch (Throwable escaped) {
+      onThrown.handle(escaped);
       ContextInternal.current().reportException(escaped);
-      String text = ExceptionInfo.of(escaped).toString();
-      if (message instanceof OpenRequest request) {
-        request.failUncounted(text);
-      } else {
-        message.fail(NO_FAILURE_CODE, text);
-      }
+      message.fail(NO_FAILURE_CODE, ExceptionInfo.of(escaped).toString());
       return Future.failedFuture(escaped);
     }
   }
@@ -139,9 +142,11 @@ final class TrackedConsumer {
     private final Message<Object> message;
     private final Endpoints owner;
     private final boolean remote;
+    private final Call call;
     private final AtomicBoolean answered = new AtomicBoolean();
 
-    OpenRequest(Message<Object> message, Endpoints owner, boolean remote) {
+    OpenRequest(Message<Object> message, Endpoints owner, boolean remote, Call call) {
+      this.call = call;
       this.message = message;
       this.owner = owner;
       this.remote = remote;
@@ -150,25 +155,18 @@ final class TrackedConsumer {
     @Override
     public void reply(Object body, DeliveryOptions options) {
       message.reply(body, options);
-      onAnswer(body instanceof ReplyException);
+      call.replied(body instanceof ReplyException);
+      onAnswer();
     }
 
     @Override
     public <R> Future<Message<R>> replyAndRequest(Object body, DeliveryOptions options) {
-      return message.<R>replyAndRequest(body, options).onComplete(next -> onAnswer(false));
+      call.replied(false);
+      return message.<R>replyAndRequest(body, options).onComplete(next -> onAnswer());
     }
 
-    /** Fails the request for an exception, which has already been counted as a failure. */
-    void failUncounted(String text) {
-      message.fail(NO_FAILURE_CODE, text);
-      onAnswer(false);
-    }
-
-    private void onAnswer(boolean failed) {
+    private void onAnswer() {
       if (answered.compareAndSet(false, true)) {
-        if (failed) {
-          owner.onFailure();
-        }
         owner.onMessageDone(remote);
       }
     }

@@ -1,30 +1,33 @@
 package dev.vertxmesh.proc;
 
 import dev.vertxmesh.agent.Contexts;
+import dev.vertxmesh.serving.Call;
+import dev.vertxmesh.serving.Shedding;
+import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
-import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.http.HttpVersion;
+import io.vertx.core.http.impl.HttpServerConnection;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.http.HttpServerInternal;
 import io.vertx.core.internal.net.NetServerInternal;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetSocket;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 
-/** An actor's HTTP or TCP server: counts its requests and shuts it down gracefully. */
+/** An actor's HTTP or TCP server: records its requests and shuts it down gracefully. */
 final class TrackedServer {
 
-  private static final long SWEEP_MS = 250;
-  private static final int FIRST_SERVER_ERROR = 500;
+  private static final AttributeKey<Responses> RESPONSES =
+      AttributeKey.valueOf(Responses.class, "responses");
 
   private final Object server;
   private final Endpoints owner;
@@ -34,13 +37,15 @@ final class TrackedServer {
   /** Other actors are unavailable while they stop, and must not wait for idle connections. */
   private final boolean drainsTcp;
 
-  /**
-   * The requests whose status is not counted yet; confined to the server's context. They are polled
-   * because a response has one end handler, which belongs to the application.
-   */
-  private final Deque<HttpServerRequest> open = new ArrayDeque<>();
+  private final Set<Responses> connections = ConcurrentHashMap.newKeySet();
+  private final Shedding shedding = new Shedding();
+  private final Promise<Void> closed = Promise.promise();
+  private final AtomicBoolean shuttingDown = new AtomicBoolean();
 
-  private boolean sweepScheduled;
+  /** The handler that was searched for routers, at its first request; confined to its context. */
+  private Object searched;
+
+  private boolean hasRouter;
   private boolean closing;
   private volatile Handler<HttpServerRequest> handler;
   private volatile Handler<NetSocket> connectHandler;
@@ -147,47 +152,56 @@ final class TrackedServer {
     return draining;
   }
 
+  /** Whether it has begun to shut down, and still has connections. */
+  boolean isClosing() {
+    return shuttingDown.get() && !closed.future().isComplete();
+  }
+
+  void shed(double share) {
+    shedding.shed(share);
+  }
+
   private void handle(HttpServerRequest request) {
-    owner.onRequest();
+    Call call = owner.recorder().request(request.method().name(), request.uri());
+    Handler<HttpServerRequest> application = handler;
+    if (searched != application) {
+      searched = application;
+      hasRouter = RoutedRequest.observeRoutersOf(application);
+    }
+    Responses responses = responses(request);
+    responses.shedIfDue(request);
     if (closing) {
-      endKeepAlive(request);
+      Responses.endKeepAlive(request);
     }
-    handler.handle(request);
-    open.add(request);
-    while (!open.isEmpty() && countIfDone(open.peek())) {
-      open.remove();
-    }
-    scheduleSweep();
-  }
-
-  private boolean countIfDone(HttpServerRequest request) {
-    HttpServerResponse response = request.response();
-    boolean done = response.headWritten() || response.ended() || response.closed();
-    if (done && response.getStatusCode() >= FIRST_SERVER_ERROR) {
-      owner.onFailure();
-    }
-    return done;
-  }
-
-  private void scheduleSweep() {
-    if (!sweepScheduled && !open.isEmpty()) {
-      sweepScheduled = true;
-      context.setTimer(
-          SWEEP_MS,
-          fired -> {
-            sweepScheduled = false;
-            open.removeIf(this::countIfDone);
-            scheduleSweep();
-          });
+    try {
+      application.handle(hasRouter ? new RoutedRequest(request, call) : request);
+    } catch (Throwable escaped) {
+      call.threw(escaped);
+      throw escaped;
+    } finally {
+      responses.await(request, call);
     }
   }
 
-  private static void endKeepAlive(HttpServerRequest request) {
-    if (request.version() == HttpVersion.HTTP_1_1
-        && !request.headers().contains(HttpHeaders.UPGRADE)
-        && !request.response().headWritten()) {
-      request.response().headers().set(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
+  private Responses responses(HttpServerRequest request) {
+    Channel channel =
+        ((HttpServerConnection) request.connection()).channelHandlerContext().channel();
+    Responses known = channel.attr(RESPONSES).get();
+    if (known != null) {
+      return known;
     }
+    Responses responses = new Responses(channel, shedding.add());
+    channel.attr(RESPONSES).set(responses);
+    channel.pipeline().addFirst(responses);
+    connections.add(responses);
+    channel
+        .closeFuture()
+        .addListener(
+            gone -> {
+              connections.remove(responses);
+              responses.onClose();
+            });
+    return responses;
   }
 
   /** Must be called for all servers that stop together before any {@link #shutDown}. */
@@ -196,13 +210,22 @@ final class TrackedServer {
   }
 
   /**
-   * Stops accepting connections. Completes when the connections are closed; TCP connections that
-   * are not drained are left to the verticle's stop().
+   * Completes when a shutdown has closed the connections; TCP connections that are not drained are
+   * left to the verticle's stop().
+   */
+  Future<?> closed() {
+    return closed.future();
+  }
+
+  /**
+   * Stops accepting connections, unless it has.
    *
    * @param linger how long an idle connection may still send a request
    */
-  Future<?> shutDown(Duration linger, Duration timeout) {
-    Promise<Void> closed = Promise.promise();
+  void shutDown(Duration linger, Duration timeout) {
+    if (shuttingDown.getAndSet(true)) {
+      return;
+    }
     listeners.leave(
         port,
         linger,
@@ -212,7 +235,7 @@ final class TrackedServer {
                 () -> {
                   if (server instanceof HttpServer http) {
                     closing = true;
-                    open.forEach(TrackedServer::endKeepAlive);
+                    connections.forEach(Responses::endKeepAlive);
                     http.shutdown(timeout).onComplete(closed);
                   } else if (drainsTcp) {
                     ((NetServer) server).shutdown(timeout).onComplete(closed);
@@ -221,6 +244,5 @@ final class TrackedServer {
                   }
                   return Future.succeededFuture();
                 }));
-    return closed.future();
   }
 }

@@ -84,6 +84,7 @@ final class RecordText {
       case "boolean" -> Boolean.valueOf(word);
       case "int", "Integer" -> Integer.valueOf(word);
       case "long", "Long" -> Long.valueOf(word);
+      case "double", "Double" -> Double.valueOf(word);
       case "Duration" -> Duration.parse(word);
       default ->
           Arrays.stream(plain.getEnumConstants())

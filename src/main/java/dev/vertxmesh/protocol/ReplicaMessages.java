@@ -2,7 +2,9 @@ package dev.vertxmesh.protocol;
 
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.protocol.ControlMessage.Verb;
+import dev.vertxmesh.verdict.Evidence;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,6 +18,9 @@ import java.util.Optional;
  * Deadlines are times of {@code Ticker.sinceBoot()}.
  */
 public final class ReplicaMessages {
+
+  /** So many characters fit one line, however they are encoded and escaped. */
+  private static final int PART_LENGTH = 20_000;
 
   private ReplicaMessages() {}
 
@@ -55,8 +60,49 @@ public final class ReplicaMessages {
 
     /** Throws {@link IllegalArgumentException} if the note does not fit one line. */
     default ControlMessage message() {
-      return new ControlMessage(
-          Verb.NOTE, getClass().getSimpleName() + " " + RecordText.write((Record) this));
+      return new ControlMessage(Verb.NOTE, text());
+    }
+
+    /** The note in as many messages as it needs. Those of two notes must not be interleaved. */
+    default List<ControlMessage> parts() {
+      String text = text();
+      if (text.length() <= PART_LENGTH) {
+        return List.of(new ControlMessage(Verb.NOTE, text));
+      }
+      List<ControlMessage> parts = new ArrayList<>();
+      for (int start = 0; start < text.length(); start += PART_LENGTH) {
+        String piece = text.substring(start, Math.min(text.length(), start + PART_LENGTH));
+        parts.add(new Part(start, text.length(), piece).message());
+      }
+      return parts;
+    }
+
+    private String text() {
+      return getClass().getSimpleName() + " " + RecordText.write((Record) this);
+    }
+  }
+
+  /** A piece of a long note, which begins at {@code start} of its {@code length} characters. */
+  public record Part(int start, int length, String piece) implements Note {}
+
+  /** Reads the notes of one sender, and joins their parts. */
+  public static final class Reader {
+    private StringBuilder joined = new StringBuilder();
+
+    /** As {@link ReplicaMessages#read}; the last part of a note yields the whole note. */
+    public Optional<Note> read(ControlMessage message) {
+      Optional<Note> note = ReplicaMessages.read(message);
+      if (note.orElse(null) instanceof Part part) {
+        joined = part.start() == joined.length() ? joined : new StringBuilder();
+        // A note of which a part was dropped is lost.
+        if (part.start() == joined.length()
+            && joined.append(part.piece()).length() == part.length()) {
+          String whole = joined.toString();
+          joined = new StringBuilder();
+          return parse(whole);
+        }
+      }
+      return note;
     }
   }
 
@@ -66,24 +112,21 @@ public final class ReplicaMessages {
   /** Host → agent: see {@link #stop}. */
   public record Stop(Duration drainTimeout, String reason) implements Note {}
 
-  /** Host → agent: see {@link #describe}. */
-  public record Describe(long question) implements Note {}
+  /** Host → agent: asks for a {@link State}, which comes even while every event loop is blocked. */
+  public record Describe(long question, boolean evidence, double shed) implements Note {}
 
   /**
-   * Agent → host, the answer to {@link #describe}. Counters are totals since the JVM started, and
+   * Agent → host, the answer to {@link Describe}. Counters are totals since the JVM started, and
    * leave out health probes.
    *
    * @param ports the TCP ports on which the application listens
    * @param addresses what it consumes on its own event bus, which no other service shares
-   * @param requests the HTTP requests; counted only for servers on Netty, such as those of Vert.x
-   * @param failures how many of them were answered with 5xx
-   * @param messages the event-bus messages that its consumers received
-   * @param failedMessages how many of them were answered with a failure
+   * @param requests its messages, and the HTTP requests of servers on Netty, as those of Vert.x are
+   * @param failures how many of them failed
    * @param unhealthy before READY, what the agent waits for; then, why the health path fails now
    * @param heapUsed in bytes, as is {@code heapMax}
-   * @param routes the requests by method and route, as in {@code GET /orders/:id}; bounded
-   * @param consumers the messages by address; bounded
    * @param warnings what the agent cannot do for this application, as sentences for its operator
+   * @param heap the live share; measured only with evidence, or while half the heap is in use
    */
   public record State(
       long question,
@@ -91,19 +134,21 @@ public final class ReplicaMessages {
       List<String> addresses,
       long requests,
       long failures,
-      long messages,
-      long failedMessages,
       Optional<String> unhealthy,
       long heapUsed,
       long heapMax,
       int threads,
-      List<Count> routes,
-      List<Count> consumers,
-      List<String> warnings)
+      List<String> warnings,
+      Optional<Evidence> evidence,
+      Optional<Double> heap,
+      Optional<Duration> blocked)
       implements Note {}
 
-  /** The traffic of one route or address. */
-  public record Count(String name, long requests, long failures) {}
+  /** Host → agent: asks for {@link Examined}, and perhaps to take no more traffic after that. */
+  public record Examine(long question, boolean withdraw) implements Note {}
+
+  /** Agent → host: a thread dump and a class histogram. */
+  public record Examined(long question, String threads, String histogram) implements Note {}
 
   /**
    * Agent → host: an uncaught exception; the application runs on. The first is sent at once; while
@@ -140,23 +185,20 @@ public final class ReplicaMessages {
     return new Stop(drainTimeout, reason).message();
   }
 
-  /** Asks for a {@link State}, which comes even while every event loop is blocked. */
-  public static ControlMessage describe(long question) {
-    return new Describe(question).message();
-  }
-
   /**
    * The note in a message; empty if it is another message.
    *
    * @throws IllegalArgumentException if it has the name of a note, but not its form
    */
   public static Optional<Note> read(ControlMessage message) {
-    if (message.verb() == Verb.NOTE) {
-      for (Class<?> type : Note.class.getPermittedSubclasses()) {
-        String name = type.getSimpleName() + " ";
-        if (message.text().startsWith(name)) {
-          return Optional.of((Note) RecordText.read(type, message.text().substring(name.length())));
-        }
+    return message.verb() == Verb.NOTE ? parse(message.text()) : Optional.empty();
+  }
+
+  private static Optional<Note> parse(String text) {
+    for (Class<?> type : Note.class.getPermittedSubclasses()) {
+      String name = type.getSimpleName() + " ";
+      if (text.startsWith(name)) {
+        return Optional.of((Note) RecordText.read(type, text.substring(name.length())));
       }
     }
     return Optional.empty();

@@ -4,13 +4,20 @@ import java.lang.management.LockInfo;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MonitorInfo;
 import java.lang.management.ThreadInfo;
+import java.lang.management.ThreadMXBean;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Writes a thread dump of this JVM. Needs no event loop. */
 public final class ThreadDumper {
+
+  private static final int BRIEF_FRAMES = 40;
+  private static final int LINE_LENGTH = 200;
+  private static final int IDLE = 4;
+  private static final int IDLE_LINES = 2;
 
   private ThreadDumper() {}
 
@@ -22,6 +29,46 @@ public final class ThreadDumper {
         .sorted(Comparator.comparing(ThreadInfo::getThreadName))
         .forEach(thread -> add(lines, thread));
     return lines;
+  }
+
+  /** At most {@code limit} characters: the threads that matter most, with their top frames. */
+  static String brief(int limit) {
+    ThreadMXBean bean = ManagementFactory.getThreadMXBean();
+    List<ThreadInfo> threads =
+        Arrays.stream(bean.dumpAllThreads(true, false, BRIEF_FRAMES))
+            .sorted(
+                Comparator.comparingInt(ThreadDumper::rank)
+                    .thenComparing(ThreadInfo::getThreadName))
+            .toList();
+    StringBuilder text = new StringBuilder();
+    int shown = 0;
+    for (ThreadInfo thread : threads) {
+      List<String> lines = new ArrayList<>();
+      add(lines, thread);
+      String entry =
+          lines.stream()
+              .limit(rank(thread) == IDLE ? IDLE_LINES : lines.size() - 1L)
+              .map(line -> Names.harmless(line, LINE_LENGTH))
+              .collect(Collectors.joining("\n"))
+              .strip();
+      if (text.length() + entry.length() > limit - LINE_LENGTH) {
+        return text + "... and " + (threads.size() - shown) + " more threads";
+      }
+      text.append(entry).append("\n\n");
+      shown++;
+    }
+    return text.toString();
+  }
+
+  /** Event loops in the application's code come first, then its other threads, then the rest. */
+  private static int rank(ThreadInfo thread) {
+    StackTraceElement[] stack = thread.getStackTrace();
+    boolean runs = thread.getThreadState() == Thread.State.RUNNABLE;
+    boolean contends = thread.getLockOwnerName() != null;
+    if (Names.ownFrame(stack).isPresent()) {
+      return thread.getThreadName().contains("eventloop") ? 0 : runs || contends ? 1 : 2;
+    }
+    return contends || (runs && stack.length > 0 && !stack[0].isNativeMethod()) ? 3 : IDLE;
   }
 
   private static void add(List<String> lines, ThreadInfo thread) {

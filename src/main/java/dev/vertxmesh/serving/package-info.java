@@ -1,7 +1,7 @@
 /**
- * What both runtimes do inside the JVM that serves: port bookings, the health verdict, traffic
- * counters and thread dumps. The Java agent loads these classes, so they use neither a library nor
- * a logger.
+ * What both runtimes do inside the JVM that serves: port bookings, the health verdict, recording
+ * evidence, watching event loops and the heap, and thread dumps. The Java agent loads these
+ * classes, so they use no logger, and no library but HdrHistogram.
  *
  * <p><b>Not API</b>: it may change with any version.
  */

@@ -9,6 +9,7 @@ import dev.vertxmesh.protocol.ControlMessage;
 import dev.vertxmesh.protocol.ControlMessage.Verb;
 import dev.vertxmesh.protocol.ReplicaMessages;
 import dev.vertxmesh.protocol.ReplicaMessages.AgentOptions;
+import dev.vertxmesh.protocol.ReplicaMessages.Describe;
 import dev.vertxmesh.protocol.ReplicaMessages.Note;
 import dev.vertxmesh.protocol.ReplicaMessages.State;
 import io.vertx.core.Future;
@@ -139,11 +140,17 @@ final class FakeHost implements AutoCloseable {
   static final class Jvm {
     final LaunchedProcess process;
     final List<ControlMessage> messages = new CopyOnWriteArrayList<>();
+    private final List<Note> notes = new CopyOnWriteArrayList<>();
     private long questions;
 
     private Jvm(LaunchedProcess process) {
       this.process = process;
-      process.onMessage(messages::add);
+      ReplicaMessages.Reader reader = new ReplicaMessages.Reader();
+      process.onMessage(
+          message -> {
+            reader.read(message).ifPresent(notes::add);
+            messages.add(message);
+          });
     }
 
     Jvm ready() throws TimeoutException {
@@ -166,13 +173,17 @@ final class FakeHost implements AutoCloseable {
     }
 
     State state() throws TimeoutException {
+      return state(0);
+    }
+
+    State state(double shed) throws TimeoutException {
       long question = ++questions;
-      send(ReplicaMessages.describe(question));
+      send(new Describe(question, true, shed).message());
       return note(State.class, state -> state.question() == question);
     }
 
     <T extends Note> List<T> notes(Class<T> type) {
-      return messages.stream().flatMap(one -> ReplicaMessages.read(one, type).stream()).toList();
+      return notes.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
     <T extends Note> T note(Class<T> type, Predicate<T> wanted) {

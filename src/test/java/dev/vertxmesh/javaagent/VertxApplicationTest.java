@@ -8,15 +8,16 @@ import static dev.vertxmesh.javaagent.FakeHost.isRefused;
 import static dev.vertxmesh.javaagent.FakeHost.readAll;
 import static dev.vertxmesh.javaagent.FakeHost.write;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import dev.vertxmesh.javaagent.FakeHost.Jvm;
 import dev.vertxmesh.protocol.ReplicaMessages.Blocked;
-import dev.vertxmesh.protocol.ReplicaMessages.Count;
 import dev.vertxmesh.protocol.ReplicaMessages.Interrupted;
 import dev.vertxmesh.protocol.ReplicaMessages.StartFailed;
 import dev.vertxmesh.protocol.ReplicaMessages.State;
 import dev.vertxmesh.protocol.ReplicaMessages.Thrown;
 import dev.vertxmesh.security.KeyFile;
+import dev.vertxmesh.verdict.Evidence.Route;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.http.GoAway;
@@ -98,17 +99,18 @@ class VertxApplicationTest {
     }
 
     State state = jvm.state();
-    assertThat(state.routes())
+    assertThat(state.evidence().orElseThrow().routes())
+        .extracting(Route::name, Route::requests, Route::failed)
         .containsExactlyInAnyOrder(
-            new Count("GET /shop/orders/:name", 2, 0),
-            new Count("GET /order", 1, 0),
-            new Count("GET /throw", 1, 1),
-            new Count("GET /throw-later", 1, 0),
-            new Count("(not found)", 2, 0));
-    assertThat(state.requests()).isEqualTo(7);
-    assertThat(state.failures()).isEqualTo(1);
+            tuple("GET /shop/orders/:name", 2L, 0L),
+            tuple("GET /order", 1L, 0L),
+            tuple("GET /throw", 1L, 1L),
+            tuple("GET /throw-later", 1L, 0L),
+            tuple("(not found)", 2L, 0L),
+            tuple("address orders", 1L, 1L));
+    assertThat(state.requests()).isEqualTo(8);
+    assertThat(state.failures()).isEqualTo(2);
     assertThat(state.addresses()).containsExactly("orders");
-    assertThat(state.consumers()).containsExactly(new Count("orders", 1, 1));
     assertThat(state.ports()).containsExactlyInAnyOrder(port, tcpPort);
     assertThat(state.warnings()).isEmpty();
     jvm.note(Thrown.class, thrown -> thrown.cause().message().contains("\"route\""));
@@ -176,7 +178,9 @@ class VertxApplicationTest {
                 .setVerifyHost(false));
     Promise<GoAway> goAway = Promise.promise();
     assertThat(get(request(client, "/shop/orders/tea", goAway))).isEqualTo("tea");
-    assertThat(jvm.state().routes()).containsExactly(new Count("GET /shop/orders/:name", 1, 0));
+    assertThat(jvm.state().evidence().orElseThrow().routes())
+        .extracting(Route::name, Route::requests, Route::failed)
+        .containsExactly(tuple("GET /shop/orders/:name", 1L, 0L));
     Future<String> slow = request(client, "/slow", goAway);
     jvm.awaitOutput("slow");
 

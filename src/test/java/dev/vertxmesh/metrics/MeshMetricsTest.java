@@ -96,15 +96,14 @@ class MeshMetricsTest {
             List.of(),
             5,
             1,
-            0,
-            0,
             Optional.empty(),
             1,
             2,
             9,
             List.of(),
-            List.of(),
-            List.of());
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
     String scrape = ReplicaMetrics.scrape("shop", "web-procs", 0, state);
     assertThat(new Exposition(scrape).names())
         .contains("jvm_memory_used_bytes", "jvm_threads_live_threads");

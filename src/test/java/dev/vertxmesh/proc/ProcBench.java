@@ -132,8 +132,13 @@ final class ProcBench implements AutoCloseable {
   }
 
   static ProcBench service(TestCluster cluster, String proc, ServiceDefinition service) {
+    return service(cluster, proc, service, Map.of());
+  }
+
+  static ProcBench service(
+      TestCluster cluster, String proc, ServiceDefinition service, Map<String, String> settings) {
     return new ProcBench(
-        cluster.attachProc(proc), proc, Map.of(), bootstrap(proc, service), Optional.empty());
+        cluster.attachProc(proc), proc, settings, bootstrap(proc, service), Optional.empty());
   }
 
   private static Optional<ProcBootstrap> bootstrap(String proc, ServiceDefinition service) {

@@ -39,6 +39,8 @@ public final class Hooks {
   /** Observes the methods of libraries; never throws. */
   public interface Observer {
     void observe(Class<?> owner, int hook, Object self, Object first, Object second, int number);
+
+    Object wrap(Class<?> owner, int hook, Object handler);
   }
 
   private static volatile Sockets sockets;
@@ -116,6 +118,11 @@ public final class Hooks {
   public static void onEntry(
       Object self, Object first, Object second, int number, Class<?> owner, int hook) {
     observer.observe(owner, hook, self, first, second, number);
+  }
+
+  /** A method is about to call {@code handler}, and calls the result instead. */
+  public static Object wrap(Object handler, Class<?> owner, int hook) {
+    return observer.wrap(owner, hook, handler);
   }
 
   public static void onReturn(Object result, Class<?> owner, int hook) {

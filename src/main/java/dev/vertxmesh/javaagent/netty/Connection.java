@@ -1,6 +1,7 @@
 package dev.vertxmesh.javaagent.netty;
 
 import dev.vertxmesh.javaagent.Replica;
+import dev.vertxmesh.serving.Call;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFutureListener;
@@ -9,6 +10,7 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
 import io.netty.util.AttributeKey;
+import io.netty.util.concurrent.FastThreadLocal;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 
@@ -19,6 +21,8 @@ import java.util.concurrent.RejectedExecutionException;
 final class Connection extends ChannelDuplexHandler {
 
   static final String HANDLER_NAME = "mesh-agent";
+
+  static final FastThreadLocal<Call> DISPATCHING = new FastThreadLocal<>();
 
   private static final AttributeKey<Object> KEY = AttributeKey.valueOf("mesh-agent-connection");
 
@@ -49,17 +53,17 @@ final class Connection extends ChannelDuplexHandler {
 
   private final Channel channel;
   private final Replica replica;
-  private final boolean fixedPort;
+  private final Server server;
   private volatile Protocol protocol;
   private volatile boolean sweepQueued;
   private boolean active;
   private int sweeps;
   private int quietSweeps;
 
-  Connection(Channel channel, Replica replica, boolean fixedPort) {
+  Connection(Channel channel, Replica replica, Server server) {
     this.channel = channel;
     this.replica = replica;
-    this.fixedPort = fixedPort;
+    this.server = server;
     this.protocol = new Tcp(channel);
     channel.attr(KEY).set(this);
     channel.pipeline().addFirst(HANDLER_NAME, this);
@@ -85,7 +89,7 @@ final class Connection extends ChannelDuplexHandler {
     switch (CODECS.get(added.handler().getClass())) {
       case HTTP1 -> {
         if (!(protocol instanceof Http1)) {
-          protocol = new Http1(replica.routes());
+          protocol = new Http1(replica.recorder(), server.shedding);
         }
         ChannelPipeline pipeline = channel.pipeline();
         if (pipeline.context(this) != null) {
@@ -93,36 +97,35 @@ final class Connection extends ChannelDuplexHandler {
         }
         pipeline.addAfter(added.name(), HANDLER_NAME, this);
       }
-      case HTTP2 -> switchTo(new Http2(added, replica.routes()));
+      case HTTP2 -> switchTo(new Http2(added, replica.recorder(), server.shedding));
       case WEB_SOCKET -> switchTo(new WebSocket(channel));
       case NONE -> {}
     }
   }
 
   private void switchTo(Protocol next) {
-    protocol.onClose();
+    protocol.onUpgrade();
     protocol = next;
     sweeps = 0;
     active = true;
   }
 
-  void onRoute(int stream, String template) {
-    if (channel.eventLoop().inEventLoop()) {
-      protocol.onRoute(stream, template);
-    } else {
-      channel.eventLoop().execute(() -> protocol.onRoute(stream, template));
-    }
-  }
-
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     active = true;
+    Call call = null;
     try {
-      protocol.onRead(message);
+      call = protocol.onRead(message);
     } catch (RuntimeException | LinkageError failure) {
       warn(failure);
     }
-    context.fireChannelRead(message);
+    if (call == null) {
+      context.fireChannelRead(message);
+    } else {
+      DISPATCHING.set(call);
+      context.fireChannelRead(message);
+      DISPATCHING.set(null);
+    }
   }
 
   @Override
@@ -143,7 +146,7 @@ final class Connection extends ChannelDuplexHandler {
 
   /** A port that the kernel chose may carry a cluster's own traffic, which a drain leaves alone. */
   private boolean isDrained() {
-    return fixedPort || !(protocol instanceof Tcp);
+    return server.fixedPort || !(protocol instanceof Tcp);
   }
 
   /** Lets the event loop take the next step of the drain; returns whether none is needed. */

@@ -2,7 +2,10 @@ package dev.vertxmesh.javaagent.netty;
 
 import dev.vertxmesh.javaagent.HealthCheck;
 import dev.vertxmesh.javaagent.boot.Hooks;
-import dev.vertxmesh.serving.TrafficCounters;
+import dev.vertxmesh.serving.Call;
+import dev.vertxmesh.serving.Recorder;
+import dev.vertxmesh.serving.Shedding;
+import dev.vertxmesh.serving.Shedding.KeptAlive;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpRequest;
@@ -11,6 +14,8 @@ import io.netty.handler.codec.http.LastHttpContent;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * HTTP/1: a drain answers with {@code Connection: close}, and closes connections that stay idle.
@@ -20,23 +25,36 @@ final class Http1 implements Protocol {
   private static final int SWITCHING_PROTOCOLS = 101;
   private static final int FIRST_FINAL_STATUS = 200;
 
-  private final TrafficCounters routes;
-  private final Deque<Exchange> open = new ArrayDeque<>(2);
-  private boolean first = true;
+  private final Recorder recorder;
+  private final Shedding shedding;
+
+  /** Empty for a health probe. */
+  private final Deque<Optional<Call>> open = new ArrayDeque<>(2);
+
+  private KeptAlive keptAlive;
   private boolean responding;
 
-  Http1(TrafficCounters routes) {
-    this.routes = routes;
+  Http1(Recorder recorder, Shedding shedding) {
+    this.recorder = recorder;
+    this.shedding = shedding;
   }
 
   @Override
-  public void onRead(Object message) {
-    if (message != LastHttpContent.EMPTY_LAST_CONTENT && message instanceof HttpRequest request) {
-      boolean isProbe =
-          first && HealthCheck.USER_AGENT.equals(request.headers().get(HttpHeaderNames.USER_AGENT));
-      first = false;
-      open.add(new Exchange(request.method().name(), request.uri(), isProbe));
+  public Call onRead(Object message) {
+    if (message == LastHttpContent.EMPTY_LAST_CONTENT
+        || !(message instanceof HttpRequest request)) {
+      return null;
     }
+    if (keptAlive == null) {
+      if (HealthCheck.USER_AGENT.equals(request.headers().get(HttpHeaderNames.USER_AGENT))) {
+        open.add(Optional.empty());
+        return null;
+      }
+      keptAlive = shedding.add();
+    }
+    Call call = recorder.request(request.method().name(), request.uri());
+    open.add(Optional.of(call));
+    return call;
   }
 
   @Override
@@ -44,12 +62,12 @@ final class Http1 implements Protocol {
     if (!responding && !open.isEmpty() && message instanceof HttpResponse response) {
       int status = response.status().code();
       if (status == SWITCHING_PROTOCOLS) {
-        open.remove().count(routes, status);
+        onUpgrade();
       } else if (status >= FIRST_FINAL_STATUS) {
         responding = true;
-        open.element().count(routes, status);
+        open.element().ifPresent(call -> call.responded(status));
         // Pipelined requests are answered first.
-        if (Hooks.isDraining() && open.size() == 1) {
+        if (open.size() == 1 && (Hooks.isDraining() || (keptAlive != null && keptAlive.isShed()))) {
           response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
         }
       }
@@ -61,16 +79,30 @@ final class Http1 implements Protocol {
   }
 
   @Override
-  public void onRoute(int stream, String template) {
-    if (!open.isEmpty()) {
-      open.element().template = template;
+  public void withCall(int stream, Consumer<Call> action, Runnable answered) {
+    if (open.isEmpty()) {
+      answered.run();
+    } else {
+      open.element().ifPresent(action);
     }
   }
 
   @Override
+  public void onUpgrade() {
+    end(call -> call.responded(SWITCHING_PROTOCOLS));
+  }
+
+  @Override
   public void onClose() {
+    end(Call::dropped);
+  }
+
+  private void end(Consumer<Call> outcome) {
     while (!open.isEmpty()) {
-      open.remove().count(routes, 0);
+      open.remove().ifPresent(outcome);
+    }
+    if (keptAlive != null) {
+      keptAlive.remove();
     }
   }
 

@@ -1,6 +1,9 @@
 package dev.vertxmesh.javaagent.netty;
 
-import dev.vertxmesh.serving.TrafficCounters;
+import dev.vertxmesh.serving.Call;
+import dev.vertxmesh.serving.Recorder;
+import dev.vertxmesh.serving.Shedding;
+import dev.vertxmesh.serving.Shedding.KeptAlive;
 import dev.vertxmesh.serving.netty.GoAway;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -12,6 +15,7 @@ import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.collection.IntObjectMap;
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /** HTTP/2: a drain sends a GOAWAY that refuses nothing, and closes once the client has stopped. */
 final class Http2 extends Http2ConnectionAdapter implements Protocol {
@@ -20,16 +24,18 @@ final class Http2 extends Http2ConnectionAdapter implements Protocol {
 
   private final ChannelHandlerContext codec;
   private final Http2Connection connection;
-  private final TrafficCounters routes;
-  private final IntObjectMap<Exchange> open = new IntObjectHashMap<>();
-  private Exchange unopened;
+  private final Recorder recorder;
+  private final KeptAlive keptAlive;
+  private final IntObjectMap<Call> open = new IntObjectHashMap<>();
+  private Http2Headers unopened;
   private boolean announced;
   private boolean requested;
 
-  Http2(ChannelHandlerContext codec, TrafficCounters routes) {
+  Http2(ChannelHandlerContext codec, Recorder recorder, Shedding shedding) {
     this.codec = codec;
     this.connection = ((Http2ConnectionHandler) codec.handler()).connection();
-    this.routes = routes;
+    this.recorder = recorder;
+    this.keptAlive = shedding.add();
     connection.addListener(this);
   }
 
@@ -38,11 +44,11 @@ final class Http2 extends Http2ConnectionAdapter implements Protocol {
     if (inbound && headers.method() != null) {
       requested = true;
       // The stream does not exist yet, and is never created if Netty refuses it.
-      unopened = new Exchange(headers.method().toString(), String.valueOf(headers.path()), false);
+      unopened = headers;
     } else if (!inbound && headers.status() != null && open.containsKey(stream)) {
       int status = HttpResponseStatus.parseLine(headers.status()).code();
       if (status >= FIRST_FINAL_STATUS) {
-        open.remove(stream).count(routes, status);
+        open.remove(stream).responded(status);
       }
     }
   }
@@ -50,25 +56,37 @@ final class Http2 extends Http2ConnectionAdapter implements Protocol {
   @Override
   public void onStreamAdded(Http2Stream stream) {
     if (unopened != null && connection.remote().isValidStreamId(stream.id())) {
-      open.put(stream.id(), unopened);
+      open.put(
+          stream.id(),
+          recorder.request(unopened.method().toString(), String.valueOf(unopened.path())));
+      if (keptAlive.isShed()) {
+        codec.executor().execute(() -> GoAway.announce(codec.pipeline()));
+      }
     }
     unopened = null;
   }
 
   @Override
   public void onStreamRemoved(Http2Stream stream) {
-    Exchange unanswered = open.remove(stream.id());
+    Call unanswered = open.remove(stream.id());
     if (unanswered != null) {
-      unanswered.count(routes, 0);
+      unanswered.dropped();
     }
   }
 
   @Override
-  public void onRoute(int stream, String template) {
-    Exchange exchange = open.get(stream);
-    if (exchange != null) {
-      exchange.template = template;
+  public void withCall(int stream, Consumer<Call> action, Runnable answered) {
+    Call call = open.get(stream);
+    if (call == null) {
+      answered.run();
+    } else {
+      action.accept(call);
     }
+  }
+
+  @Override
+  public void onClose() {
+    keptAlive.remove();
   }
 
   @Override

@@ -3,12 +3,15 @@ package dev.vertxmesh.javaagent.netty;
 import dev.vertxmesh.javaagent.Drain;
 import dev.vertxmesh.javaagent.Hook;
 import dev.vertxmesh.javaagent.Replica;
+import dev.vertxmesh.serving.Call;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.socket.ServerSocketChannel;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /** Finds the servers of one copy of Netty, and keeps their connections. */
 public final class NettyHooks implements Hook.Receiver, Drain.Participant {
@@ -21,12 +24,25 @@ public final class NettyHooks implements Hook.Receiver, Drain.Participant {
     replica.addToDrain(this);
   }
 
-  /** Notes the route of the request that is being handled on a channel; from any thread. */
-  public static void onRoute(Channel channel, int stream, String template) {
+  /**
+   * Passes on the request that is being handled on a channel, unless it is a probe; from any
+   * thread.
+   *
+   * @param answered runs instead if the request has had its response
+   */
+  public static void withCall(
+      Channel channel, int stream, Consumer<Call> action, Runnable answered) {
     Connection connection = Connection.of(channel);
-    if (connection != null) {
-      connection.onRoute(stream, template);
+    if (connection != null && channel.eventLoop().inEventLoop()) {
+      connection.protocol().withCall(stream, action, answered);
+    } else if (connection != null) {
+      channel.eventLoop().execute(() -> withCall(channel, stream, action, answered));
     }
+  }
+
+  /** The HTTP/1 request that this thread is passing to the application's handler. */
+  public static Optional<Call> dispatching() {
+    return Optional.ofNullable(Connection.DISPATCHING.getIfExists());
   }
 
   @Override
@@ -44,8 +60,8 @@ public final class NettyHooks implements Hook.Receiver, Drain.Participant {
     }
   }
 
-  private void onAccepted(Channel channel, boolean fixedPort) {
-    Connection connection = new Connection(channel, replica, fixedPort);
+  private void onAccepted(Channel channel, Server server) {
+    Connection connection = new Connection(channel, replica, server);
     connections.add(connection);
     channel
         .closeFuture()

@@ -1,15 +1,24 @@
 package dev.vertxmesh.javaagent.netty;
 
+import dev.vertxmesh.serving.Call;
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /** What a connection speaks. Confined to its event loop, unless a method says otherwise. */
 interface Protocol {
 
-  default void onRead(Object message) {}
+  /** Returns the request that begins with the message; mostly null. */
+  default Call onRead(Object message) {
+    return null;
+  }
 
   default void onWrite(Object message) {}
 
-  default void onRoute(int stream, String template) {}
+  /** See {@link NettyHooks#withCall}. */
+  default void withCall(int stream, Consumer<Call> action, Runnable answered) {}
+
+  /** Another protocol takes over. */
+  default void onUpgrade() {}
 
   default void onClose() {}
 

@@ -2,6 +2,7 @@ package dev.vertxmesh.javaagent.netty;
 
 import dev.vertxmesh.javaagent.Replica;
 import dev.vertxmesh.javaagent.port.Listener;
+import dev.vertxmesh.serving.Shedding;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -17,21 +18,26 @@ final class Server extends ChannelDuplexHandler {
   private static final AttributeKey<Boolean> ATTACHED = AttributeKey.valueOf("mesh-agent-server");
 
   private final Replica replica;
-  private final BiConsumer<Channel, Boolean> onAccepted;
-  private boolean fixedPort;
+  private final BiConsumer<Channel, Server> onAccepted;
+  final Shedding shedding = new Shedding();
+
+  /** Whether the application chose the port. */
+  boolean fixedPort;
 
   /** Null where the socket is the JDK's, which is managed there. */
   private Listener nativeSocket;
 
-  private Server(Replica replica, BiConsumer<Channel, Boolean> onAccepted) {
+  private Server(Replica replica, BiConsumer<Channel, Server> onAccepted) {
     this.replica = replica;
     this.onAccepted = onAccepted;
   }
 
-  /** {@code onAccepted} also learns whether the application chose the port. */
-  static void attach(Channel channel, Replica replica, BiConsumer<Channel, Boolean> onAccepted) {
+  static void attach(Channel channel, Replica replica, BiConsumer<Channel, Server> onAccepted) {
     if (channel.attr(ATTACHED).getAndSet(true) == null) {
-      channel.pipeline().addFirst(Connection.HANDLER_NAME, new Server(replica, onAccepted));
+      Server server = new Server(replica, onAccepted);
+      channel.pipeline().addFirst(Connection.HANDLER_NAME, server);
+      replica.servers().add(server.shedding);
+      channel.closeFuture().addListener(closed -> replica.servers().remove(server.shedding));
     }
   }
 
@@ -65,7 +71,7 @@ final class Server extends ChannelDuplexHandler {
         if (nativeSocket != null && channel.remoteAddress() instanceof InetSocketAddress peer) {
           nativeSocket.onAccept(peer);
         }
-        onAccepted.accept(channel, fixedPort);
+        onAccepted.accept(channel, this);
       }
     } catch (RuntimeException | LinkageError failure) {
       replica.warn("The agent cannot observe the connections of this Netty: " + failure);

@@ -1,5 +1,6 @@
 package dev.vertxmesh.javaagent.netty;
 
+import dev.vertxmesh.serving.Call;
 import io.netty.channel.Channel;
 import java.time.Duration;
 
@@ -14,8 +15,9 @@ final class Tcp implements Protocol {
   }
 
   @Override
-  public void onRead(Object message) {
+  public Call onRead(Object message) {
     unanswered = true;
+    return null;
   }
 
   @Override

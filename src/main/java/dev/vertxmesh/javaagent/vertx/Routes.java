@@ -2,12 +2,14 @@ package dev.vertxmesh.javaagent.vertx;
 
 import dev.vertxmesh.javaagent.Replica;
 import dev.vertxmesh.javaagent.netty.NettyHooks;
+import dev.vertxmesh.serving.Call;
 import io.netty.channel.ChannelHandlerContext;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Route;
 import io.vertx.ext.web.RoutingContext;
 import java.lang.reflect.Method;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Observes the routers of Vert.x Web, which an application need not have. */
 final class Routes {
@@ -21,29 +23,44 @@ final class Routes {
 
   private Routes() {}
 
-  /** Only a route with parameters says more than the path of its request. */
   static void onMatch(Object routingContext) {
     RoutingContext context = (RoutingContext) routingContext;
     Route route = context.currentRoute();
     String path = route == null ? null : route.getPath();
-    if (path == null || path.indexOf(':') < 0) {
-      return;
+    if (path != null) {
+      String mount = context.mountPoint();
+      boolean exact = route.isExactPath();
+      withCall(context, call -> call.routed(mount, path, exact), () -> {});
     }
+  }
+
+  /** A handler has thrown, or has failed its request with an exception. */
+  static void onThrown(Object routingContext, int status, Throwable failure, Replica replica) {
+    if (failure != null) {
+      withCall(
+          (RoutingContext) routingContext,
+          call -> call.caught(failure, status),
+          () -> {
+            if (status >= FIRST_SERVER_ERROR) {
+              replica.recorder().thrown(failure);
+            }
+          });
+    }
+  }
+
+  private static void withCall(RoutingContext context, Consumer<Call> action, Runnable answered) {
     HttpServerRequest request = context.request();
     Object connection = request.connection();
     if (call(CHANNEL, connection.getClass(), connection) instanceof ChannelHandlerContext channel
         && call(STREAM, HttpServerRequest.class, request) instanceof Number stream) {
-      String mount = context.mountPoint() == null ? "" : context.mountPoint();
-      String prefix = mount.endsWith("/") ? mount.substring(0, mount.length() - 1) : mount;
-      NettyHooks.onRoute(
-          channel.channel(), stream.intValue(), prefix.isEmpty() ? path : prefix + path);
+      NettyHooks.withCall(channel.channel(), stream.intValue(), action, answered);
     }
   }
 
   /** A router answers an exception with 500 itself, so no exception handler sees it. */
   static void onFailure(int status, Throwable failure, Replica replica) {
     if (failure != null && (status < 0 || status >= FIRST_SERVER_ERROR)) {
-      replica.onException(failure);
+      replica.report(failure);
     }
   }
 

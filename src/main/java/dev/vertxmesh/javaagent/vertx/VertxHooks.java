@@ -2,55 +2,65 @@ package dev.vertxmesh.javaagent.vertx;
 
 import dev.vertxmesh.javaagent.Hook;
 import dev.vertxmesh.javaagent.Replica;
+import dev.vertxmesh.javaagent.netty.NettyHooks;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.net.NetServer;
 import java.lang.ref.WeakReference;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Observes one copy of Vert.x. It takes none of the handlers or SPIs that the application may use.
  */
 public final class VertxHooks implements Hook.Receiver {
 
-  private static final String REPLY_ADDRESS = "__vertx.reply.";
-
   private static final String HTTP = "io.vertx.core.http.impl.";
 
   private final Replica replica;
+  private final Consumers consumers;
 
   public VertxHooks(Replica replica) {
     this.replica = replica;
+    this.consumers = new Consumers(replica.recorder());
   }
 
   @Override
   public void on(Hook hook, Object self, Object first, Object second, int number) {
     switch (hook) {
       case ROUTE_MATCHED -> Routes.onMatch(first);
+      case ROUTE_THREW -> Routes.onThrown(self, number, (Throwable) first, replica);
       case ROUTE_FAILED -> Routes.onFailure(number, (Throwable) first, replica);
       case QUARKUS_ROUTE_FAILED -> Routes.onQuarkusFailure(first, replica);
       case TCP_SERVER_CREATED -> onTcpServer((NetServer) first);
-      case MESSAGE_RECEIVED -> replica.messages().countRequest(((Message<?>) first).address());
-      case MESSAGE_ANSWERED -> onReply((Message<?>) self, first);
+      case MESSAGE_ANSWERED, MESSAGE_CONTINUED ->
+          consumers.onReply((Message<?>) self, first instanceof ReplyException);
       case CONSUMER_REGISTERED -> {
         if (self instanceof MessageConsumer<?> consumer) {
           replica.onConsumer(consumer, consumer.address());
         }
       }
       case CONSUMER_UNREGISTERED -> replica.onConsumerGone(self);
-      case CONTEXT_EXCEPTION -> replica.onException((Throwable) first);
+      case CONTEXT_EXCEPTION -> onException((Throwable) first);
       case DEPLOYMENT_REQUESTED -> replica.onVerticles();
       case DEPLOYMENT -> onDeployment((Future<?>) first);
       default -> throw new IllegalArgumentException(hook + " is no hook of Vert.x");
     }
   }
 
-  private void onReply(Message<?> request, Object body) {
-    if (body instanceof ReplyException && !request.address().startsWith(REPLY_ADDRESS)) {
-      replica.messages().countFailure(request.address());
-    }
+  @Override
+  public Object wrap(Hook hook, Object handler) {
+    return hook == Hook.MESSAGE_HANDLED
+        ? consumers.wrapHandler((Handler<?>) handler)
+        : consumers.wrapProcessor((Function<?, ?>) handler);
+  }
+
+  private void onException(Throwable exception) {
+    NettyHooks.dispatching().ifPresent(call -> call.threw(exception));
+    replica.onException(exception);
   }
 
   /** Vert.x 5.0 builds its HTTP servers from TCP servers. */

@@ -1,0 +1,119 @@
+package dev.vertxmesh.serving;
+
+import dev.vertxmesh.serving.Tally.Outcome;
+
+/** An HTTP request or a message. Its first outcome counts, and it may come from any thread. */
+public final class Call {
+
+  private static final int FIRST_CLIENT_ERROR = 400;
+  private static final int FIRST_SERVER_ERROR = 500;
+
+  /** Null for a message. */
+  final String method;
+
+  /** The request target, or the address. */
+  final String target;
+
+  final long start;
+  final OpenCalls list;
+
+  /** Guarded by {@link #list}, and null once the call has an outcome. */
+  Call previous;
+
+  Call next;
+
+  /** Null unless a route has matched; ends with {@code *} if that route takes a whole subtree. */
+  String template;
+
+  private final Recorder recorder;
+  private String subtree;
+  private Throwable failure;
+
+  Call(Recorder recorder, OpenCalls list, String method, String target, long start) {
+    this.recorder = recorder;
+    this.list = list;
+    this.method = method;
+    this.target = target;
+    this.start = start;
+  }
+
+  /**
+   * A route of Vert.x Web with a path has matched.
+   *
+   * @param mount where its router is mounted, with the values of any parameters; null for the root
+   */
+  public void routed(String mount, String path, boolean exact) {
+    String full = mount == null || mount.length() <= 1 ? path : declared(mount) + path;
+    if (exact) {
+      template = full;
+    } else if (full.indexOf(':') >= 0) {
+      // Without a parameter, the path of the request says more.
+      subtree = full;
+      template = full + '*';
+    }
+  }
+
+  /** The mount point without a final slash, and with the names of its parameters. */
+  private String declared(String mount) {
+    String point = mount.endsWith("/") ? mount.substring(0, mount.length() - 1) : mount;
+    if (subtree == null) {
+      return point;
+    }
+    String[] segments = point.split("/", -1);
+    String[] names = subtree.split("/", -1);
+    for (int at = 0; at < Math.min(segments.length, names.length); at++) {
+      segments[at] = names[at].indexOf(':') >= 0 ? names[at] : segments[at];
+    }
+    return String.join("/", segments);
+  }
+
+  /** A router has caught an exception, which is recorded unless a failure handler excuses it. */
+  public void caught(Throwable exception, int status) {
+    if (isOpen()) {
+      failure = failure == null ? exception : failure;
+    } else if (status >= FIRST_SERVER_ERROR && !exception.equals(failure)) {
+      failure = exception;
+      recorder.thrown(exception, this);
+    }
+  }
+
+  /** Its handler has thrown: that fails a message, whereas a request may still get a response. */
+  public void threw(Throwable exception) {
+    recorder.escaped(exception, this);
+    if (method == null) {
+      replied(true);
+    }
+  }
+
+  /** The response has begun. */
+  public void responded(int status) {
+    end(
+        status >= FIRST_SERVER_ERROR
+            ? Outcome.FAILED
+            : status >= FIRST_CLIENT_ERROR ? Outcome.REJECTED : Outcome.SERVED,
+        status);
+  }
+
+  /** A message has got its reply, or was handled if it expects none. */
+  public void replied(boolean failed) {
+    end(failed ? Outcome.FAILED : Outcome.SERVED, 0);
+  }
+
+  /** Its connection or stream was closed without a response. */
+  public void dropped() {
+    end(Outcome.DROPPED, 0);
+  }
+
+  public boolean isOpen() {
+    return list.contains(this);
+  }
+
+  void end(Outcome outcome, int status) {
+    if (list.remove(this)) {
+      recorder.count(this, outcome, status);
+      if (failure != null && outcome != Outcome.SERVED && outcome != Outcome.REJECTED) {
+        recorder.thrown(failure, this);
+      }
+    }
+  }
+}

@@ -1,0 +1,216 @@
+package dev.vertxmesh.serving;
+
+import java.lang.management.ManagementFactory;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/**
+ * Finds the code that holds event loops, by the time at which a Vert.x thread began its current
+ * task. The time by which its own polls are late does not count, because the whole JVM may have
+ * stood still; nor is it a hold while a thread is ready to run and gets no CPU.
+ */
+public final class LoopWatch {
+
+  private static final String VERTX_THREAD = "io.vertx.core.impl.VertxThread";
+  private static final long MILLI = 1_000_000;
+  private static final long HOLD = 100 * MILLI;
+  private static final long BLOCKED = 1000 * MILLI;
+
+  /** A task of this age is sampled, and at this interval at first. */
+  private static final long SAMPLE = 20 * MILLI;
+
+  private static final long IDLE_POLL = HOLD - SAMPLE;
+  private static final long TOLERATED_DELAY = 5 * MILLI;
+
+  private final Function<Thread, Optional<Recorder>> owners;
+  private final long hangTimeout;
+  private final BiConsumer<Thread, StackTraceElement[]> onHang;
+  private List<Loop> loops = List.of();
+  private long listedAt = System.nanoTime() - BLOCKED;
+  private long polledAt = System.nanoTime();
+  private long pause;
+  private volatile Map<Recorder, Duration> blocked = Map.of();
+
+  /**
+   * Creates a watch.
+   *
+   * @param owners for whom a busy event loop works
+   * @param onHang called once for a task that lasts for {@code hangTimeout}, unless that is zero
+   */
+  public LoopWatch(
+      Function<Thread, Optional<Recorder>> owners,
+      Duration hangTimeout,
+      BiConsumer<Thread, StackTraceElement[]> onHang) {
+    this.owners = owners;
+    this.hangTimeout = hangTimeout.toNanos();
+    this.onHang = onHang;
+  }
+
+  /** The live platform threads of this JVM. */
+  public static List<Thread> threads() {
+    ThreadGroup root = Thread.currentThread().getThreadGroup();
+    while (root.getParent() != null) {
+      root = root.getParent();
+    }
+    Thread[] threads = new Thread[root.activeCount() * 2];
+    return Arrays.asList(threads).subList(0, root.enumerate(threads));
+  }
+
+  /** For how long an event loop has been held for {@code owner}, if for over a second. */
+  public Optional<Duration> blocked(Recorder owner) {
+    return Optional.ofNullable(blocked.get(owner));
+  }
+
+  /** Looks at every event loop, and returns the pause before the next call; for one thread. */
+  public Duration poll() {
+    long now = System.nanoTime();
+    long passed = Math.min(now - polledAt, pause + TOLERATED_DELAY);
+    long late = now - polledAt - passed;
+    if (now - listedAt >= BLOCKED) {
+      listedAt = now;
+      list();
+    }
+    pause = IDLE_POLL;
+    Map<Recorder, Duration> longest = new HashMap<>();
+    for (Loop loop : loops) {
+      Task task = loop.look(now, passed, late);
+      if (task != null) {
+        pause = Math.min(pause, Math.max(SAMPLE, task.age / 10));
+        if (task.age > BLOCKED && task.owner != null) {
+          Duration age = Duration.ofMillis(task.age / MILLI);
+          longest.merge(task.owner, age, (one, other) -> one.compareTo(other) > 0 ? one : other);
+        }
+      }
+    }
+    blocked = longest;
+    polledAt = now;
+    return Duration.ofNanos(pause);
+  }
+
+  private void list() {
+    Map<Thread, Loop> known = new HashMap<>();
+    loops.forEach(loop -> known.put(loop.thread, loop));
+    loops = new ArrayList<>();
+    for (Thread thread : threads()) {
+      Class<?> type = thread.getClass();
+      try {
+        if (known.containsKey(thread)) {
+          loops.add(known.get(thread));
+        } else if (type.getName().equals(VERTX_THREAD)
+            && !(Boolean) type.getMethod("isWorker").invoke(thread)) {
+          loops.add(new Loop(thread, type.getMethod("startTime")));
+        }
+      } catch (ReflectiveOperationException otherVersion) {
+        // Its event loops are not watched.
+      }
+    }
+  }
+
+  /** One long task of an event loop. Times are nanoseconds. */
+  private static final class Task {
+    private final long start;
+    private long age;
+    private long cpu;
+
+    /** The time since the first sample, and how much of it the thread has worked or waited. */
+    private long sampled;
+
+    private long holding;
+    private long recordedMillis;
+    private Recorder owner;
+    private String frame;
+    private boolean hangs;
+
+    Task(long start, long age, long cpu) {
+      this.start = start;
+      this.age = age;
+      this.cpu = cpu;
+    }
+  }
+
+  private final class Loop {
+    private final Thread thread;
+    private final Method startTime;
+    private Task task;
+
+    Loop(Thread thread, Method startTime) {
+      this.thread = thread;
+      this.startTime = startTime;
+    }
+
+    /** Null unless it is in a long task. */
+    Task look(long now, long passed, long late) {
+      long start = taskStart();
+      if (start == 0 || now - start < SAMPLE) {
+        task = null;
+      } else if (task == null || task.start != start) {
+        task = new Task(start, Math.max(0, now - start - late), cpuTime());
+      } else {
+        StackTraceElement[] stack = thread.getStackTrace();
+        Thread.State state = thread.getState();
+        Optional<Recorder> owner = owners.apply(thread);
+        // Otherwise these are of another task.
+        if (taskStart() == start) {
+          task.owner = owner.orElse(task.owner);
+          sample(stack, state, passed);
+        }
+      }
+      return task;
+    }
+
+    private void sample(StackTraceElement[] stack, Thread.State state, long passed) {
+      long cpu = cpuTime();
+      boolean waits = state != Thread.State.RUNNABLE || awaitsInput(stack);
+      task.holding += waits || cpu < 0 ? passed : Math.min(passed, cpu - task.cpu);
+      task.cpu = cpu;
+      task.sampled += passed;
+      task.age += passed;
+      long millis = (long) ((double) task.age * task.holding / Math.max(1, task.sampled)) / MILLI;
+      if (task.owner != null && millis >= HOLD / MILLI && millis > task.recordedMillis) {
+        task.frame = task.frame == null ? Names.frame(stack) : task.frame;
+        task.owner.held(task.frame, task.recordedMillis, millis);
+        task.recordedMillis = millis;
+      }
+      if (hangTimeout > 0 && task.age >= hangTimeout && !task.hangs) {
+        task.hangs = true;
+        onHang.accept(thread, stack);
+      }
+    }
+
+    /** A thread is runnable during blocking I/O. One that writes was more likely preempted. */
+    private static boolean awaitsInput(StackTraceElement[] stack) {
+      return stack.length > 0
+          && stack[0].isNativeMethod()
+          && !stack[0].getMethodName().startsWith("write")
+          && (stack[0].getClassName().startsWith("sun.nio.")
+              || stack[0].getClassName().startsWith("java.net.")
+              || stack[0].getClassName().startsWith("java.io."));
+    }
+
+    /** Zero if the thread is idle. */
+    private long taskStart() {
+      try {
+        return (Long) startTime.invoke(thread);
+      } catch (ReflectiveOperationException otherVersion) {
+        return 0;
+      }
+    }
+
+    /** Negative if this JVM does not measure it. */
+    private long cpuTime() {
+      try {
+        return ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId());
+      } catch (UnsupportedOperationException | LinkageError unmeasured) {
+        return -1;
+      }
+    }
+  }
+}

@@ -1,0 +1,124 @@
+package dev.vertxmesh.serving;
+
+import java.util.List;
+import java.util.Optional;
+
+/** Turns paths, addresses, messages and stacks into short and harmless text. */
+public final class Names {
+
+  private static final int MAX_LENGTH = 100;
+
+  /** From this length on, a segment with two digits is taken for an identifier. */
+  private static final int TOKEN_LENGTH = 16;
+
+  /** So many digits make an identifier of any segment. */
+  private static final int ID_DIGITS = 4;
+
+  /** The packages that are not the application's own. */
+  private static final List<String> LIBRARIES =
+      List.of(
+          ("java. javax. jakarta. jdk. sun. com.sun. kotlin. kotlinx. scala. groovy. io.vertx."
+                  + " io.netty. io.quarkus. io.smallrye. io.reactivex. io.micronaut. reactor."
+                  + " org.springframework. org.jboss. org.hibernate. org.apache. org.eclipse.jetty."
+                  + " org.postgresql. com.mysql. com.zaxxer. com.fasterxml. com.google."
+                  + " com.hazelcast. org.slf4j. ch.qos. dev.vertxmesh.")
+              .split(" ", -1));
+
+  private Names() {}
+
+  /** The path of a request target without its parameters, and with {@code :id} for identifiers. */
+  static String path(String target) {
+    int end = 0;
+    while (end < target.length() && !endsPath(target.charAt(end))) {
+      end++;
+    }
+    String path = target.substring(0, end);
+    if (!path.startsWith("/")) {
+      int authority = path.indexOf("://");
+      int start = authority < 0 ? -1 : path.indexOf('/', authority + "://".length());
+      path = start < 0 ? "/" : path.substring(start);
+    }
+    return withoutIds(path, '/');
+  }
+
+  private static boolean endsPath(char next) {
+    return next == '?' || next == '#' || next == ';';
+  }
+
+  /** An event-bus address with {@code :id} for its generated parts. */
+  static String address(String address) {
+    return withoutIds(address, '.');
+  }
+
+  /** Allocates nothing for a text without identifiers. */
+  private static String withoutIds(String text, char separator) {
+    StringBuilder name = null;
+    int copied = 0;
+    int start = 0;
+    int digits = 0;
+    for (int at = 0; at <= text.length(); at++) {
+      char next = at < text.length() ? text.charAt(at) : separator;
+      if (next == separator || next == '/') {
+        int length = at - start;
+        if (digits >= ID_DIGITS
+            || (digits > 0 && digits == length)
+            || (digits > 1 && length >= TOKEN_LENGTH)) {
+          name = name == null ? new StringBuilder(text.length() + 2) : name;
+          name.append(text, copied, start).append(":id");
+          copied = at;
+        }
+        start = at + 1;
+        digits = 0;
+      } else if (next >= '0' && next <= '9') {
+        digits++;
+      }
+    }
+    return name == null ? text : name.append(text, copied, text.length()).toString();
+  }
+
+  /** A name as it is reported. */
+  public static String harmless(String name) {
+    return harmless(name, MAX_LENGTH);
+  }
+
+  /** At most {@code limit} characters, with a question mark for each that is not printable. */
+  static String harmless(String text, int limit) {
+    StringBuilder clean = new StringBuilder();
+    text.substring(0, Math.min(text.length(), limit))
+        .codePoints()
+        .forEach(point -> clean.appendCodePoint(isPrintable(point) ? point : '?'));
+    return clean.toString();
+  }
+
+  private static boolean isPrintable(int point) {
+    int type = Character.getType(point);
+    return type != Character.CONTROL
+        && type != Character.FORMAT
+        && type != Character.SURROGATE
+        && type != Character.LINE_SEPARATOR
+        && type != Character.PARAGRAPH_SEPARATOR;
+  }
+
+  /** The innermost frame of the application's own code. */
+  static Optional<StackTraceElement> ownFrame(StackTraceElement[] stack) {
+    for (StackTraceElement frame : stack) {
+      if (LIBRARIES.stream().noneMatch(frame.getClassName()::startsWith)) {
+        return Optional.of(frame);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** As in {@code Cart.total(Cart.java:88)}: the application's top frame, else the top frame. */
+  static String frame(StackTraceElement[] stack) {
+    if (stack.length == 0) {
+      return "";
+    }
+    StackTraceElement frame = ownFrame(stack).orElse(stack[0]);
+    String type = frame.getClassName();
+    String file = frame.getFileName() == null ? "Unknown Source" : frame.getFileName();
+    String line = frame.getLineNumber() > 0 ? ":" + frame.getLineNumber() : "";
+    String method = type.substring(type.lastIndexOf('.') + 1) + '.' + frame.getMethodName();
+    return harmless(method + '(' + file + line + ')', 2 * MAX_LENGTH);
+  }
+}

@@ -1,0 +1,42 @@
+package dev.vertxmesh.serving;
+
+/** Calls without an outcome, the oldest first, linked through themselves. Safe from any thread. */
+final class OpenCalls {
+
+  private final Call head = new Call(null, this, null, "", 0);
+
+  OpenCalls() {
+    head.previous = head;
+    head.next = head;
+  }
+
+  /** Appends a call, and returns the oldest one. */
+  synchronized Call add(Call call) {
+    call.previous = head.previous;
+    call.next = head;
+    head.previous.next = call;
+    head.previous = call;
+    return head.next;
+  }
+
+  /** Whether the call was open. */
+  synchronized boolean remove(Call call) {
+    if (call.next == null) {
+      return false;
+    }
+    call.previous.next = call.next;
+    call.next.previous = call.previous;
+    call.previous = null;
+    call.next = null;
+    return true;
+  }
+
+  synchronized boolean contains(Call call) {
+    return call.next != null;
+  }
+
+  /** Null if there is none. */
+  synchronized Call oldest() {
+    return head.next == head ? null : head.next;
+  }
+}

@@ -1,0 +1,257 @@
+package dev.vertxmesh.serving;
+
+import dev.vertxmesh.serving.Tally.Outcome;
+import dev.vertxmesh.verdict.Evidence;
+import dev.vertxmesh.verdict.Evidence.Hold;
+import dev.vertxmesh.verdict.Evidence.Route;
+import dev.vertxmesh.verdict.Evidence.Thrown;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/** Records the {@link Evidence} of a replica in bounded memory. Safe from any thread. */
+public final class Recorder {
+
+  /** What has no name of its own, because a table is full. */
+  public static final String OTHER = "(other)";
+
+  /** The requests that got 404 without a route. */
+  public static final String NOT_FOUND = "(not found)";
+
+  private static final long UNANSWERED_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final int STATUS_NOT_FOUND = 404;
+  private static final int MAX_PLACES = 50;
+  private static final int MAX_MESSAGE_LENGTH = 200;
+  private static final int MAX_CAUSES = 10;
+
+  /** A power of two. Threads keep their open calls apart, so that they rarely share a lock. */
+  private static final int LISTS = 16;
+
+  private static final String OTHER_METHOD = "OTHER ";
+
+  /** The exception that this thread has recorded with its call, and may report once more. */
+  private static final ThreadLocal<Throwable> ESCAPING = new ThreadLocal<>();
+
+  private final LongSupplier clock;
+  private final long started;
+  private final OpenCalls[] open = new OpenCalls[LISTS];
+  private final Tallies routes = new Tallies();
+  private final Tallies addresses = new Tallies();
+  private final Map<String, Thrown> exceptions = new LinkedHashMap<>();
+  private final Map<String, Hold> holds = new LinkedHashMap<>();
+  private long uncaught;
+
+  /**
+   * Sums over all routes and addresses.
+   *
+   * @param uncaught the uncaught exceptions that are not among {@code failed}
+   */
+  public record Totals(long requests, long failed, long uncaught) {}
+
+  public Recorder() {
+    this(System::nanoTime);
+  }
+
+  Recorder(LongSupplier clock) {
+    this.clock = clock;
+    this.started = clock.getAsLong();
+    Arrays.setAll(open, list -> new OpenCalls());
+  }
+
+  /** An HTTP request has arrived. */
+  public Call request(String method, String target) {
+    OpenCalls list = open[(int) Thread.currentThread().getId() & (LISTS - 1)];
+    Call call = new Call(this, list, method, target, clock.getAsLong());
+    if (call.start - list.add(call).start >= UNANSWERED_NANOS) {
+      expire(list, call.start);
+    }
+    return call;
+  }
+
+  /** A consumer begins to handle a message. */
+  public Call message(String address) {
+    return request(null, address);
+  }
+
+  private static void expire(OpenCalls list, long now) {
+    for (Call call = list.oldest();
+        call != null && now - call.start >= UNANSWERED_NANOS;
+        call = list.oldest()) {
+      call.end(Outcome.UNANSWERED, 0);
+    }
+  }
+
+  /** A late outcome counts as it would have if somebody had looked in time. */
+  void count(Call call, Outcome outcome, int status) {
+    long nanos = clock.getAsLong() - call.start;
+    tally(call, status == STATUS_NOT_FOUND)
+        .count(
+            nanos < UNANSWERED_NANOS ? outcome : Outcome.UNANSWERED,
+            Math.min(nanos, UNANSWERED_NANOS));
+  }
+
+  private Tally tally(Call call, boolean notFound) {
+    if (call.method == null) {
+      String address = Names.address(call.target);
+      Tally tally = addresses.find(Evidence.ADDRESS, address);
+      tally = tally == null ? addresses.admit(Evidence.ADDRESS, address, false) : tally;
+      return tally == null ? addresses.fixed(Evidence.ADDRESS, OTHER) : tally;
+    }
+    String prefix = prefix(call.method);
+    String template = call.template;
+    boolean matched = template != null && !(notFound && template.endsWith("*"));
+    String path = matched ? template : Names.path(call.target);
+    Tally tally = routes.find(prefix, path);
+    if (tally != null) {
+      return tally;
+    }
+    if (notFound && !matched) {
+      return routes.fixed("", NOT_FOUND);
+    }
+    tally = prefix.equals(OTHER_METHOD) ? null : routes.admit(prefix, path, matched);
+    return tally == null ? routes.fixed("", OTHER) : tally;
+  }
+
+  private static String prefix(String method) {
+    return switch (method) {
+      case "GET" -> "GET ";
+      case "POST" -> "POST ";
+      case "PUT" -> "PUT ";
+      case "DELETE" -> "DELETE ";
+      case "PATCH" -> "PATCH ";
+      case "HEAD" -> "HEAD ";
+      case "OPTIONS" -> "OPTIONS ";
+      case "QUERY" -> "QUERY ";
+      default -> OTHER_METHOD;
+    };
+  }
+
+  // Exceptions
+
+  /** Records an exception that the application has not caught, unless its call just has. */
+  public void uncaught(Throwable exception) {
+    boolean recorded = exception.equals(ESCAPING.get());
+    ESCAPING.remove();
+    if (!recorded) {
+      countUncaught();
+      thrown(exception);
+    }
+  }
+
+  void escaped(Throwable exception, Call call) {
+    ESCAPING.set(exception);
+    if (call.method != null) {
+      countUncaught();
+    }
+    thrown(exception, call);
+  }
+
+  private synchronized void countUncaught() {
+    uncaught++;
+  }
+
+  /** Records an exception that belongs to no request. */
+  public void thrown(Throwable exception) {
+    add(describe(exception, ""));
+  }
+
+  void thrown(Throwable exception, Call call) {
+    add(describe(exception, tally(call, false).name));
+  }
+
+  /** Describes the deepest cause that has passed through the application's own code. */
+  private static Thrown describe(Throwable exception, String route) {
+    Throwable chosen = exception;
+    String frame = "";
+    String message = "";
+    try {
+      Throwable cause = exception.getCause();
+      for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
+        chosen = Names.ownFrame(cause.getStackTrace()).isPresent() ? cause : chosen;
+        cause = cause.getCause();
+      }
+      frame = Names.frame(chosen.getStackTrace());
+      String said = chosen.getMessage();
+      message = said == null ? "" : Names.harmless(said, MAX_MESSAGE_LENGTH);
+    } catch (RuntimeException | StackOverflowError | LinkageError broken) {
+      // The methods of an exception are the application's code; its type is still known.
+    }
+    String type = Names.harmless(chosen.getClass().getName(), MAX_MESSAGE_LENGTH);
+    return new Thrown(type, frame, message, route, 1);
+  }
+
+  private synchronized void add(Thrown one) {
+    boolean fits =
+        exceptions.size() < MAX_PLACES || exceptions.containsKey(one.type() + one.frame());
+    Thrown kept = fits ? one : new Thrown(OTHER, "", one.message(), one.route(), 1);
+    exceptions.merge(
+        kept.type() + kept.frame(),
+        kept,
+        (before, now) ->
+            new Thrown(
+                now.type(),
+                now.frame(),
+                now.message(),
+                now.route().isEmpty() ? before.route() : now.route(),
+                before.count() + 1));
+  }
+
+  /** A hold has grown from {@code fromMillis}, which is 0 for a new one, to {@code toMillis}. */
+  synchronized void held(String frame, long fromMillis, long toMillis) {
+    String place = holds.size() < MAX_PLACES || holds.containsKey(frame) ? frame : OTHER;
+    Hold before = holds.getOrDefault(place, new Hold(place, 0, 0, 0));
+    holds.put(
+        place,
+        new Hold(
+            place,
+            before.count() + (fromMillis == 0 ? 1 : 0),
+            before.millis() + toMillis - fromMillis,
+            Math.max(before.longestMillis(), toMillis)));
+  }
+
+  // Reading
+
+  /** The totals since this recorder was made. Needs no event loop. */
+  public Evidence evidence() {
+    long now = clock.getAsLong();
+    for (OpenCalls list : open) {
+      expire(list, now);
+    }
+    List<Route> served =
+        tallies().stream()
+            .map(Tally::route)
+            .filter(route -> route.requests() > 0)
+            .sorted(Comparator.comparing(Route::name))
+            .toList();
+    synchronized (this) {
+      return new Evidence(
+          Duration.ofNanos(now - started).toMillis(),
+          served,
+          List.copyOf(exceptions.values()),
+          List.copyOf(holds.values()));
+    }
+  }
+
+  public Totals totals() {
+    long requests = 0;
+    long failed = 0;
+    for (Tally tally : tallies()) {
+      failed += tally.failed();
+      requests += tally.requests();
+    }
+    synchronized (this) {
+      return new Totals(requests, failed, uncaught);
+    }
+  }
+
+  private List<Tally> tallies() {
+    List<Tally> all = new ArrayList<>(routes.all());
+    all.addAll(addresses.all());
+    return all;
+  }
+}

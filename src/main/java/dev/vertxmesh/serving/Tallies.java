@@ -1,0 +1,88 @@
+package dev.vertxmesh.serving;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * A bounded table of routes or of addresses. A name is never removed, so totals only grow. Names
+ * that clients choose get few places at first sight, and the other places only if they recur, which
+ * the random URLs of a scanner do not. Safe from any thread.
+ */
+final class Tallies {
+
+  /** The limit for the names that the application declares, and again for all others. */
+  static final int MAX_NAMES = 300;
+
+  private static final int AT_FIRST_SIGHT = 50;
+  private static final int SIGHTINGS = 3;
+  private static final int REMEMBERED = 4096;
+  private static final int MAX_KEY_LENGTH = 100;
+
+  /** By what the name begins with, and then by its rest, so that a look-up builds no string. */
+  private final Map<String, Map<String, Tally>> tallies = new ConcurrentHashMap<>();
+
+  private final List<Tally> all = new ArrayList<>();
+  private int declared;
+  private int chosen;
+
+  /** How often the latest names without a place were seen, by their hashes. */
+  private final Map<Integer, Integer> sightings = new LinkedHashMap<>();
+
+  /** Null if the name has no place. */
+  Tally find(String prefix, String rest) {
+    Map<String, Tally> some = tallies.get(prefix);
+    return some == null ? null : some.get(key(rest));
+  }
+
+  private static String key(String rest) {
+    return rest.length() > MAX_KEY_LENGTH ? rest.substring(0, MAX_KEY_LENGTH) : rest;
+  }
+
+  /** The tally of one of the few names that always have a place. */
+  Tally fixed(String prefix, String rest) {
+    Tally known = find(prefix, rest);
+    return known == null ? add(prefix, rest) : known;
+  }
+
+  /** Gives the name a place if it deserves one; null if not. */
+  synchronized Tally admit(String prefix, String rest, boolean isDeclared) {
+    Tally known = find(prefix, rest);
+    if (known != null) {
+      return known;
+    }
+    if (isDeclared && declared < MAX_NAMES) {
+      declared++;
+    } else if (chosen < AT_FIRST_SIGHT || (chosen < MAX_NAMES && recurs(prefix, rest))) {
+      chosen++;
+    } else {
+      return null;
+    }
+    return add(prefix, rest);
+  }
+
+  private boolean recurs(String prefix, String rest) {
+    if (sightings.size() >= REMEMBERED) {
+      sightings.remove(sightings.keySet().iterator().next());
+    }
+    return sightings.merge(31 * prefix.hashCode() + rest.hashCode(), 1, Integer::sum) >= SIGHTINGS;
+  }
+
+  /** Texts that differ only in unprintable characters share a tally, so names are unique. */
+  private synchronized Tally add(String prefix, String rest) {
+    String name = prefix + Names.harmless(rest);
+    Tally tally = all.stream().filter(one -> one.name.equals(name)).findAny().orElse(null);
+    if (tally == null) {
+      tally = new Tally(name);
+      all.add(tally);
+    }
+    tallies.computeIfAbsent(prefix, fresh -> new ConcurrentHashMap<>()).put(key(rest), tally);
+    return tally;
+  }
+
+  synchronized List<Tally> all() {
+    return List.copyOf(all);
+  }
+}
