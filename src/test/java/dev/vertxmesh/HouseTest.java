@@ -184,7 +184,9 @@ class HouseTest {
   @ArchTest
   static final ArchRule DECISIONS_READ_NO_CLOCK =
       noClasses()
-          .that(resideInAnyPackage(JDK_ONLY).or(nameMatching(DECISIONS)))
+          .that(
+              resideInAnyPackage(JDK_ONLY)
+                  .or(nameMatching(DECISIONS + "|.*\\.notification\\.Reported.*")))
           .should()
           .callMethod(System.class, "nanoTime")
           .orShould()

@@ -12,6 +12,7 @@ import dev.vertxmesh.host.HostAgent;
 import dev.vertxmesh.http.ApiServer;
 import dev.vertxmesh.logging.LogSetup;
 import dev.vertxmesh.logging.StderrLogging;
+import dev.vertxmesh.notification.Notifier;
 import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.registry.Registry;
@@ -22,6 +23,7 @@ import dev.vertxmesh.storage.StoreVerticle;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -202,8 +204,16 @@ public final class HostNode {
                             vertx, settings, agent.name(), NodeQuorum.of(vertx), agent.jars()))
                     .compose(
                         store -> vertx.deployVerticle(new MeshSpawnService(settings, agent.name())))
-                    .compose(home -> api.serve(vertx, agent))
+                    .compose(home -> deployNotifier(vertx, settings, agent.name()))
+                    .compose(notifier -> api.serve(vertx, agent))
                     .map(deployed));
+  }
+
+  private static Future<?> deployNotifier(Vertx vertx, Settings settings, String host) {
+    String url = settings.get(MeshSettings.HOST_WEBHOOK);
+    return url.isEmpty()
+        ? Future.succeededFuture()
+        : vertx.deployVerticle(new Notifier(vertx, URI.create(url), host, NodeQuorum.of(vertx)));
   }
 
   public String name() {

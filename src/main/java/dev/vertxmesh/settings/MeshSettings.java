@@ -9,6 +9,7 @@ import static dev.vertxmesh.settings.SettingType.integer;
 import static dev.vertxmesh.settings.SettingType.list;
 import static dev.vertxmesh.settings.SettingType.oneOf;
 import static dev.vertxmesh.settings.SettingType.path;
+import static dev.vertxmesh.settings.SettingType.secretUrl;
 import static dev.vertxmesh.settings.SettingType.text;
 import static dev.vertxmesh.settings.SettingType.word;
 
@@ -358,6 +359,12 @@ public final class MeshSettings {
           .means(
               "Whether this host allows fault injection: killing or freezing a proc on request.",
               "true: every member of the cluster can do that to any proc here.");
+
+  public static final Setting<String> HOST_WEBHOOK =
+      declare("mesh.host.webhook", secretUrl("a web address", "https://chat.example/hooks/abc"), "")
+          .means(
+              "Where changes of state are posted as JSON; it is never shown.",
+              "Give all hosts the same one.");
 
   public static final Setting<Duration> LIFELINE_CLOSE_GRACE =
       declare("mesh.lifeline.close-grace", duration(), "2s")

@@ -110,6 +110,24 @@ record SettingType<T>(String accepts, String example, Function<String, T> parser
     return new SettingType<>(what + ", or nothing", example, SettingType::parseUrl);
   }
 
+  /** A web address that nobody may see, or the empty text. No error quotes it. */
+  static SettingType<String> secretUrl(String what, String example) {
+    Function<String, String> parser =
+        text -> {
+          int port;
+          try {
+            port = parseUrl(text).getPort();
+          } catch (IllegalArgumentException quotesIt) {
+            port = Integer.MAX_VALUE;
+          }
+          if (port > 65_535) {
+            throw new IllegalArgumentException("it is no valid https:// or http:// address");
+          }
+          return text;
+        };
+    return new SettingType<>(what + ", or nothing", example, parser, true);
+  }
+
   /** Texts separated by commas; the empty text is the empty list. */
   static SettingType<List<String>> list(String what, Pattern item, String example) {
     String accepts = "a list of " + what + " separated by commas, or nothing";

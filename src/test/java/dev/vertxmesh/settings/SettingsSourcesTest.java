@@ -27,7 +27,13 @@ class SettingsSourcesTest {
   @Test
   void everySettingHasAVariableThatSetsIt() {
     Map<Setting<?>, String> particular =
-        Map.of(AdminSettings.URL, "http://x", MeshSettings.HOST_JAR_LIMIT, "1MB");
+        Map.of(
+            AdminSettings.URL,
+            "http://x",
+            MeshSettings.HOST_WEBHOOK,
+            "http://x",
+            MeshSettings.HOST_JAR_LIMIT,
+            "1MB");
     for (Setting<?> setting : MeshSettings.all()) {
       String some = particular.getOrDefault(setting, "x");
       Settings settings =

@@ -1,0 +1,28 @@
+package dev.vertxmesh.notification;
+
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * A change of state that people should know about.
+ *
+ * @param fields what it concerns, for programs: {@code service}, {@code version} or {@code host}
+ * @param text for people; all that comes from users or applications is {@link ChatText#quote}d
+ */
+record Change(Event event, Map<String, Object> fields, String text) {
+
+  enum Event {
+    DEPLOYED,
+    ROLLED_BACK,
+    HALTED,
+    CRASH_LOOP,
+    UNHEALTHY,
+    RECOVERED,
+    HOST_LOST,
+    QUORUM_LOST;
+
+    String text() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package dev.vertxmesh.notification;
+
+import dev.vertxmesh.protocol.Json;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.shareddata.AsyncMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** What the cluster has reported, as JSON in the memory of its hosts. */
+final class Ledger {
+
+  /** The number is the format of the records. */
+  private static final String MAP = "mesh.reported.1";
+
+  private final Vertx vertx;
+  private final Supplier<Future<Boolean>> quorum;
+
+  /**
+   * Opens the ledger of the cluster.
+   *
+   * @param quorum whether a majority confirms this host; each side of a partition has its own map
+   */
+  Ledger(Vertx vertx, Supplier<Future<Boolean>> quorum) {
+    this.vertx = vertx;
+    this.quorum = quorum;
+  }
+
+  /**
+   * Reads a record, then compares, then replaces the record unless another host has meanwhile.
+   *
+   * @return the changes that this host has to send; empty if the record could not be replaced
+   */
+  <T> Future<Optional<List<Change>>> advance(
+      String key, Class<T> type, Function<Optional<T>, Future<Step<T>>> compare) {
+    return map()
+        .compose(
+            map ->
+                map.get(key)
+                    .map(Optional::ofNullable)
+                    .compose(
+                        before ->
+                            compare
+                                .apply(before.map(json -> Json.readNews(type, json)))
+                                .compose(
+                                    step ->
+                                        store(map, key, before, step)
+                                            .map(
+                                                won ->
+                                                    Optional.of(step.changes())
+                                                        .filter(any -> won)))));
+  }
+
+  Future<?> remove(String key) {
+    return map().compose(map -> map.remove(key));
+  }
+
+  private Future<Boolean> store(
+      AsyncMap<String, String> map, String key, Optional<String> before, Step<?> step) {
+    String after = Json.toBuffer(step.reported()).toString();
+    if (before.equals(Optional.of(after))) {
+      return Future.succeededFuture(true);
+    }
+    return (step.changes().isEmpty() ? Future.succeededFuture(true) : quorum.get())
+        .compose(
+            confirmed -> {
+              if (!confirmed) {
+                return Future.succeededFuture(false);
+              }
+              return before.isPresent()
+                  ? map.replaceIfPresent(key, before.get(), after)
+                  : map.putIfAbsent(key, after).map(Objects::isNull);
+            });
+  }
+
+  private Future<AsyncMap<String, String>> map() {
+    return vertx.sharedData().getAsyncMap(MAP);
+  }
+}

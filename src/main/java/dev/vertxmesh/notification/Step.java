@@ -1,0 +1,11 @@
+package dev.vertxmesh.notification;
+
+import java.util.List;
+
+/** The result of a comparison: the changes to send, and what has been reported once they are. */
+record Step<T>(T reported, List<Change> changes) {
+
+  Step {
+    changes = List.copyOf(changes);
+  }
+}

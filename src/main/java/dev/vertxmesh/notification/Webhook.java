@@ -1,0 +1,159 @@
+package dev.vertxmesh.notification;
+
+import dev.vertxmesh.agent.Scheduler;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Base64;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Posts messages in order, from a bounded queue and with bounded retries. Belongs to one context.
+ *
+ * <p>The URL is a secret. The client is the JDK's, because that of Vert.x would put it into metrics
+ * and traces; and a failure is logged by its type alone, because its message may quote the URL.
+ */
+final class Webhook {
+
+  static final int MOST_QUEUED = 100;
+  static final int ATTEMPTS = 8;
+
+  private static final Logger LOG = LoggerFactory.getLogger(Webhook.class);
+
+  private final URI url;
+  private final Context context;
+  private final Scheduler scheduler;
+  private final Duration timeout;
+  private final Duration firstRetry;
+  private final Deque<JsonObject> queue = new ArrayDeque<>();
+
+  /** Created in the background, because that loads the trust store. Its threads are daemons. */
+  private final CompletableFuture<HttpClient> client =
+      CompletableFuture.supplyAsync(
+          () ->
+              HttpClient.newBuilder()
+                  .version(HttpClient.Version.HTTP_1_1)
+                  .followRedirects(HttpClient.Redirect.NEVER)
+                  .build());
+
+  private long timer = Scheduler.NO_TIMER;
+  private boolean sending;
+  private boolean closed;
+
+  /**
+   * Sends nothing yet.
+   *
+   * @param timeout of one attempt
+   * @param firstRetry doubles with each further attempt
+   */
+  Webhook(URI url, Context context, Duration timeout, Duration firstRetry) {
+    this.url = url;
+    this.context = context;
+    this.scheduler = Scheduler.of(context.owner());
+    this.timeout = timeout;
+    this.firstRetry = firstRetry;
+  }
+
+  /** Queues a message. If the queue is full, its oldest one is dropped. */
+  void post(JsonObject message) {
+    if (queue.size() == MOST_QUEUED) {
+      drop(queue.remove(), MOST_QUEUED + " later ones are waiting");
+    }
+    queue.add(message);
+    sendNext();
+  }
+
+  /** Abandons what has not been delivered. */
+  void close() {
+    closed = true;
+    scheduler.cancel(timer);
+    if (sending) {
+      LOG.warn("{} notifications may be lost: this host stops", queue.size() + 1);
+    }
+  }
+
+  private void sendNext() {
+    if (!sending && !closed && !queue.isEmpty()) {
+      sending = true;
+      send(queue.remove(), 1);
+    }
+  }
+
+  private void send(JsonObject message, int attempt) {
+    CompletableFuture<Integer> status =
+        client
+            .thenComposeAsync(
+                http -> http.sendAsync(request(message), HttpResponse.BodyHandlers.ofInputStream()))
+            .thenApply(Webhook::status);
+    Future.fromCompletionStage(status, context)
+        .onComplete(
+            (code, failure) -> {
+              if (closed) {
+                return;
+              }
+              boolean temporary = failure != null || code == 408 || code == 429 || code >= 500;
+              if (temporary && attempt < ATTEMPTS) {
+                Duration delay = firstRetry.multipliedBy(1L << (attempt - 1));
+                timer = scheduler.after(delay, () -> send(message, attempt + 1));
+                return;
+              }
+              if (failure != null) {
+                Throwable cause =
+                    failure instanceof CompletionException ? failure.getCause() : failure;
+                drop(message, "the last attempt failed with " + cause.getClass().getSimpleName());
+              } else if (code / 100 != 2) {
+                drop(
+                    message,
+                    "the webhook answered "
+                        + code
+                        + (code / 100 == 3 ? ", and redirects are not followed" : ""));
+              }
+              sending = false;
+              sendNext();
+            });
+  }
+
+  private HttpRequest request(JsonObject message) {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(url)
+            .timeout(timeout)
+            .header("Content-Type", "application/json")
+            .POST(HttpRequest.BodyPublishers.ofString(message.encode()));
+    if (url.getUserInfo() != null) {
+      byte[] credentials = url.getUserInfo().getBytes(StandardCharsets.UTF_8);
+      request.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials));
+    }
+    return request.build();
+  }
+
+  /** The body is not read: the timeout does not cover it. */
+  private static int status(HttpResponse<InputStream> response) {
+    try {
+      response.body().close();
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+    return response.statusCode();
+  }
+
+  private static void drop(JsonObject message, String reason) {
+    LOG.warn(
+        "The notification '{}' was not delivered: {}. Check mesh.host.webhook.",
+        message.getString("event"),
+        reason);
+  }
+}

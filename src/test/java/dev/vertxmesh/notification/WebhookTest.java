@@ -1,0 +1,175 @@
+package dev.vertxmesh.notification;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.vertxmesh.protocol.LogLines;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.json.JsonObject;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class WebhookTest {
+
+  private static final Duration NEVER = Duration.ofHours(1);
+
+  private final Vertx vertx = Vertx.vertx();
+  private final Context context = vertx.getOrCreateContext();
+  private final MockEndpoint endpoint = new MockEndpoint();
+  private final LogLines log = LogLines.of(Webhook.class);
+  private Webhook webhook = webhook(endpoint.url(), NEVER);
+
+  @AfterEach
+  void close() {
+    vertx.close().await();
+    endpoint.close();
+    log.close();
+    assertThat(log.lines())
+        .noneMatch(line -> line.contains(MockEndpoint.SECRET) || line.contains("127.0.0.1"));
+  }
+
+  @Test
+  void postsJsonWithTheCredentialsOfItsUrl() {
+    CompletableFuture<List<String>> seen = new CompletableFuture<>();
+    endpoint.answer(
+        request ->
+            seen.complete(
+                List.of(
+                    request.method() + " " + request.uri(),
+                    request.getHeader("Content-Type"),
+                    request.getHeader("Authorization"))));
+    webhook =
+        webhook(URI.create(endpoint.url().toString().replace("//", "//me:pw@") + "?a=1"), NEVER);
+    post("größe");
+    assertThat(seen)
+        .succeedsWithin(Duration.ofMinutes(1))
+        .isEqualTo(
+            List.of(
+                "POST /hooks/" + MockEndpoint.SECRET + "?a=1",
+                "application/json",
+                "Basic bWU6cHc="));
+    awaitEvents(List.of("größe"));
+  }
+
+  @Test
+  void retriesTemporaryFailuresInOrder() {
+    Queue<Integer> statuses = new ArrayDeque<>(List.of(503, 429, 204, 200));
+    endpoint.answer(request -> request.response().setStatusCode(statuses.remove()).end());
+    post("first", "second");
+    awaitEvents(List.of("first", "first", "first", "second"));
+    assertThat(log.lines()).isEmpty();
+  }
+
+  @Test
+  void givesUpAfterItsAttempts() {
+    endpoint.answer(request -> request.response().setStatusCode(500).end());
+    post("first", "second");
+    await().until(() -> log.lines().size() == 2);
+    List<String> expected = new ArrayList<>(Collections.nCopies(Webhook.ATTEMPTS, "first"));
+    expected.addAll(Collections.nCopies(Webhook.ATTEMPTS, "second"));
+    awaitEvents(expected);
+    assertThat(log.lines()).allMatch(line -> line.contains("answered 500"));
+  }
+
+  @Test
+  void neitherFollowsNorRetriesARedirect() {
+    try (MockEndpoint elsewhere = new MockEndpoint()) {
+      endpoint.answer(
+          request ->
+              request
+                  .response()
+                  .setStatusCode(307)
+                  .putHeader("Location", elsewhere.url().toString())
+                  .end());
+      post("first");
+      await().until(() -> !log.lines().isEmpty());
+      assertThat(log.lines()).singleElement().asString().contains("307", "not followed");
+      assertThat(endpoint.messages()).hasSize(1);
+      assertThat(elsewhere.messages()).isEmpty();
+    }
+  }
+
+  @Test
+  void anEndpointThatNeverAnswersTimesOut() {
+    endpoint.answer(request -> {});
+    webhook = webhook(endpoint.url(), Duration.ofMillis(20));
+    post("first");
+    await().until(() -> !log.lines().isEmpty());
+    assertThat(log.lines()).singleElement().asString().contains("'first'", "TimeoutException");
+  }
+
+  @Test
+  void droppedConnectionsAreLoggedByTypeAlone() {
+    endpoint.answer(request -> request.connection().close());
+    post("first");
+    await().until(() -> !log.lines().isEmpty());
+    assertThat(log.lines())
+        .singleElement()
+        .asString()
+        .containsPattern("failed with \\w+Exception\\.");
+  }
+
+  @Test
+  void anEndlessResponseHoldsNothingUp() {
+    endpoint.answer(request -> request.response().setChunked(true).write("o"));
+    post("first", "second");
+    awaitEvents(List.of("first", "second"));
+  }
+
+  @Test
+  void aFullQueueDropsItsOldest() {
+    CompletableFuture<HttpServerRequest> held = new CompletableFuture<>();
+    endpoint.answer(held::complete);
+    List<String> events =
+        IntStream.rangeClosed(0, Webhook.MOST_QUEUED + 2).mapToObj(n -> "e" + n).toList();
+    post(events.toArray(String[]::new));
+    await().until(held::isDone);
+    endpoint.answer(request -> request.response().end());
+    held.join().response().end();
+
+    awaitEvents(events.stream().filter(event -> !List.of("e1", "e2").contains(event)).toList());
+    assertThat(log.lines()).hasSize(2);
+  }
+
+  @Test
+  void closingDoesNotWaitForTheEndpoint() {
+    endpoint.answer(request -> {});
+    post("first", "second");
+    awaitEvents(List.of("first"));
+    onContext(webhook::close);
+    assertThat(vertx.close().toCompletionStage()).succeedsWithin(Duration.ofMinutes(1));
+    assertThat(log.lines()).singleElement().asString().contains("2 notifications may be lost");
+  }
+
+  private Webhook webhook(URI url, Duration timeout) {
+    return new Webhook(url, context, timeout, Duration.ofMillis(1));
+  }
+
+  private void post(String... events) {
+    onContext(() -> List.of(events).forEach(event -> webhook.post(JsonObject.of("event", event))));
+  }
+
+  private void onContext(Runnable task) {
+    CompletableFuture.runAsync(task, queued -> context.runOnContext(turn -> queued.run())).join();
+  }
+
+  private void awaitEvents(List<String> events) {
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(endpoint.messages())
+                    .map(message -> message.getString("event"))
+                    .isEqualTo(events));
+  }
+}
