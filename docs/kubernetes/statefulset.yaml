@@ -60,9 +60,12 @@ spec:
             # A majority of the replicas: a pod with an empty volume forms no cluster of its own.
             - name: MESH_QUORUM_INITIAL_HOSTS
               value: "2"
-            # Beyond loopback nothing may be spawned unless it is said here.
+            # The prefixes of the verticles and main classes that may run.
             - name: MESH_SPAWN_ALLOW
               value: com.acme.
+            # Without it, `mesh deploy` is refused. Only `kubectl exec` and holders of the keys can upload.
+            - name: MESH_HOST_JAR_LIMIT
+              value: 100MB
             # The heaps of the host and of so many procs, and a quarter more, must fit into the limit below.
             - name: MESH_HOST_MAX_PROCS
               value: "4"

@@ -49,6 +49,25 @@ class KubernetesTest {
   }
 
   @Test
+  @DisplayName("a service can be deployed, and its port is admitted to the pods of the hosts")
+  void application() throws IOException {
+    Map<String, String> limit =
+        Map.of("MESH_HOST_JAR_LIMIT", variable("MESH_HOST_JAR_LIMIT").path("value").asText());
+    assertThat(Settings.of(SettingsLayer.environment(limit)).get(MeshSettings.HOST_JAR_LIMIT))
+        .hasValueSatisfying(bytes -> assertThat(bytes).isPositive());
+    assertThat(Files.readString(Path.of("docs", "kubernetes.md")))
+        .contains("vertx-mesh-0:" + variable("MESH_HOST_DIRECTORY").path("value").asText() + "/");
+
+    JsonNode service = document("application.yaml", "Service").path("spec");
+    JsonNode policy = document("application.yaml", "NetworkPolicy").path("spec");
+    assertThat(List.of(service.path("selector"), policy.at("/podSelector/matchLabels")))
+        .containsOnly(set().at("/spec/template/metadata/labels"));
+    assertThat(policy.at("/ingress/0/ports/0/port").asInt())
+        .isPositive()
+        .isEqualTo(service.at("/ports/0/targetPort").asInt());
+  }
+
+  @Test
   @DisplayName("ports, paths of probes and the names of services are those of the code")
   void ports() throws IOException {
     String cluster = Files.readString(Path.of("cluster-config", "kubernetes.xml"));
