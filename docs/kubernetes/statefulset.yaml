@@ -115,8 +115,12 @@ spec:
             - {name: work, mountPath: /var/lib/vertx-mesh}
             - {name: state, mountPath: /var/lib/vertx-mesh-state}
             - {name: keys, mountPath: /etc/vertx-mesh, readOnly: true}
+            # For `mesh deploy`, and for applications.
+            - {name: tmp, mountPath: /tmp}
       volumes:
         - name: work
+          emptyDir: {}
+        - name: tmp
           emptyDir: {}
         # mesh keys keys.p12
         # kubectl create secret generic vertx-mesh-keys --from-file=keys.p12 --from-literal=token="$(openssl rand -hex 32)"

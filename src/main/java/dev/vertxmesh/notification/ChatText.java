@@ -17,13 +17,13 @@ final class ChatText {
 
   /** An underscore within a word is no emphasis, and is common in names. */
   private static final Pattern SPECIAL =
-      Pattern.compile("[@<>&`*~|\\[\\]\\\\]|(?<!\\p{Alnum})_|_(?!\\p{Alnum})|:(?=//)");
+      Pattern.compile("[@<>&*~|\\[\\]\\\\]|(?<!\\p{Alnum})_|_(?!\\p{Alnum})|:(?=//)");
 
   private ChatText() {}
 
   /** The text as one span of code, on one line of bounded length. */
   static String quote(String text) {
-    String line = BLANKS.matcher(text).replaceAll(" ").strip();
+    String line = BLANKS.matcher(text).replaceAll(" ").replace('`', '\'').strip();
     if (line.codePointCount(0, line.length()) > LONGEST_LINE) {
       line = line.substring(0, line.offsetByCodePoints(0, LONGEST_LINE)) + "…";
     }

@@ -52,7 +52,7 @@ record ReportedQuorum(Phase phase, Duration since) {
     if (phase != Phase.LOST || now.minus(since).compareTo(SETTLING) < 0) {
       return new Step<>(this, List.of());
     }
-    String text = host + " and those that it reaches have lost quorum." + details(view.reason);
+    String text = host + " has lost quorum." + details(view.reason);
     return view.isFirst
         ? new Step<>(
             new ReportedQuorum(Phase.REPORTED, now),

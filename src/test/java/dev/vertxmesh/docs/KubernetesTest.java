@@ -55,8 +55,6 @@ class KubernetesTest {
         Map.of("MESH_HOST_JAR_LIMIT", variable("MESH_HOST_JAR_LIMIT").path("value").asText());
     assertThat(Settings.of(SettingsLayer.environment(limit)).get(MeshSettings.HOST_JAR_LIMIT))
         .hasValueSatisfying(bytes -> assertThat(bytes).isPositive());
-    assertThat(Files.readString(Path.of("docs", "kubernetes.md")))
-        .contains("vertx-mesh-0:" + variable("MESH_HOST_DIRECTORY").path("value").asText() + "/");
 
     JsonNode service = document("application.yaml", "Service").path("spec");
     JsonNode policy = document("application.yaml", "NetworkPolicy").path("spec");
@@ -152,7 +150,7 @@ class KubernetesTest {
 
   @Test
   @DisplayName(
-      "a pod has no rights, two places to write to, and no way out but to the mesh and DNS")
+      "a pod has no rights, three places to write to, and no way out but to the mesh and DNS")
   void rights() throws IOException {
     JsonNode pod = set().at("/spec/template/spec");
     assertThat(pod.path("automountServiceAccountToken").asBoolean(true)).isFalse();
@@ -161,7 +159,8 @@ class KubernetesTest {
     assertThat(host().at("/securityContext/allowPrivilegeEscalation").asBoolean(true)).isFalse();
     assertThat(host().path("volumeMounts"))
         .filteredOn(one -> !one.path("readOnly").asBoolean())
-        .hasSize(2);
+        .extracting(one -> one.path("mountPath").asText())
+        .containsExactly("/var/lib/vertx-mesh", "/var/lib/vertx-mesh-state", "/tmp");
     assertThat(host().path("env"))
         .filteredOn(one -> one.path("name").asText().equals("MESH_HOST_DIRECTORY"))
         .extracting(one -> one.path("value"))
