@@ -161,6 +161,27 @@ class FailureTest {
   }
 
   @Test
+  @DisplayName("states are kept for the whole retention time after the last failure")
+  void retention() {
+    Duration retention = Duration.ofSeconds(1);
+    bench.close();
+    bench = ProcBench.foreign(Map.of("mesh.ended.retention", retention.toMillis() + "ms"));
+    SpawnActors first = ProcBench.spawn(TestActors.Obedient.class, 1);
+    bench.running(first);
+    ask(1, "throw");
+    Awaitility.await()
+        .pollDelay(retention.dividedBy(2))
+        .until(() -> bench.told(1).contains(Status.FAILED));
+    bench.running(SpawnTest.withEpoch(first, first.epoch(), first.ranks(), 2));
+
+    long begin = System.nanoTime();
+    ask(1, "throw");
+    Awaitility.await().until(() -> !bench.states(ProcBench.MESH).known());
+
+    assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThanOrEqualTo(retention);
+  }
+
+  @Test
   @DisplayName("nothing is said of ranks whose end the asker knows")
   void knownEnds() {
     bench.running(
