@@ -38,6 +38,8 @@ public final class ServiceSpec {
   private Optional<Duration> stopTimeout = Optional.empty();
   private Optional<List<String>> accept = Optional.empty();
   private Optional<Duration> watch = Optional.empty();
+  private Optional<List<String>> beforeUpdate = Optional.empty();
+  private Optional<Duration> beforeUpdateTimeout = Optional.empty();
   private boolean replace;
   private final Map<String, String> env = new HashMap<>();
   private final List<String> unsetEnv = new ArrayList<>();
@@ -192,6 +194,21 @@ public final class ServiceSpec {
     return this;
   }
 
+  /**
+   * Runs the new jar once with these arguments before each new version starts, such as a migration.
+   * If that fails, nothing is deployed. Without arguments, removes it.
+   */
+  public ServiceSpec beforeUpdate(String... words) {
+    beforeUpdate = Optional.of(List.of(words));
+    return this;
+  }
+
+  /** Sets how long {@link #beforeUpdate} may take; zero restores the default, 5 minutes. */
+  public ServiceSpec beforeUpdateTimeout(Duration time) {
+    beforeUpdateTimeout = Optional.of(time);
+    return this;
+  }
+
   /** Returns all options and variables that are not set to their defaults, as mesh.yaml does. */
   public ServiceSpec replace() {
     replace = true;
@@ -222,6 +239,8 @@ public final class ServiceSpec {
         accept,
         watch,
         Optional.of(true).filter(any -> replace),
-        Optional.empty());
+        Optional.empty(),
+        beforeUpdate,
+        beforeUpdateTimeout);
   }
 }

@@ -79,7 +79,11 @@ record Rollout(Console console, Await await, ClusterSession session) {
     JsonObject body = toJson(request);
     jar.ifPresent(file -> body.put("jar", upload(file)));
     console.remark("Deploying " + request.service() + " …");
-    JsonObject result = follow(request.service(), session.post("services", body));
+    JsonObject result =
+        follow(
+            request.service(),
+            new BeforeUpdateOutput(this, request.service())
+                .during(() -> session.post("services", body)));
     result.getJsonArray("warnings").forEach(warning -> console.remark("Warning: " + warning + "."));
     return result;
   }
@@ -138,7 +142,7 @@ record Rollout(Console console, Await await, ClusterSession session) {
   private CliException explain(String mesh, CliException failure) {
     String message = failure.getMessage();
     Optional<VerdictText> worse =
-        message.contains("rolled back")
+        message.contains("rolled back") && !message.startsWith("before-update")
             ? latestVerdict(mesh).filter(VerdictText::isWorse)
             : Optional.empty();
     if (worse.isPresent()) {
@@ -200,7 +204,12 @@ record Rollout(Console console, Await await, ClusterSession session) {
     List<String> lines =
         log.getJsonArray("lines").stream()
             .map(String::valueOf)
-            .filter(ROUTINE.asPredicate().or(PLATFORM_FRAME.asPredicate()).or(NOISE.asPredicate()).negate())
+            .filter(
+                ROUTINE
+                    .asPredicate()
+                    .or(PLATFORM_FRAME.asPredicate())
+                    .or(NOISE.asPredicate())
+                    .negate())
             .toList();
     return lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size());
   }

@@ -115,6 +115,19 @@ final class ServiceOptions {
           "How long a replica may take to finish its requests; none restores the default.")
   private String stopTimeout;
 
+  @Option(
+      names = "--before-update",
+      paramLabel = "<word>",
+      description =
+          "Runs the new jar once with these arguments before each new version starts, as for a migration. Repeat it for each word; none removes it.")
+  private final List<String> beforeUpdate = new ArrayList<>();
+
+  @Option(
+      names = "--before-update-timeout",
+      paramLabel = "<duration>",
+      description = "How long that may take. Initially 5m.")
+  private String beforeUpdateTimeout;
+
   private Optional<List<String>> arguments = Optional.empty();
 
   /** Takes the words after {@code --} as program arguments, before they count as the jar. */
@@ -169,9 +182,7 @@ final class ServiceOptions {
           runtime(),
           Optional.ofNullable(main),
           arguments,
-          Optional.of(jvmOptions)
-              .filter(given -> !given.isEmpty())
-              .map(given -> given.equals(List.of(ServiceMessages.NONE)) ? List.of() : given),
+          words(jvmOptions),
           Optional.ofNullable(workdir),
           Optional.ofNullable(updateOrder).map(ServiceOptions::updateOrder),
           timeout("--start-timeout", startTimeout),
@@ -179,7 +190,9 @@ final class ServiceOptions {
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
-          Optional.empty());
+          Optional.empty(),
+          words(beforeUpdate),
+          timeout("--before-update-timeout", beforeUpdateTimeout));
     } catch (IllegalArgumentException invalid) {
       throw new CliException(
           ExitCode.USAGE,
@@ -190,6 +203,12 @@ final class ServiceOptions {
               + ".",
           invalid);
     }
+  }
+
+  private static Optional<List<String>> words(List<String> repeated) {
+    return Optional.of(repeated)
+        .filter(given -> !given.isEmpty())
+        .map(given -> given.equals(List.of(ServiceMessages.NONE)) ? List.of() : given);
   }
 
   private Optional<ServiceRuntime> runtime() {

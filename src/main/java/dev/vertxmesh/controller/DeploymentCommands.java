@@ -7,9 +7,12 @@ import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.ScaleMesh;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.ServiceControl;
 import dev.vertxmesh.protocol.ServiceControl.ApplyService;
 import dev.vertxmesh.protocol.ServiceControl.ServiceQuery;
 import dev.vertxmesh.protocol.ServiceControl.ServiceState;
+import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Change.Reason;
 import dev.vertxmesh.reconciler.Deployment;
@@ -22,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
 /** The commands that store a {@link Deployment} in the proc mesh of a service, and follow it. */
@@ -41,6 +45,12 @@ final class DeploymentCommands {
     this.commands = new MeshCommands(mesh);
   }
 
+  /** The desired state of a new service. */
+  static Desired first(SpawnMesh spec, Shape shape) {
+    Deployment first = Deployment.first(ServiceControl.FIRST_DEPLOYMENT, shape);
+    return spec.beforeUpdate().isPresent() ? Desired.afterBeforeUpdate(first) : Desired.of(first);
+  }
+
   Future<ServiceState> onQuery(ServiceQuery query) {
     return runner
         .await(any -> state(query.deployment()).settled(), query.patience())
@@ -54,17 +64,72 @@ final class DeploymentCommands {
     }
     commands.requireStartable("deploy");
     Desired seen = runner.desired();
-    if (seen.generation() != request.generation() || seen.rollout().target() != request.version()) {
+    if (seen.generation() != request.generation()
+        || seen.rollout().target() != request.version()
+        || seen.awaitingBeforeUpdate().isPresent()) {
       return Future.succeededFuture(new Ack(false));
     }
-    Future<UnaryOperator<Intent>> update =
-        request
-            .update()
-            .map(roll -> update(roll, mesh.spec().deployed(roll, request.updateOrder())))
-            .orElseGet(() -> Future.succeededFuture(UnaryOperator.identity()));
-    return update
+    if (request
+        .update()
+        .flatMap(RollMesh::service)
+        .flatMap(ServiceDefinition::beforeUpdate)
+        .isPresent()) {
+      String encoded = Json.toBuffer(request).toString();
+      return store(
+              seen,
+              request.replicas(),
+              (intent, shape) ->
+                  new Intent(
+                      intent.desired().deployAfterBeforeUpdate(request.id(), encoded, shape),
+                      intent.versions()))
+          .map(Ack::new);
+    }
+    return update(request)
         .compose(change -> store(request.id(), seen, request.replicas(), change))
         .map(Ack::new);
+  }
+
+  /** The version that a deployment will start once its before-update has succeeded. */
+  SpawnMesh versionOf(Deployment waiting) {
+    return waiting.isFirst()
+        ? mesh.spec()
+        : mesh.spec().with(requestOf(waiting).update().orElseThrow());
+  }
+
+  private static ApplyService requestOf(Deployment waiting) {
+    return Json.readNews(ApplyService.class, waiting.beforeUpdate().orElseThrow().request());
+  }
+
+  /** The edit that follows a before-update that has succeeded. */
+  Future<UnaryOperator<Intent>> proceed(Deployment waiting) {
+    if (waiting.isFirst()) {
+      return Future.succeededFuture(
+          intent -> new Intent(intent.desired().startFirstDeployment(), intent.versions()));
+    }
+    long requested = waiting.beforeUpdate().orElseThrow().generation();
+    return update(requestOf(waiting))
+        .map(
+            change ->
+                intent -> {
+                  Rollout.Terms latest = intent.desired().rollout().terms();
+                  return latest.id() > requested
+                      ? new Intent(
+                          intent
+                              .desired()
+                              .abandonDeployment(
+                                  Deployment.Stage.SUPERSEDED,
+                                  "before-update has run, but another update has begun: "
+                                      + latest.reason()),
+                          intent.versions())
+                      : deploy(intent, waiting.id(), waiting.shape(), change);
+                });
+  }
+
+  private Future<UnaryOperator<Intent>> update(ApplyService request) {
+    return request
+        .update()
+        .map(roll -> update(roll, mesh.spec().deployed(roll, request.updateOrder())))
+        .orElseGet(() -> Future.succeededFuture(UnaryOperator.identity()));
   }
 
   private Future<UnaryOperator<Intent>> update(RollMesh roll, SpawnMesh spec) {
@@ -73,9 +138,14 @@ final class DeploymentCommands {
         .map(rules -> intent -> commands.forward(intent, roll, rules, any -> spec));
   }
 
-  /** Completes with false if the desired state is no longer the one that was {@code seen}. */
   private Future<Boolean> store(
       String id, Desired seen, int replicas, UnaryOperator<Intent> update) {
+    return store(seen, replicas, (intent, shape) -> deploy(intent, id, shape, update));
+  }
+
+  /** Completes with false if the desired state is no longer the one that was {@code seen}. */
+  private Future<Boolean> store(
+      Desired seen, int replicas, BiFunction<Intent, Shape, Intent> edit) {
     AtomicBoolean accepted = new AtomicBoolean();
     AtomicBoolean outdated = new AtomicBoolean();
     UnaryOperator<Intent> check =
@@ -90,7 +160,7 @@ final class DeploymentCommands {
         };
     return commands
         .shapeFor(seen.shape(), Optional.of("replicas"), replicas)
-        .compose(shape -> runner.edit(intent -> deploy(check.apply(intent), id, shape, update)))
+        .compose(shape -> runner.edit(intent -> edit.apply(check.apply(intent), shape)))
         .map(true)
         .recover(
             failure ->
@@ -124,7 +194,7 @@ final class DeploymentCommands {
 
   private Future<Void> scale(int replicas, Duration until) {
     return runner
-        .await(any -> runner.desired().openDeployment().isEmpty() || isBlocked(), left(until))
+        .await(any -> runner.desired().openDeployment().isEmpty() || maySupersede(), left(until))
         .compose(
             free -> {
               commands.requireStartable("start more");
@@ -177,7 +247,7 @@ final class DeploymentCommands {
                 () ->
                     id.isPresent()
                         || mesh.phase() == Phase.ENDED
-                        || (mesh.phase() == Phase.RUNNING && (isAtRest() || isBlocked())));
+                        || (mesh.phase() == Phase.RUNNING && (isAtRest() || maySupersede())));
     return new ServiceState(
         mesh.spec(),
         desired.generation(),
@@ -186,7 +256,10 @@ final class DeploymentCommands {
         desired.terminating() || mesh.phase() == Phase.ENDED,
         found.isPresent(),
         settled,
-        found.flatMap(this::failure));
+        found.flatMap(this::failure),
+        desired.deployments().stream()
+            .flatMap(one -> BeforeUpdateRunner.describe(scope, one).stream())
+            .reduce((earlier, later) -> later));
   }
 
   private boolean isAtRest() {
@@ -196,6 +269,10 @@ final class DeploymentCommands {
   private boolean isUpdating() {
     return runner.desired().rollout().isRunning()
         || runner.assignments().anyMatch(slot -> slot.is(Reason.UPDATE) || slot.is(Reason.RESTORE));
+  }
+
+  private boolean maySupersede() {
+    return isBlocked() && runner.desired().awaitingBeforeUpdate().isEmpty();
   }
 
   private boolean isBlocked() {
@@ -235,7 +312,7 @@ final class DeploymentCommands {
 
   private Optional<String> failure(Deployment deployment) {
     return switch (deployment.stage()) {
-      case UPDATING, SCALING, COMPLETE -> Optional.empty();
+      case BEFORE_UPDATE, UPDATING, SCALING, COMPLETE -> Optional.empty();
       case SUPERSEDED -> Optional.of("the deployment has not completed: " + deployment.failure());
       case FAILED -> Optional.of(explain(deployment));
     };

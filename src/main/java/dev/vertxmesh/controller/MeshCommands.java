@@ -193,6 +193,11 @@ final class MeshCommands {
           "'%s' consists of actors, which have the classes and the JVM of their procs: roll '%s', and they move along"
               .formatted(scope.mesh(), scope.spec().on().orElse("")));
     }
+    if (request.ofProcs() && mesh.spec().with(request).beforeUpdate().isPresent()) {
+      throw ErrorCode.BAD_REQUEST.because(
+          "'%s' has a before-update, which a roll would skip: use `mesh deploy`"
+              .formatted(scope.mesh()));
+    }
     if (request.back()) {
       requireEarlierVersion(runner.desired().rollout());
     }

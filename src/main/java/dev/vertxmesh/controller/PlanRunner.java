@@ -5,10 +5,8 @@ import dev.vertxmesh.controller.ControlledMesh.Phase;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
-import dev.vertxmesh.protocol.ServiceControl;
 import dev.vertxmesh.reconciler.Assignments;
 import dev.vertxmesh.reconciler.Assignments.Placed;
-import dev.vertxmesh.reconciler.Deployment;
 import dev.vertxmesh.reconciler.Desired;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed;
@@ -85,9 +83,9 @@ final class PlanRunner {
     static Saved of(SpawnMesh spec, Shape shape) {
       Desired desired =
           spec.serviceName().isPresent()
-              ? Desired.of(Deployment.first(ServiceControl.FIRST_DEPLOYMENT, shape))
+              ? DeploymentCommands.first(spec, shape)
               : Desired.of(shape);
-      return new Saved(Versions.of(spec), desired, Assignments.of(shape), BLOCK, 0);
+      return new Saved(Versions.of(spec), desired, Assignments.of(desired.shape()), BLOCK, 0);
     }
 
     SpawnMesh spec() {

@@ -72,6 +72,7 @@ final class ProcStrategy extends MeshStrategy {
   private ProcPublisher publisher;
   private ActorCheck actors;
   private Optional<ServiceActors> service = Optional.empty();
+  private Optional<BeforeUpdateRunner> beforeUpdate = Optional.empty();
 
   ProcStrategy(ControllerContext scope) {
     super(scope, Policy.Kind.PROCS);
@@ -95,12 +96,14 @@ final class ProcStrategy extends MeshStrategy {
     publisher = new ProcPublisher(controlled);
     actors = new ActorCheck(controlled, publisher);
     service = scope.spec().serviceName().map(name -> new ServiceActors(controlled, name));
+    beforeUpdate = service.map(any -> new BeforeUpdateRunner(controlled));
   }
 
   @Override
   void close() {
     actors.close();
     service.ifPresent(ServiceActors::close);
+    beforeUpdate.ifPresent(BeforeUpdateRunner::close);
   }
 
   // Shapes
@@ -263,6 +266,7 @@ final class ProcStrategy extends MeshStrategy {
   @Override
   void onPlan(Plan plan) {
     actors.onPlan(publisher.update());
+    beforeUpdate.ifPresent(BeforeUpdateRunner::onPlan);
     service.ifPresent(ServiceActors::onPlan);
     if (plan.needsHosts() && !survey.hosts().fresh() && !survey.isPending()) {
       survey

@@ -53,7 +53,7 @@ final class StartupBarrier {
 
   void onChange() {
     scope.scheduler().cancel(idleTimer);
-    Ranks ended = ranks(Status::isTerminating);
+    Ranks ended = ranks(Status::isTerminating).intersect(mesh.runner.desired().shape().ranks());
     if (passed.future().isComplete()) {
       return;
     }
@@ -72,6 +72,7 @@ final class StartupBarrier {
   /** The actor of a replica that is still standalone starts later, as a migration. */
   private static boolean isAwaited(Slot slot) {
     return slot.status() != Status.RUNNING
+        && slot.outcome() != Slot.Outcome.REMOVED
         && !(slot.is(Reason.MIGRATE) && slot.current().incarnation() == 0);
   }
 

@@ -17,6 +17,7 @@ import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.DumpThreads;
 import dev.vertxmesh.protocol.AgentMessages.StopAll;
 import dev.vertxmesh.protocol.AgentMessages.WaitStatus;
+import dev.vertxmesh.protocol.BeforeUpdateMessages.RunQuery;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.Drill;
@@ -253,6 +254,7 @@ public final class HostAgent extends AgentVerticle {
     private final ProcLogs logs;
     private final ProcDiagnostics diagnostics;
     private final ProcUsage usage;
+    private final BeforeUpdateRuns beforeUpdates;
     private final HostRegistration registration;
 
     private Runnable closeMeters = () -> {};
@@ -304,6 +306,11 @@ public final class HostAgent extends AgentVerticle {
       ProcReplacer replacer =
           new ProcReplacer(scheduler, transport, directory, procs, runner, settings);
       this.requests = new ProcRequests(scheduler, record, procs, runner, replacer, this::plan);
+      this.beforeUpdates =
+          new BeforeUpdateRuns(
+              scheduler,
+              record.startedAt().toEpochMilli(),
+              new BeforeUpdateLauncher(vertx, jars, planner, launcher));
       this.registration = new HostRegistration(vertx, directory, record, consumer(), settings);
     }
 
@@ -324,6 +331,7 @@ public final class HostAgent extends AgentVerticle {
           .on(Action.READ_JAR, ReadJar.class, jars::onReadJar)
           .on(Action.UPLOAD_JAR, UploadJar.class, jars::onUpload)
           .on(Action.DEPLOY, DeployService.class, new DeployingHost(vertx, options, jars)::onDeploy)
+          .on(Action.BEFORE_UPDATE, RunQuery.class, beforeUpdates::onQuery)
           .on(Action.FETCH_JAR, ReadJar.class, jars::onFetchJar)
           .on(Action.DUMP_THREADS, DumpThreads.class, diagnostics::onDumpThreads)
           .on(Action.DRILL, Drill.class, diagnostics::onDrill);
@@ -461,6 +469,7 @@ public final class HostAgent extends AgentVerticle {
       logs.stop();
       usage.stop();
       archives.stop();
+      beforeUpdates.stop();
 
       Duration limit = settings.get(MeshSettings.CLEANUP_TIMEOUT);
       Duration grace = settings.get(MeshSettings.PROCESS_EXIT_TIMEOUT);

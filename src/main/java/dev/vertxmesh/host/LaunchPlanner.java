@@ -4,6 +4,7 @@ import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.process.ApplicationJar;
 import dev.vertxmesh.process.LaunchPlan;
 import dev.vertxmesh.process.Program;
+import dev.vertxmesh.protocol.BeforeUpdateMessages.Start;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.InternalNames;
@@ -11,6 +12,8 @@ import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ProcMessages.ProcBootstrap;
 import dev.vertxmesh.protocol.ReplicaMessages.AgentOptions;
 import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.protocol.ServiceDefinition.Standalone;
+import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.PrefixSetting;
 import dev.vertxmesh.settings.Setting;
@@ -159,6 +162,32 @@ final class LaunchPlanner {
                 .with(List.of(), workdir));
   }
 
+  /**
+   * Runs the program of a service with the arguments of its before-update. Blocks.
+   *
+   * @param deadline the time since the boot of this machine at which it ends itself
+   */
+  LaunchPlan beforeUpdate(String mesh, String run, Start start, Duration deadline)
+      throws IOException {
+    ServiceDefinition service = start.service();
+    Program program =
+        Program.of(
+            UploadedJars.find(options, start.jar()),
+            service.standalone().flatMap(Standalone::main),
+            mesh);
+    Optional<Path> workdir = service.workdir().map(Path::of);
+    workdir.ifPresent(this::requireDirectory);
+    Path usual = StandaloneLaunch.directory(options, program, ServiceMessages.serviceOf(mesh));
+    Map<String, String> environment = new HashMap<>(service.env());
+    environment.put(AgentOptions.VARIABLE, AgentOptions.ofTask(deadline).encode());
+    List<String> command =
+        StandaloneLaunch.command(options, program, flags(List.of(), Optional.of(service)));
+    return LaunchPlan.of(run, options.logs(), command)
+        .withEnvironment(environment)
+        .with(Duration.ZERO, 0)
+        .with(service.beforeUpdate().orElseThrow(), Optional.of(workdir.orElse(usual)));
+  }
+
   /** The JVM options of the spawn's entry and of its service. */
   private List<String> flags(SpawnProcs request) {
     List<String> flags = new ArrayList<>();
@@ -166,13 +195,15 @@ final class LaunchPlanner {
       flags.addAll(
           require(request.jvmOptions(), options.jvmOptions(), MeshSettings.HOST_JVM_OPTIONS));
     }
-    request.service().flatMap(ServiceDefinition::jvmOptions).ifPresent(flags::addAll);
+    return flags(flags, request.service());
+  }
+
+  private static List<String> flags(List<String> ofEntry, Optional<ServiceDefinition> service) {
+    List<String> flags = new ArrayList<>(ofEntry);
+    service.flatMap(ServiceDefinition::jvmOptions).ifPresent(flags::addAll);
     flags.replaceAll(
         option -> MAY_HOLD_SECRET.matcher(option).lookingAt() ? LaunchPlan.hidden(option) : option);
-    request
-        .service()
-        .flatMap(ServiceDefinition::memory)
-        .ifPresent(size -> flags.add("-Xmx" + size));
+    service.flatMap(ServiceDefinition::memory).ifPresent(size -> flags.add("-Xmx" + size));
     return flags;
   }
 

@@ -56,16 +56,7 @@ record StandaloneLaunch(
     ServiceDefinition service = request.service().orElseThrow();
     Standalone standalone = service.standalone().orElseThrow();
     Program program = Program.of(upload, standalone.main(), request.mesh());
-    SpawnPermission.require(program.mainClass(), settings.get(MeshSettings.SPAWN_ALLOW), false);
-
-    String java = settings.get(MeshSettings.HOST_JAVA);
-    List<String> command = new ArrayList<>(List.of(LaunchPlan.program(java)));
-    LaunchPlan.standardOptions(java).stream()
-        .filter(option -> option.matches(JVM_OPTIONS))
-        .forEach(command::add);
-    command.addAll(JavaAgent.jvmOptions(host.directory()));
-    command.addAll(jvmOptions);
-    command.addAll(program.words());
+    List<String> command = command(host, program, jvmOptions);
 
     List<String> arguments = new ArrayList<>(standalone.arguments());
     if (!service.config().isEmpty()) {
@@ -76,10 +67,7 @@ record StandaloneLaunch(
     }
 
     String name = ServiceMessages.serviceOf(request.mesh());
-    Path directory =
-        program.home().isPresent()
-            ? program.home().get()
-            : UserDirectory.make(host.services().resolve(name));
+    Path directory = directory(host, program, name);
     Duration hang = settings.get(MeshSettings.HANG_TIMEOUT);
     AgentOptions agent =
         new AgentOptions(
@@ -94,6 +82,29 @@ record StandaloneLaunch(
                 .filter(lease -> !lease.isZero())
                 .map(Ticker.sinceBoot().now()::plus));
     return new StandaloneLaunch(command, arguments, directory, agent);
+  }
+
+  /** The words that start {@code program} with the Java agent, if this host allows it. Blocks. */
+  static List<String> command(HostAgentOptions host, Program program, List<String> jvmOptions)
+      throws IOException {
+    Settings settings = host.settings();
+    SpawnPermission.require(program.mainClass(), settings.get(MeshSettings.SPAWN_ALLOW), false);
+
+    String java = settings.get(MeshSettings.HOST_JAVA);
+    List<String> command = new ArrayList<>(List.of(LaunchPlan.program(java)));
+    LaunchPlan.standardOptions(java).stream()
+        .filter(option -> option.matches(JVM_OPTIONS))
+        .forEach(command::add);
+    command.addAll(JavaAgent.jvmOptions(host.directory()));
+    command.addAll(jvmOptions);
+    command.addAll(program.words());
+    return command;
+  }
+
+  static Path directory(HostAgentOptions host, Program program, String service) throws IOException {
+    return program.home().isPresent()
+        ? program.home().get()
+        : UserDirectory.make(host.services().resolve(service));
   }
 
   /** A file keeps secrets out of the process list. It is removed together with the upload. */

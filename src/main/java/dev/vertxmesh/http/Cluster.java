@@ -40,6 +40,7 @@ import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.service.BeforeUpdateLog;
 import dev.vertxmesh.service.Service;
 import dev.vertxmesh.service.ServiceCluster;
 import dev.vertxmesh.service.Services;
@@ -426,6 +427,10 @@ class Cluster {
 
   private Services services() {
     return new Services(ServiceCluster.of(vertx));
+  }
+
+  Future<JsonObject> beforeUpdate(String service, BeforeUpdateLog.Position position) {
+    return new BeforeUpdateLog(ServiceCluster.of(vertx)).read(service, position);
   }
 
   Future<Deployed> deploy(DeployService request) {

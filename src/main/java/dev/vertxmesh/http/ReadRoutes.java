@@ -3,10 +3,11 @@ package dev.vertxmesh.http;
 import dev.vertxmesh.LogStream;
 import dev.vertxmesh.http.Cluster.Followed;
 import dev.vertxmesh.protocol.ControllerMessages.EventPage;
-import dev.vertxmesh.protocol.Json;
-import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.protocol.HostMessages.ListExits;
 import dev.vertxmesh.protocol.HostMessages.ReplicaExit;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.service.BeforeUpdateLog;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.UserText;
 import io.vertx.core.Future;
@@ -34,6 +35,7 @@ final class ReadRoutes {
 
   static final int MAX_RANK = 999_999_999;
 
+  private static final int MAX_OFFSET = 999_999_999;
   private static final int MAX_LINES = 100_000;
   private static final int LINES = 100;
   private static final int EVENTS = 100;
@@ -86,6 +88,9 @@ final class ReadRoutes {
     JsonArray shown = ClusterJson.list(settings.shown(), ClusterJson::setting);
     JsonObject config = new JsonObject().put("settings", shown);
     get(router, "/config", request -> Future.succeededFuture(config));
+    router
+        .get(ApiServer.BASE + "/meshes/:mesh/before-update")
+        .handler(responses.json(this::beforeUpdate));
     router.get(ApiServer.BASE + "/meshes/:mesh/traffic").handler(responses.json(this::traffic));
     router.get(ApiServer.BASE + "/meshes/:mesh/logs").handler(responses.json(this::logs));
     router
@@ -112,6 +117,16 @@ final class ReadRoutes {
               }
             })
         .handler(responses.json(this::log));
+  }
+
+  private Future<JsonObject> beforeUpdate(RoutingContext request) {
+    Parameters query = Parameters.ofQuery(request, "run", "out", "err");
+    return cluster.beforeUpdate(
+        request.pathParam("mesh"),
+        new BeforeUpdateLog.Position(
+            query.text("run").orElse(""),
+            query.number("out", 0, MAX_OFFSET).orElse(0),
+            query.number("err", 0, MAX_OFFSET).orElse(0)));
   }
 
   private void get(

@@ -92,7 +92,9 @@ public final class Agent {
     String options = System.getenv(AgentOptions.VARIABLE);
     if (options != null && System.getenv(ControlSocket.SOCKET_VARIABLE) != null) {
       Agent agent = new Agent(AgentOptions.decode(options), Path.of(temporary));
-      agent.instrument(instrumentation);
+      if (!agent.options.isTask()) {
+        agent.instrument(instrumentation);
+      }
       agent.connect();
     }
   }
@@ -137,6 +139,9 @@ public final class Agent {
       ProcessGroup.endOwn();
     }
     repeat("mesh-fence", this::checkLease);
+    if (options.isTask()) {
+      return;
+    }
     repeat("mesh-monitor", this::monitor);
     health.ifPresent(check -> repeat("mesh-health", () -> probe(check)));
   }

@@ -26,6 +26,7 @@ public enum Action {
   UPLOAD_JAR,
   DEPLOY,
   FETCH_JAR,
+  BEFORE_UPDATE,
   // to the stores of hosts
   STORE_MESH,
   SYNC_MESHES,

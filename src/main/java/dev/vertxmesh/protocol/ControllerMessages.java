@@ -581,6 +581,11 @@ public final class ControllerMessages {
           .filter(name -> !name.equals(mesh));
     }
 
+    /** The arguments with which a service's program runs before this version starts. */
+    public Optional<List<String>> beforeUpdate() {
+      return service.flatMap(ServiceDefinition::beforeUpdate);
+    }
+
     /** Whether the procs run an application's own {@code main}. */
     public boolean isStandalone() {
       return service.flatMap(ServiceDefinition::standalone).isPresent();

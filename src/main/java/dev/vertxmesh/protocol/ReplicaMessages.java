@@ -46,6 +46,17 @@ public final class ReplicaMessages {
 
     public static final String VARIABLE = "MESH_AGENT_OPTIONS";
 
+    /** For a program that is no replica: the agent only ends it with its host and at a deadline. */
+    public static AgentOptions ofTask(Duration deadline) {
+      Duration second = Duration.ofSeconds(1);
+      return new AgentOptions(
+          "", Optional.empty(), false, second, Duration.ZERO, second, Optional.of(deadline));
+    }
+
+    public boolean isTask() {
+      return mesh.isEmpty();
+    }
+
     public static AgentOptions decode(String text) {
       return RecordText.read(AgentOptions.class, text);
     }

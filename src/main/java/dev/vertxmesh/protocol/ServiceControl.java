@@ -3,6 +3,7 @@ package dev.vertxmesh.protocol;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.UpdateOrder;
+import dev.vertxmesh.protocol.BeforeUpdateMessages.LatestRun;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import java.time.Duration;
@@ -38,6 +39,7 @@ public final class ServiceControl {
    * @param known whether the service has stored the deployment that was asked for
    * @param settled whether that deployment is over; without one, whether the next may begin
    * @param failure why that deployment has not succeeded
+   * @param beforeUpdate the latest run that a host was chosen for
    */
   public record ServiceState(
       SpawnMesh spec,
@@ -47,11 +49,13 @@ public final class ServiceControl {
       boolean stopped,
       boolean known,
       boolean settled,
-      Optional<String> failure) {
+      Optional<String> failure,
+      Optional<LatestRun> beforeUpdate) {
 
     /** The state of a service of which only the stored specification is known. */
     public static ServiceState atRest(SpawnMesh spec) {
-      return new ServiceState(spec, 0, 0, true, false, false, true, Optional.empty());
+      return new ServiceState(
+          spec, 0, 0, true, false, false, true, Optional.empty(), Optional.empty());
     }
   }
 

@@ -28,6 +28,8 @@ import java.util.regex.Pattern;
  * @param workdir the working directory, an absolute path on each host
  * @param startTimeout how long a replica may take to become ready
  * @param stopTimeout how long a replica may take to finish its requests
+ * @param beforeUpdate the arguments with which the program runs once before this version starts
+ * @param beforeUpdateTimeout how long that may take
  */
 public record ServiceDefinition(
     String verticle,
@@ -40,7 +42,9 @@ public record ServiceDefinition(
     Optional<List<String>> jvmOptions,
     Optional<String> workdir,
     @JsonProperty("start-timeout-ms") Optional<Duration> startTimeout,
-    @JsonProperty("stop-timeout-ms") Optional<Duration> stopTimeout) {
+    @JsonProperty("stop-timeout-ms") Optional<Duration> stopTimeout,
+    Optional<List<String>> beforeUpdate,
+    @JsonProperty("before-update-timeout-ms") Optional<Duration> beforeUpdateTimeout) {
 
   /**
    * The command line of a standalone service.
@@ -73,6 +77,7 @@ public record ServiceDefinition(
   private static final long MAX_MEGABYTES = 512 * 1024;
   private static final Duration MIN_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration MAX_TIMEOUT = Duration.ofMinutes(30);
+  private static final Duration BEFORE_UPDATE_TIMEOUT = Duration.ofMinutes(5);
   private static final Pattern CHOOSES_PROGRAM =
       Pattern.compile("-(jar|cp|classpath|m|-module|-class-path)(=.*)?");
   private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_.-]*");
@@ -90,7 +95,39 @@ public record ServiceDefinition(
     workdir = workdir.map(ServiceDefinition::checkWorkdir);
     startTimeout.ifPresent(time -> checkTimeout("start-timeout-ms", time));
     stopTimeout.ifPresent(time -> checkTimeout("stop-timeout-ms", time));
+    beforeUpdate =
+        beforeUpdate.map(ServiceDefinition::checkBeforeUpdate).filter(all -> !all.isEmpty());
+    beforeUpdateTimeout.ifPresent(time -> checkTimeout("before-update-timeout-ms", time));
     requireFits("field 'config'", config.encode());
+  }
+
+  /** Defines a service without a before-update. */
+  public ServiceDefinition(
+      String verticle,
+      JsonObject config,
+      Integer instances,
+      Optional<String> health,
+      Map<String, String> env,
+      Optional<String> memory,
+      Optional<Standalone> standalone,
+      Optional<List<String>> jvmOptions,
+      Optional<String> workdir,
+      Optional<Duration> startTimeout,
+      Optional<Duration> stopTimeout) {
+    this(
+        verticle,
+        config,
+        instances,
+        health,
+        env,
+        memory,
+        standalone,
+        jvmOptions,
+        workdir,
+        startTimeout,
+        stopTimeout,
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** Defines a clustered service with default options. */
@@ -112,10 +149,12 @@ public record ServiceDefinition(
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
-  /** Returns this definition without its environment and JVM options. */
+  /** Returns this definition for a replica, without environment, JVM options and before-update. */
   public ServiceDefinition withoutEnv() {
     return new ServiceDefinition(
         verticle,
@@ -128,7 +167,18 @@ public record ServiceDefinition(
         Optional.empty(),
         workdir,
         startTimeout,
-        stopTimeout);
+        stopTimeout,
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  /** How long {@link #beforeUpdate} may take. */
+  public Duration beforeUpdateLimit() {
+    return beforeUpdateTimeout.orElse(BEFORE_UPDATE_TIMEOUT);
+  }
+
+  static List<String> checkBeforeUpdate(List<String> arguments) {
+    return checkWords("before-update", arguments);
   }
 
   static List<String> checkArguments(List<String> arguments) {

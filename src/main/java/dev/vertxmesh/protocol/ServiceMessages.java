@@ -86,6 +86,8 @@ public final class ServiceMessages {
    * @param watch how long the version is watched after this deployment; not remembered
    * @param replace whether absent fields and variables return to their defaults, except the jar
    * @param dryRun whether only to report what would change; the jar need not have been uploaded
+   * @param beforeUpdate replaces the arguments with which the program runs before each update
+   * @param beforeUpdateTimeout zero restores the default
    */
   public record DeployService(
       String service,
@@ -110,7 +112,9 @@ public final class ServiceMessages {
       Optional<List<String>> accept,
       @JsonProperty("watch-ms") Optional<Duration> watch,
       Optional<Boolean> replace,
-      Optional<Boolean> dryRun)
+      Optional<Boolean> dryRun,
+      Optional<List<String>> beforeUpdate,
+      @JsonProperty("before-update-timeout-ms") Optional<Duration> beforeUpdateTimeout)
       implements Audit.Order {
 
     /** How long a sender should wait for the answer. */
@@ -130,6 +134,9 @@ public final class ServiceMessages {
       unsetEnv = List.copyOf(Checks.orElse(unsetEnv, List.of()));
       unlessNone(memory).ifPresent(ServiceDefinition::checkMemory);
       unlessNone(health).ifPresent(ServiceDefinition::checkHealth);
+      beforeUpdate = beforeUpdate.map(ServiceDefinition::checkBeforeUpdate);
+      unlessZero(beforeUpdateTimeout)
+          .ifPresent(time -> ServiceDefinition.checkTimeout("before-update-timeout-ms", time));
       accept = Checks.accepted(accept);
       main = main.map(name -> Checks.line("main", name));
       arguments = arguments.map(ServiceDefinition::checkArguments);
@@ -177,6 +184,8 @@ public final class ServiceMessages {
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
           Optional.empty());
     }
 
@@ -210,7 +219,11 @@ public final class ServiceMessages {
           jvmOptions.or(() -> current.flatMap(ServiceDefinition::jvmOptions)),
           unlessNone(workdir.or(() -> current.flatMap(ServiceDefinition::workdir))),
           unlessZero(startTimeout.or(() -> current.flatMap(ServiceDefinition::startTimeout))),
-          unlessZero(stopTimeout.or(() -> current.flatMap(ServiceDefinition::stopTimeout))));
+          unlessZero(stopTimeout.or(() -> current.flatMap(ServiceDefinition::stopTimeout))),
+          beforeUpdate.or(() -> current.flatMap(ServiceDefinition::beforeUpdate)),
+          unlessZero(
+              beforeUpdateTimeout.or(
+                  () -> current.flatMap(ServiceDefinition::beforeUpdateTimeout))));
     }
 
     private Standalone commandLine(Optional<Standalone> current) {

@@ -42,7 +42,10 @@ public record Assignments(
   /** The assignments of a new mesh, before anything is started. */
   public static Assignments of(Shape shape) {
     Slot slot =
-        Slot.of(1, Instance.NONE, Slot.Outcome.NONE).with(Change.of(Reason.SPAWN, "", 1, 0, 0));
+        shape.size() == 0
+            ? Slot.of(1, Instance.NONE, Slot.Outcome.REMOVED)
+            : Slot.of(1, Instance.NONE, Slot.Outcome.NONE)
+                .with(Change.of(Reason.SPAWN, "", 1, 0, 0));
     Ranks all = Ranks.range(0, shape.extent().ranks());
     return new Assignments(
         shape, shape.extent(), List.of(new Assignment(all, slot)), List.of(), List.of(), 0);

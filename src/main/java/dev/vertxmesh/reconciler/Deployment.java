@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param before the shape that it found; absent if it creates the service
  * @param previous the version that {@link Rollout#previous} named before it
  * @param failure why it has failed; empty otherwise
+ * @param beforeUpdate the run that precedes it, if the service has one
  */
 public record Deployment(
     String id,
@@ -22,9 +23,12 @@ public record Deployment(
     Shape shape,
     Optional<Shape> before,
     int previous,
-    String failure) {
+    String failure,
+    Optional<BeforeUpdate> beforeUpdate) {
 
   public enum Stage {
+    /** Nothing has changed yet. Only the end of its run, or a stop, ends this stage. */
+    BEFORE_UPDATE,
     UPDATING,
     /** The procs, and the actors on them, reach the shape. */
     SCALING,
@@ -37,11 +41,11 @@ public record Deployment(
 
   /** The deployment that creates a service. */
   public static Deployment first(String id, Shape shape) {
-    return new Deployment(id, Stage.SCALING, 0, shape, Optional.empty(), 0, "");
+    return new Deployment(id, Stage.SCALING, 0, shape, Optional.empty(), 0, "", Optional.empty());
   }
 
   public boolean isOpen() {
-    return stage == Stage.UPDATING || stage == Stage.SCALING;
+    return stage == Stage.BEFORE_UPDATE || stage == Stage.UPDATING || stage == Stage.SCALING;
   }
 
   public boolean isFirst() {
@@ -49,7 +53,13 @@ public record Deployment(
   }
 
   Deployment at(Stage next, String cause) {
-    return new Deployment(id, next, update, shape, before, previous, cause);
+    return new Deployment(
+        id, next, update, shape, before, previous, cause, beforeUpdate.map(BeforeUpdate::ended));
+  }
+
+  Deployment awaiting(BeforeUpdate run) {
+    return new Deployment(
+        id, Stage.BEFORE_UPDATE, update, shape, before, previous, "", Optional.of(run));
   }
 
   /** Takes the open deployment to its next stage, if that is due. */
@@ -68,6 +78,9 @@ public record Deployment(
   private Deployment next(Draft draft) {
     if (draft.desired.terminating()) {
       return at(Stage.SUPERSEDED, "the service was stopped");
+    }
+    if (stage == Stage.BEFORE_UPDATE) {
+      return this;
     }
     return stage == Stage.UPDATING ? afterUpdate(draft) : afterScaling(draft);
   }

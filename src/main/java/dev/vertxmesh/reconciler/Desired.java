@@ -1,5 +1,6 @@
 package dev.vertxmesh.reconciler;
 
+import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.reconciler.Deployment.Stage;
 import java.util.List;
@@ -56,6 +57,21 @@ public record Desired(
         1, first.shape(), Rollout.INITIAL, List.of(), List.of(), false, List.of(first));
   }
 
+  /** The desired state of a new service that has no replica until its before-update succeeds. */
+  public static Desired afterBeforeUpdate(Deployment first) {
+    Shape none =
+        new Shape(
+            Extent.of("replicas", 1), 0, 1, first.shape().homes().subList(0, 1), true, "replicas");
+    return new Desired(
+        1,
+        none,
+        Rollout.INITIAL,
+        List.of(),
+        List.of(),
+        false,
+        List.of(first.awaiting(BeforeUpdate.of(1, ""))));
+  }
+
   /** The desired state of a new mesh. */
   public static Desired of(Shape shape) {
     return new Desired(1, shape, Rollout.INITIAL, List.of(), List.of(), false);
@@ -63,6 +79,11 @@ public record Desired(
 
   public Optional<Deployment> openDeployment() {
     return deployments.stream().filter(Deployment::isOpen).findFirst();
+  }
+
+  /** The deployment that waits for its before-update. No other may begin meanwhile. */
+  public Optional<Deployment> awaitingBeforeUpdate() {
+    return openDeployment().filter(open -> open.stage() == Stage.BEFORE_UPDATE);
   }
 
   public Ranks stopped() {
@@ -141,9 +162,48 @@ public record Desired(
             next,
             Optional.of(shape),
             rollout.previous(),
-            "");
+            "",
+            awaitingBeforeUpdate().flatMap(Deployment::beforeUpdate).map(BeforeUpdate::ended));
+    return update.map(this::roll).orElseGet(() -> scale(next)).append(deployment);
+  }
+
+  /** Stores a deployment that changes nothing until its before-update has succeeded. */
+  public Desired deployAfterBeforeUpdate(String id, String request, Shape next) {
+    Deployment deployment =
+        new Deployment(
+            id,
+            Stage.BEFORE_UPDATE,
+            0,
+            next,
+            Optional.of(shape),
+            rollout.previous(),
+            "",
+            Optional.of(BeforeUpdate.of(generation + 1, request)));
+    return scale(shape).append(deployment);
+  }
+
+  /** Chooses the host that runs the before-update. */
+  public Desired runBeforeUpdate(String host, long hostStart, long deadline) {
+    Deployment waiting = awaitingBeforeUpdate().orElseThrow();
+    return with(
+        waiting.awaiting(waiting.beforeUpdate().orElseThrow().on(host, hostStart, deadline)));
+  }
+
+  /** Starts the replicas of a new service, whose before-update has succeeded. */
+  public Desired startFirstDeployment() {
+    Deployment first = awaitingBeforeUpdate().orElseThrow();
+    return scale(first.shape()).with(first.at(Stage.SCALING, ""));
+  }
+
+  /** Ends the deployment that has waited for its before-update, and has changed nothing. */
+  public Desired abandonDeployment(Stage stage, String cause) {
+    return with(awaitingBeforeUpdate().orElseThrow().at(stage, cause));
+  }
+
+  private Desired append(Deployment deployment) {
     Stream<Deployment> earlier =
         deployments.stream()
+            .filter(old -> !old.isOpen() || !old.id().equals(deployment.id()))
             .skip(Math.max(0, deployments.size() + 1 - RECENT_DEPLOYMENTS))
             .map(
                 old ->
@@ -151,10 +211,7 @@ public record Desired(
                         ? old.at(
                             Stage.SUPERSEDED, "it was blocked, and a later one continues from it")
                         : old);
-    return update
-        .map(this::roll)
-        .orElseGet(() -> scale(next))
-        .with(Stream.concat(earlier, Stream.of(deployment)).toList());
+    return with(Stream.concat(earlier, Stream.of(deployment)).toList());
   }
 
   // Progress

@@ -249,7 +249,10 @@ public final class Deployer {
 
   /** A failure names a proc, so that the caller can read its log. */
   private Future<Optional<Deployed>> awaitCreated(Target target, MeshState procs) {
-    String log = ServiceText.SEE_LOG + procs.agents().get(0).agent() + "`";
+    String log =
+        target.spec().beforeUpdate().isPresent()
+            ? ""
+            : ServiceText.SEE_LOG + procs.agents().get(0).agent() + "`";
     return awaitOutcome(target, ServiceControl.FIRST_DEPLOYMENT)
         .compose(
             state ->

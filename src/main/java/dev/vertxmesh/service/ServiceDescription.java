@@ -51,6 +51,10 @@ public final class ServiceDescription {
     service.workdir().ifPresent(path -> json.put("workdir", path));
     service.startTimeout().ifPresent(time -> json.put("start-timeout-ms", time.toMillis()));
     service.stopTimeout().ifPresent(time -> json.put("stop-timeout-ms", time.toMillis()));
+    service.beforeUpdate().ifPresent(words -> json.put("before-update", new JsonArray(words)));
+    service
+        .beforeUpdateTimeout()
+        .ifPresent(time -> json.put("before-update-timeout-ms", time.toMillis()));
     return json;
   }
 

@@ -122,6 +122,9 @@ record Target(
     if (changes.isEmpty() && !outcome.equals("unchanged")) {
       changes.add("not all replicas have this version yet");
     }
+    if (spec.beforeUpdate().isPresent() && current.map(this::updates).orElse(true)) {
+      changes.add("before-update would run");
+    }
     return new Deployed(service, outcome, jar(), replicas(), warnings, Optional.of(changes));
   }
 
@@ -144,6 +147,7 @@ record Target(
         Stream.of(
                 definition.standalone().map(any -> "the standalone runtime"),
                 definition.jvmOptions().map(any -> "--jvm-option"),
+                definition.beforeUpdate().map(any -> "--before-update"),
                 definition.workdir().map(any -> "--workdir"),
                 Optional.of("--update-order stop-first").filter(any -> !spec.startsFirst()),
                 definition.startTimeout().map(any -> "--start-timeout"),
@@ -169,7 +173,11 @@ record Target(
         Stream.of(definition().startTimeout(), definition().stopTimeout(), spec.minHealthy())
             .flatMap(Optional::stream)
             .reduce(Duration.ZERO, Duration::plus);
+    Duration before =
+        spec.beforeUpdate().map(any -> definition().beforeUpdateLimit()).orElse(Duration.ZERO);
     return Collections.min(
-        List.of(base.plus(each.multipliedBy(2L * replicas())), DeployService.TIMEOUT.dividedBy(2)));
+        List.of(
+            base.plus(before).plus(each.multipliedBy(2L * replicas())),
+            DeployService.TIMEOUT.dividedBy(2)));
   }
 }

@@ -66,9 +66,24 @@ public final class VersionResolver {
             .map(runtime -> runtime == ServiceRuntime.STANDALONE)
             .or(() -> current.map(definition -> definition.standalone().isPresent()));
     if (standalone.isEmpty()) {
-      return resolver.choose();
+      return resolver.requireProgram(resolver.choose());
     }
-    return standalone.get() ? resolver.standalone(List.of()) : resolver.clustered(previous);
+    return standalone.get()
+        ? resolver.standalone(List.of())
+        : resolver.requireProgram(resolver.clustered(previous));
+  }
+
+  /** Before-update runs a main class, which the jar of a clustered service need not have. */
+  private Resolved requireProgram(Resolved resolved) throws IOException {
+    ServiceDefinition definition = resolved.definition();
+    if (definition.beforeUpdate().isPresent()
+        && definition.standalone().isEmpty()
+        && ApplicationJar.attribute(file, "Main-Class").isEmpty()) {
+      throw ErrorCode.BAD_REQUEST.because(
+          "before-update runs the jar as `java -jar` does, and %s has no Main-Class in its manifest"
+              .formatted(file.getFileName()));
+    }
+    return resolved;
   }
 
   /** For a dry run: the definition that results unless the new jar chooses another verticle. */

@@ -58,6 +58,8 @@ class ServiceFileTest {
           jvm-options: -Dregion=eu
           workdir: /srv
           health: /health
+          before-update: [migrate]
+          before-update-timeout: 10m
           update-order: stop-first
           start-timeout: 2m
           stop-timeout: 90s
@@ -110,6 +112,7 @@ class ServiceFileTest {
                    "EMPTY": "", "FROM_SHELL": "shell", "OVERRIDDEN": "größer 🙂", "KEY": "one:\\ttwo \\n"},
                  "memory": "1g", "jvm-options": ["-Dregion=eu"], "workdir": "/srv", "health": "/health",
                  "update-order": "stop-first", "start-timeout-ms": 120000, "stop-timeout-ms": 90000,
+                 "before-update": ["migrate"], "before-update-timeout-ms": 600000,
                  "min-healthy-ms": 0, "accept": ["GET /items/:id"], "watch-ms": 60000}
                 """));
     assertThat(services.get(1).request().getString("runtime")).isEqualTo("clustered");

@@ -5,6 +5,7 @@ import dev.vertxmesh.model.Exit;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.AgentMessages.StopAll;
 import dev.vertxmesh.protocol.AgentMessages.WaitStatus;
+import dev.vertxmesh.protocol.BeforeUpdateMessages.RunQuery;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.HostMessages.HostState;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
@@ -106,6 +107,10 @@ public final class SimulatedHostAgent {
         return host.members().watch(handler);
       }
     };
+  }
+
+  public void serve(BeforeUpdateRuns runs) {
+    endpoint.on(Action.BEFORE_UPDATE, RunQuery.class, runs::onQuery);
   }
 
   public Future<Void> open() {

@@ -125,6 +125,7 @@ class TargetTest {
           """
           (standalone) | "replicas": 1                | the standalone runtime
           Shop         | "jvm-options": ["-Xss1m"]    | --jvm-option
+          Shop         | "before-update": ["migrate"] | --before-update
           Shop         | "workdir": "/srv"            | --workdir
           Shop         | "update-order": "stop-first" | --update-order stop-first
           Shop         | "start-timeout-ms": 1000     | --start-timeout
@@ -146,7 +147,8 @@ class TargetTest {
   }
 
   private ServiceState state(boolean uniform) {
-    return new ServiceState(running, 7, 3, uniform, false, false, true, Optional.empty());
+    return new ServiceState(
+        running, 7, 3, uniform, false, false, true, Optional.empty(), Optional.empty());
   }
 
   private static Target standalone(Optional<SpawnMesh> current, String fields) {

@@ -2,6 +2,7 @@ package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.controller.SimulatedControllers;
+import dev.vertxmesh.host.BeforeUpdateRuns;
 import dev.vertxmesh.host.SimulatedHostAgent;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
@@ -111,6 +112,7 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
             disk);
     this.store = new MeshStore(ports, settings, name, stateDirectory());
     this.agent = new SimulatedHostAgent(this, record, settings);
+    agent.serve(new BeforeUpdateRuns(jvm, now.toEpochMilli(), world.migrations.launcher(jvm)));
     this.controllers = new SimulatedControllers(this, settings);
   }
 

@@ -31,6 +31,7 @@ final class World {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
 
   final Coverage coverage = new Coverage();
+  final Migrations migrations = new Migrations(this);
   final Timeline timeline;
   final History history;
   final Network network;

@@ -1,0 +1,87 @@
+package dev.vertxmesh.service;
+
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.BeforeUpdateMessages.LatestRun;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.HostMessages.LogPart;
+import dev.vertxmesh.protocol.HostMessages.LogStream;
+import dev.vertxmesh.protocol.HostMessages.ReadLog;
+import dev.vertxmesh.protocol.ServiceControl.ServiceQuery;
+import dev.vertxmesh.protocol.ServiceControl.ServiceState;
+import dev.vertxmesh.protocol.ServiceMessages;
+import dev.vertxmesh.settings.UserText;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Reads the output of the latest before-update of a service from the host that has run it. */
+public record BeforeUpdateLog(ServiceCluster cluster) {
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+  /** What a reader has already: the bytes of each stream of one run. */
+  public record Position(String run, long out, long err) {}
+
+  /** The run, and the next part of each stream unless its host does not answer. */
+  public Future<JsonObject> read(String service, Position position) {
+    String mesh = ServiceMessages.procMesh(service);
+    ServiceQuery query = new ServiceQuery(mesh, Optional.empty(), Duration.ZERO);
+    return cluster
+        .meshes()
+        .get(mesh)
+        .compose(
+            found ->
+                found.isEmpty()
+                    ? Future.succeededFuture(Optional.<LatestRun>empty())
+                    : cluster
+                        .transport()
+                        .ask(
+                            Addresses.controller(mesh),
+                            Action.GET_SERVICE,
+                            query,
+                            ServiceState.class,
+                            TIMEOUT)
+                        .map(ServiceState::beforeUpdate))
+        .compose(
+            latest ->
+                read(
+                    latest.orElseThrow(
+                        () ->
+                            ErrorCode.NOT_FOUND.because(
+                                "no recent deployment of " + service + " has run a before-update")),
+                    position));
+  }
+
+  private Future<JsonObject> read(LatestRun run, Position position) {
+    boolean known = run.run().equals(position.run());
+    JsonObject json =
+        new JsonObject()
+            .put("run", run.run())
+            .put("host", run.host())
+            .put("running", run.running());
+    return Future.join(
+            add(json, run, LogStream.OUT, known ? position.out() : 0),
+            add(json, run, LogStream.ERR, known ? position.err() : 0))
+        .otherwiseEmpty()
+        .map(json);
+  }
+
+  /** A run that has not started yet has no log. */
+  private Future<?> add(JsonObject json, LatestRun run, LogStream stream, long from) {
+    ReadLog request = new ReadLog(run.run(), stream, false, from, null);
+    return cluster
+        .transport()
+        .ask(Addresses.host(run.host()), Action.READ_LOG, request, LogPart.class, TIMEOUT)
+        .recover(
+            failure ->
+                ErrorCode.of(failure).equals(Optional.of(ErrorCode.NOT_FOUND))
+                    ? Future.succeededFuture(new LogPart("", from, from, false))
+                    : Future.failedFuture(failure))
+        .map(
+            part ->
+                json.put(
+                    UserText.of(stream), JsonObject.of("text", part.text(), "next", part.next())));
+  }
+}
