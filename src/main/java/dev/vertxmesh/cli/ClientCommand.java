@@ -17,7 +17,9 @@ abstract class ClientCommand extends MeshCommand {
   @Option(names = "--cluster", description = "The cluster, if this machine has hosts of several.")
   private String cluster;
 
-  @Option(names = "--api", description = "The URL of a remote host, such as https://10.0.0.1:7080.")
+  @Option(
+      names = "--api",
+      description = "The URL of a remote host, such as https://10.0.0.1:7080; or set MESH_API_URL.")
   private String api;
 
   @Option(
@@ -27,7 +29,8 @@ abstract class ClientCommand extends MeshCommand {
 
   @Option(
       names = "--certificate",
-      description = "A PEM file with that host's certificate, if it is self-signed.")
+      description =
+          "A PEM file with that host's certificate, if it is self-signed; or set MESH_API_CERTIFICATE.")
   private Path certificate;
 
   @Option(names = "--json", description = "Prints JSON.")
@@ -35,12 +38,31 @@ abstract class ClientCommand extends MeshCommand {
 
   /** The host that is asked; each call finds it anew. */
   ClusterSession session() {
-    if (api != null) {
-      return ClusterSession.at(
-          await, api, Optional.ofNullable(file), Optional.ofNullable(certificate));
-    }
-    return ClusterSession.local(
-        await, Optional.ofNullable(cluster).or(() -> Console.variable("MESH_CLUSTER_NAME")));
+    ClusterAddress address = address();
+    return address.api().isPresent()
+        ? ClusterSession.at(await, address)
+        : ClusterSession.local(await, address.name());
+  }
+
+  ClusterAddress address() {
+    return given().resolve(Console::variable, this::addressInFile);
+  }
+
+  private ClusterAddress given() {
+    return new ClusterAddress(
+        Optional.ofNullable(cluster),
+        Optional.ofNullable(api),
+        Optional.ofNullable(certificate).map(Path::toString),
+        Optional.ofNullable(file).map(Path::toString));
+  }
+
+  /** The service file that an option names, which other commands would not find. */
+  Optional<Path> namedFile() {
+    return Optional.empty();
+  }
+
+  private ClusterAddress addressInFile() {
+    return ServiceFile.clusterOf(namedFile().orElse(Path.of(ServiceFile.NAME)));
   }
 
   /** The meshes of the cluster, with those that have recently stopped. */
@@ -50,12 +72,7 @@ abstract class ClientCommand extends MeshCommand {
 
   /** Another command for the same cluster, to be pasted. */
   String hint(String command) {
-    return console.program()
-        + command
-        + (cluster == null ? "" : " --cluster " + cluster)
-        + (api == null ? "" : " --api " + api)
-        + (certificate == null ? "" : " --certificate " + certificate)
-        + (file == null ? "" : " --token-file " + file);
+    return console.program() + command + (namedFile().isPresent() ? address() : given()).options();
   }
 
   /** For completion: closes the quotes around it in the script, which then asks a host. */

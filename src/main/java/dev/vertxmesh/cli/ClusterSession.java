@@ -13,9 +13,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URLEncoder;
 import java.net.UnixDomainSocketAddress;
+import java.net.UnknownHostException;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
@@ -38,6 +40,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -56,6 +59,7 @@ final class ClusterSession {
   private static final Duration MARGIN = Duration.ofSeconds(30);
 
   private static final int MAX_TOKEN_BYTES = 64 * 1024;
+  private static final String CLOSED = "the connection was closed";
   private static final String IF_TAKEN = "Expect: 100-continue\r\n";
 
   private final Await await;
@@ -68,14 +72,15 @@ final class ClusterSession {
   /** What a URL names. Names may have underscores, for which {@link java.net.URI} has no host. */
   record Server(boolean tls, String host, int port) {
 
-    private static final Pattern URL =
+    static final Pattern URL =
         Pattern.compile("(?i)http(s?)://(\\[[^\\s/\\]]+]|[^\\s/?#@:\\[\\]]+)(?::([0-9]{1,5}))?/?");
 
     static Server parse(String url) {
       Matcher parts = URL.matcher(url);
       if (!parts.matches()) {
-        // What has a user's name may have a password.
-        String shown = url.contains("@") ? "--api" : "'" + url + "'";
+        // It may have a password or the token.
+        String shown =
+            url.matches("(?s).*[@?#].*") || !url.contains(":") ? "--api" : "'" + url + "'";
         throw CliException.usage(shown + " is not an API URL, such as http://127.0.0.1:7080.");
       }
       boolean tls = !parts.group(1).isEmpty();
@@ -138,41 +143,61 @@ final class ClusterSession {
         .join();
   }
 
-  /**
-   * The host at a URL.
-   *
-   * @param tokenFile has the token; else the environment has it
-   * @param certificate of that host, if it is not known by its name to the authorities of Java
-   */
-  static ClusterSession at(
-      Await await, String url, Optional<Path> tokenFile, Optional<Path> certificate) {
+  /** The host at a URL. Without a file, the environment has the token. */
+  static ClusterSession at(Await await, ClusterAddress address) {
+    String url = address.api().orElseThrow();
     Server server = Server.parse(url);
-    String token = tokenFile.map(ClusterSession::token).orElseGet(ClusterSession::token);
+    String token =
+        address
+            .tokenFile()
+            .map(Path::of)
+            .map(ClusterSession::token)
+            .orElseGet(ClusterSession::token);
     String authorization = token.isEmpty() ? "" : "Authorization: Bearer " + token + "\r\n";
     return new ClusterSession(
         await,
         url,
         "Host: " + url.replaceAll("^[^/]+//|/$", "") + "\r\n" + authorization,
         () -> {
-          Socket socket =
-              server.tls()
-                  ? secureSocket(server.host(), server.port(), certificate)
-                  : new Socket(server.host(), server.port());
+          Socket socket;
+          if (server.tls()) {
+            socket = secureSocket(server.host(), server.port(), address.certificate());
+          } else {
+            InetAddress peer = InetAddress.getByName(server.host());
+            socket = new Socket(token.isEmpty() ? peer : requireLocal(peer), server.port());
+          }
           return new Connection(socket, socket.getInputStream(), socket.getOutputStream());
         });
   }
 
+  /** Without TLS the network could read the token. */
+  static InetAddress requireLocal(InetAddress peer) {
+    if (!peer.isLoopbackAddress() && !peer.isAnyLocalAddress()) {
+      throw CliException.usage(
+          "the token is not sent to %s without TLS: use https://. `mesh keys --api` sets that up on the host."
+              .formatted(peer.getHostAddress()));
+    }
+    return peer;
+  }
+
   private static String token() {
-    return token("MESH_API_TOKEN", Console.variable("MESH_API_TOKEN").orElse(""));
+    return token(
+        ClusterAddress.TOKEN_VARIABLE, Console.variable(ClusterAddress.TOKEN_VARIABLE).orElse(""));
   }
 
   private static String token(Path file) {
-    String source = "--token-file " + file;
+    // The name of a file that does not exist may be the token itself.
+    String source =
+        Files.exists(file) ? "--token-file " + file : "--token-file (or 'token-file' of mesh.yaml)";
     String token;
     try {
       token = token(source, UserText.read(file, MAX_TOKEN_BYTES));
     } catch (IllegalArgumentException unusable) {
-      throw new CliException(ExitCode.USAGE, source + ": " + unusable.getMessage(), unusable);
+      throw CliException.usage(
+          source
+              + ": "
+              + (Files.exists(file) ? unusable.getMessage() : "there is no such file")
+              + ".");
     }
     if (token.isEmpty()) {
       throw CliException.usage(source + " is empty: it must have the token.");
@@ -191,17 +216,29 @@ final class ClusterSession {
     return token;
   }
 
-  private static Socket secureSocket(String host, int port, Optional<Path> certificate)
-      throws IOException, GeneralSecurityException {
-    SSLContext context = SSLContext.getDefault();
-    if (certificate.isPresent()) {
-      try (InputStream in = Files.newInputStream(certificate.get())) {
-        Certificate trusted = CertificateFactory.getInstance("X.509").generateCertificate(in);
-        context = KeyFile.context(null, trusted);
-      } catch (IOException | CertificateException unreadable) {
-        throw CliException.usage("--certificate: " + certificate.get() + " has no certificate.");
-      }
+  static boolean isPem(String certificate) {
+    return certificate.contains("-----BEGIN ");
+  }
+
+  private static Certificate certificate(String given) {
+    try (InputStream in =
+        isPem(given)
+            ? new ByteArrayInputStream(given.strip().getBytes(StandardCharsets.UTF_8))
+            : Files.newInputStream(Path.of(given))) {
+      return CertificateFactory.getInstance("X.509").generateCertificate(in);
+    } catch (IOException | CertificateException unreadable) {
+      throw CliException.usage(
+          "--certificate: %s has no certificate. It takes the api.pem of `mesh keys --api`."
+              .formatted(isPem(given) ? "the given text" : given));
     }
+  }
+
+  private static Socket secureSocket(String host, int port, Optional<String> certificate)
+      throws IOException, GeneralSecurityException {
+    SSLContext context =
+        certificate.isPresent()
+            ? KeyFile.context(null, certificate(certificate.get()))
+            : SSLContext.getDefault();
     SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(host, port);
     if (certificate.isEmpty()) {
       SSLParameters parameters = socket.getSSLParameters();
@@ -285,7 +322,7 @@ final class ClusterSession {
     while (!type.equals("end")) {
       String line = lines.readLine();
       if (line == null) {
-        throw new IOException("the connection was closed");
+        throw new IOException(CLOSED);
       } else if (line.startsWith("event: ")) {
         type = line.substring("event: ".length());
       } else if (line.startsWith("data: ")) {
@@ -308,12 +345,24 @@ final class ClusterSession {
           } catch (CliException refused) {
             throw refused;
           } catch (Exception broken) {
-            String hint = broken instanceof SSLHandshakeException ? "; see --certificate" : "";
-            String message =
-                "cannot ask the host at " + address + ": " + broken.getMessage() + hint;
+            String message = "cannot ask the host at " + address + ": " + explain(broken);
             throw new CliException(ExitCode.UNAVAILABLE, message, broken);
           }
         });
+  }
+
+  private String explain(Exception broken) {
+    if (broken instanceof SSLHandshakeException
+        && broken.getCause() instanceof CertificateException) {
+      return "its certificate is not trusted. Give the host's api.pem as --certificate, as MESH_API_CERTIFICATE or in mesh.yaml.";
+    }
+    if (broken instanceof UnknownHostException) {
+      return "its name is unknown.";
+    }
+    boolean unanswered = address.startsWith("http:") && CLOSED.equals(broken.getMessage());
+    return broken.getMessage()
+        + (broken instanceof SSLException ? "; if it has no TLS, use http://" : "")
+        + (unanswered ? "; if it has TLS, use https://" : "");
   }
 
   private InputStream open(String method, String path, String body) throws Exception {
@@ -378,7 +427,7 @@ final class ClusterSession {
     StringBuilder line = new StringBuilder();
     for (int next = in.read(); next != '\n'; next = in.read()) {
       if (next < 0) {
-        throw new IOException("the connection was closed");
+        throw new IOException(CLOSED);
       }
       line.append((char) next);
     }

@@ -86,6 +86,11 @@ final class DeployCommand extends ClientCommand {
     return ExitCode.OK;
   }
 
+  @Override
+  Optional<Path> namedFile() {
+    return Optional.ofNullable(file);
+  }
+
   private void deployOne() {
     Optional<Path> application = Optional.ofNullable(jar).map(DeployCommand::requireFile);
     String service = name == null ? ServiceMessages.defaultName(jar) : name;
@@ -224,7 +229,9 @@ final class DeployCommand extends ClientCommand {
 
   private ClusterSession connect() {
     try {
-      return session();
+      ClusterSession session = session();
+      address().api().ifPresent(url -> console.remark("Cluster: " + url));
+      return session;
     } catch (CliException failure) {
       if (failure.exitCode() != ExitCode.UNAVAILABLE || jar == null) {
         throw failure;

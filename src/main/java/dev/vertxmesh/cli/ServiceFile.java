@@ -25,13 +25,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Reads {@code mesh.yaml}. Its paths are relative to the file, and its errors name the line. */
 final class ServiceFile {
 
   static final String NAME = "mesh.yaml";
-  static final List<String> KEYS = List.of("version", "services");
+  static final List<String> KEYS = List.of("version", "cluster", "services");
+  static final List<String> CLUSTER_KEYS = List.of("api", "certificate", "token-file", "name");
   static final int MAX_BYTES = 1 << 20;
 
   private static final int VERSION = 1;
@@ -58,10 +60,60 @@ final class ServiceFile {
     this.top = explained(() -> outline(YamlNode.parse(UserText.read(file, MAX_BYTES))));
   }
 
+  /** The cluster that a file names. Only a file that may do so loads the YAML library. */
+  static ClusterAddress clusterOf(Path file) {
+    String text;
+    try {
+      text = Files.isRegularFile(file) ? UserText.read(file, MAX_BYTES) : "";
+    } catch (IllegalArgumentException unreadable) {
+      throw new CliException(
+          ExitCode.USAGE, file + ": " + unreadable.getMessage() + ".", unreadable);
+    }
+    return Stream.of("cluster", "services")
+            .allMatch(key -> Pattern.compile("\\b" + key + "[\"']?\\h*:").matcher(text).find())
+        ? new ServiceFile(file, name -> Optional.empty()).cluster()
+        : ClusterAddress.NONE;
+  }
+
+  private ClusterAddress cluster() {
+    return explained(
+        () -> {
+          Map<String, Entry> given =
+              top.containsKey("cluster")
+                  ? known(
+                      entries(
+                          top.get("cluster"),
+                          "keys below it, such as 'api: https://10.0.0.1:7080'"),
+                      CLUSTER_KEYS,
+                      "the cluster")
+                  : Map.of();
+          Function<String, Optional<Entry>> entry = key -> Optional.ofNullable(given.get(key));
+          return new ClusterAddress(
+              entry.apply("name").map(ServiceFile::text),
+              entry.apply("api").map(ServiceFile::url),
+              entry
+                  .apply("certificate")
+                  .map(
+                      one ->
+                          ClusterSession.isPem(text(one))
+                              ? text(one)
+                              : path(one, text(one)).toString()),
+              entry.apply("token-file").map(one -> path(one, text(one)).toString()));
+        });
+  }
+
+  private static String url(Entry entry) {
+    if (!ClusterSession.Server.URL.matcher(text(entry)).matches()) {
+      throw takes(entry, "a URL without a user or a path, such as https://10.0.0.1:7080");
+    }
+    return text(entry);
+  }
+
   /** All services in their order, validated as far as is possible without a host. */
   List<Service> services() {
     return explained(
         () -> {
+          cluster();
           Entry services = top.get("services");
           if (services == null) {
             throw new IllegalArgumentException("it has no 'services:'");
@@ -127,6 +179,10 @@ final class ServiceFile {
   private static String unknown(String name, List<String> keys, String owner) {
     if (!name.matches("[A-Za-z_. -]{1,30}")) {
       return "%s has no such key; it takes %s".formatted(owner, String.join(", ", keys));
+    }
+    if (name.equals("token")) {
+      return "the token does not belong in this file: use 'token-file' of 'cluster', or set "
+          + ClusterAddress.TOKEN_VARIABLE;
     }
     String typed = name.toLowerCase(Locale.ROOT);
     Function<String, Integer> distance =

@@ -1,9 +1,11 @@
 package dev.vertxmesh.http;
 
 import dev.vertxmesh.http.HttpProblem.Kind;
+import dev.vertxmesh.security.KeyFile;
 import dev.vertxmesh.security.PeerUser;
 import dev.vertxmesh.settings.AdminSettings;
 import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.settings.UserText;
 import io.netty.util.NetUtil;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
@@ -11,8 +13,10 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.ext.web.RoutingContext;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
@@ -23,13 +27,43 @@ import java.util.concurrent.CompletableFuture;
  */
 final class AccessCheck {
 
+  private static final int MAX_TOKEN_BYTES = 8 * 1024;
   private static final String BEARER = "Bearer ";
   private static final String PASSWORD = "Basic ";
 
   private final Settings settings;
 
+  private final String token;
+
+  /** Blocks, if a file has the token. */
   AccessCheck(Settings settings) {
     this.settings = settings;
+    this.token = token(settings);
+  }
+
+  private static String token(Settings settings) {
+    String file = settings.get(AdminSettings.TOKEN_FILE);
+    if (file.isEmpty()) {
+      return settings.get(AdminSettings.TOKEN);
+    }
+    if (!settings.get(AdminSettings.TOKEN).isEmpty()) {
+      throw new IllegalArgumentException(
+          "%s and %s are both set: remove one"
+              .formatted(AdminSettings.TOKEN, AdminSettings.TOKEN_FILE));
+    }
+    try {
+      String text = UserText.read(Path.of(file), MAX_TOKEN_BYTES).strip();
+      KeyFile.requirePrivate(Path.of(file));
+      if (text.lines().count() != 1) {
+        throw new IllegalArgumentException("it must have one line, the token");
+      }
+      return text;
+    } catch (IOException | IllegalArgumentException unusable) {
+      throw new IllegalArgumentException(
+          "The file of %s cannot be used: %s"
+              .formatted(AdminSettings.TOKEN_FILE, unusable.getMessage()),
+          unusable);
+    }
   }
 
   /** Lets a request pass that may read; what changes something is checked by its route. */
@@ -88,7 +122,7 @@ final class AccessCheck {
     if (!starts(BEARER, request.request().getHeader(HttpHeaders.AUTHORIZATION))
         || !hasToken(request.request())) {
       throw Kind.UNAUTHORIZED.because(
-          "the token is missing or wrong: Authorization: Bearer TOKEN, or --token-file FILE");
+          "the token is missing or wrong: Authorization: Bearer TOKEN, or for the mesh command --token-file FILE or MESH_API_TOKEN");
     }
     request.next();
   }
@@ -105,7 +139,6 @@ final class AccessCheck {
     } else if (starts(PASSWORD, given)) {
       shown = password(given.substring(PASSWORD.length()).strip());
     }
-    String token = settings.get(AdminSettings.TOKEN);
     return !token.isEmpty()
         && MessageDigest.isEqual(
             token.getBytes(StandardCharsets.UTF_8), shown.getBytes(StandardCharsets.UTF_8));

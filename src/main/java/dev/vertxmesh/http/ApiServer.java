@@ -149,7 +149,8 @@ public class ApiServer extends VerticleBase {
     if (!settings.get(AdminSettings.ENABLED) || !settings.get(AdminSettings.WRITES)) {
       return;
     }
-    if (settings.get(AdminSettings.TOKEN).isEmpty()) {
+    if (settings.get(AdminSettings.TOKEN).isEmpty()
+        && settings.get(AdminSettings.TOKEN_FILE).isEmpty()) {
       throw new IllegalArgumentException(
           ("%s = true needs a token: set %s (as MESH_ADMIN_TOKEN in the environment, to keep it"
                   + " out of the process list), or leave writes off")
@@ -200,6 +201,8 @@ public class ApiServer extends VerticleBase {
                     .map(file -> KeyFile.read(Path.of(file))),
             false)
         .onSuccess(read -> keys = read)
+        .compose(read -> vertx.executeBlocking(() -> new AccessCheck(settings), false))
+        .onSuccess(check -> access = check)
         .compose(read -> servedHost.map(Future::succeededFuture).orElseGet(cluster::ownHost))
         .onSuccess(this::prepare)
         .compose(host -> servedHost.isPresent() ? serveHost(host) : listen(port()));
@@ -229,7 +232,6 @@ public class ApiServer extends VerticleBase {
     reads =
         new ReadRoutes(
             cluster, new MeshDetails(vertx, cluster), traffic, host, settings, responses, streams);
-    access = new AccessCheck(settings);
     writes = new WriteRoutes(cluster, access, changes, jars);
     events = new EventStream(vertx, cluster, host, streams);
   }

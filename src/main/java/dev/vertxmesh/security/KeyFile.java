@@ -24,6 +24,7 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -38,6 +39,8 @@ import javax.net.ssl.TrustManagerFactory;
 public final class KeyFile {
 
   private static final String PROTOCOL = "TLSv1.3";
+
+  private static final int PEM_WIDTH = 64;
 
   /** The usual one of Java: the permissions of the file protect it. */
   private static final String PASSWORD = "changeit";
@@ -76,11 +79,7 @@ public final class KeyFile {
    */
   public static KeyFile read(Path file) {
     try {
-      if (isPosix()
-          && Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)
-          && !Files.exists(file.resolveSibling(MOUNTED))) {
-        throw new IOException("every user of this machine can read it: chmod o= " + file);
-      }
+      requirePrivate(file);
       byte[] content = Files.readAllBytes(file);
       KeyStore keys = KeyStore.getInstance("PKCS12");
       keys.load(new ByteArrayInputStream(content), PASSWORD.toCharArray());
@@ -102,6 +101,15 @@ public final class KeyFile {
     }
   }
 
+  /** Refuses a file with a secret that other users can read. */
+  public static void requirePrivate(Path file) throws IOException {
+    if (isPosix()
+        && Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)
+        && !Files.exists(file.resolveSibling(MOUNTED))) {
+      throw new IOException("every user of this machine can read it: chmod o= " + file);
+    }
+  }
+
   private static boolean isPosix() {
     return FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
   }
@@ -112,6 +120,13 @@ public final class KeyFile {
    * @throws IOException if it exists, or cannot be made
    */
   public static Path make(Path file) throws IOException {
+    return make(file, List.of());
+  }
+
+  /**
+   * As {@link #make(Path)}, with a certificate that is valid for these host names and addresses.
+   */
+  public static Path make(Path file, List<String> names) throws IOException {
     Path parent = Files.createDirectories(file.toAbsolutePath().getParent());
     // The JDK's keytool makes a file that all can read: here they cannot enter.
     Path directory = Files.createTempDirectory(parent, ".keys");
@@ -121,6 +136,13 @@ public final class KeyFile {
       command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
       command.addAll(List.of(KEYTOOL.split(" ")));
       command.addAll(List.of("-keystore", made.toString()));
+      if (!names.isEmpty()) {
+        command.add("-ext");
+        command.add(
+            names.stream()
+                .map(name -> (name.matches("[0-9.]+|.*:.*") ? "ip:" : "dns:") + name)
+                .collect(Collectors.joining(",", "san=", "")));
+      }
       String said = ProcessLauncher.output(command.toArray(String[]::new));
       if (!Files.exists(made)) {
         throw new IOException("keytool says: " + said);
@@ -160,9 +182,11 @@ public final class KeyFile {
     return new PfxOptions().setValue(content).setPassword(PASSWORD);
   }
 
-  private String pem() {
+  /** The certificate that others trust; it is no secret. */
+  public String pem() {
     try {
-      byte[] body = Base64.getMimeEncoder().encode(authority.getEncoded());
+      byte[] body =
+          Base64.getMimeEncoder(PEM_WIDTH, new byte[] {'\n'}).encode(authority.getEncoded());
       return "-----BEGIN CERTIFICATE-----\n"
           + new String(body, StandardCharsets.US_ASCII)
           + "\n-----END CERTIFICATE-----\n";

@@ -60,6 +60,15 @@ public final class AdminSettings {
               "Nothing: only the host's user reads. Short: it can be guessed. Above 8kB: clients"
                   + " cannot send it.");
 
+  public static final Setting<String> TOKEN_FILE =
+      declare(
+              "mesh.admin.token-file",
+              path("a file of `mesh keys --api`", "/etc/mesh/api.token"),
+              "")
+          .means(
+              "A file with the token, instead of `mesh.admin.token`.",
+              "Other users must not be able to read it.");
+
   public static final Setting<Integer> CONCURRENCY =
       declare("mesh.admin.concurrency", integer(1, 10_000), "8")
           .means(

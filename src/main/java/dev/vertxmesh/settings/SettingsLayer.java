@@ -39,7 +39,8 @@ public final class SettingsLayer {
           Pattern.compile("(?m)^---\\s*$|^\\s*[A-Za-z][\\w-]*:[ \\t]*(#.*)?$"), "YAML");
 
   /** What others may mean by our first word, and the token of the command. */
-  private static final Set<String> OF_OTHERS = Set.of("MESH_HOME", "MESH_API_TOKEN");
+  private static final Set<String> OF_OTHERS =
+      Set.of("MESH_HOME", "MESH_API_TOKEN", "MESH_API_URL", "MESH_API_CERTIFICATE");
 
   private final Source source;
   private final String name;

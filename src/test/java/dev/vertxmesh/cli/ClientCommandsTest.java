@@ -586,7 +586,7 @@ final class ClientCommandsTest {
     try (FakeApi secure = FakeApi.secure(KeyFile.read(keys).context())) {
       assertThat(secure.run("hosts", "--certificate", file.toString())).isZero();
       assertThat(secure.run("hosts")).isEqualTo(ExitCode.UNAVAILABLE.number());
-      assertThat(secure.stderr()).contains("; see --certificate");
+      assertThat(secure.stderr()).contains("its certificate is not trusted", "--certificate");
       assertThat(secure.run("hosts", "--certificate", "nowhere.pem")).isEqualTo(2);
     }
   }

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.vertxmesh.cli.ClusterSession.Server;
+import dev.vertxmesh.security.KeyFile;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -61,6 +63,39 @@ final class ClusterSessionTest {
       })
   void otherTextsAreRefused(String url) {
     assertThatThrownBy(() -> Server.parse(url)).hasMessageContaining("is not an API URL");
+  }
+
+  @Test
+  void withoutTlsATokenStaysOnThisMachine() throws IOException {
+    InetAddress other = InetAddress.getByAddress(new byte[] {(byte) 192, 0, 2, 1});
+    assertThatThrownBy(() -> ClusterSession.requireLocal(other))
+        .hasMessageContaining("not sent to 192.0.2.1 without TLS");
+    assertThat(ClusterSession.requireLocal(InetAddress.getLoopbackAddress()).isLoopbackAddress())
+        .isTrue();
+  }
+
+  @Test
+  void aTokenInPlaceOfItsFileIsNotShown() {
+    assertThat(api.run("--debug", "hosts", "--token-file", TOKEN)).isEqualTo(2);
+    assertThat(api.stderr()).contains("no such file").doesNotContain(TOKEN);
+  }
+
+  @Test
+  void keysForTheApiAreMadeOnceAndTheTokenIsNotShown() throws IOException {
+    assertThat(api.runAlone("keys", "--api=prod.example,10.0.0.1", folder.toString()))
+        .as(api::stderr)
+        .isZero();
+    String token = Files.readString(folder.resolve("api.token"));
+    assertThat(api.stdout() + api.stderr())
+        .contains("mesh.admin.token-file = ", "api: https://prod.example:7080")
+        .doesNotContain(token.strip());
+    assertThat(Files.readString(folder.resolve("api.pem")))
+        .contains("BEGIN CERTIFICATE")
+        .doesNotContain("PRIVATE");
+    KeyFile.requirePrivate(folder.resolve("api.token"));
+    assertThat(api.runAlone("keys", "--api=prod.example", folder.toString()))
+        .isEqualTo(ExitCode.CONFLICT.number());
+    assertThat(folder.resolve("api.token")).hasContent(token);
   }
 
   @Test

@@ -34,6 +34,10 @@ class ServiceFileTest {
   private static final String ALL =
       """
       version: 1
+      cluster:
+        api: https://prod.example:7080
+        certificate: api.pem
+        token-file: /run/token
       services:
         shop:
           jar: shop.jar # built by Maven
@@ -152,6 +156,7 @@ class ServiceFileTest {
           env_file: a                 | Did you mean 'env-file'?
           healthcheck: /health        | Did you mean 'health'?
           standalone: true            | Did you mean 'runtime'?
+          token: hunter2              | does not belong in this file
           image: shop                 | it takes jar, runtime
           replicas: many              | takes a whole number
           replicas: -1                | 'replicas' is -1
@@ -196,6 +201,7 @@ class ServiceFileTest {
           version: 2;later: x                   | has version 2, and this mesh command reads version 1
           service:;  shop: {}                   | Did you mean 'services'?
           services:                             | 'services' is empty
+          cluster: {api: http://a:b@c};services:| line 1: 'api' takes a URL without a user
           services:;  - shop                    | takes the name of each service
           services:;  shop:;  jar: shop.jar     | line 2: service shop needs a 'jar'
           services:;  a/b: {jar: shop.jar}      | line 2: service name
@@ -206,6 +212,40 @@ class ServiceFileTest {
           """)
   void aWrongOutlineIsExplained(String text, String problem) {
     assertThatThrownBy(() -> read(text.replace(';', '\n'))).hasMessageContaining(problem);
+  }
+
+  private String address(ClusterAddress options, Map<String, String> shell) {
+    return options
+        .resolve(name -> Optional.ofNullable(shell.get(name)), () -> ServiceFile.clusterOf(file))
+        .options()
+        .replace(folder + "/", "");
+  }
+
+  @Test
+  void optionsPrecedeTheEnvironmentAndThatPrecedesTheFile() throws IOException {
+    assertThat(address(ClusterAddress.NONE, Map.of())).isEmpty();
+    Files.writeString(file, ALL);
+    String written = " --api https://prod.example:7080 --certificate api.pem";
+    assertThat(address(ClusterAddress.NONE, Map.of()))
+        .isEqualTo(written + " --token-file /run/token");
+    assertThat(address(ClusterAddress.NONE, Map.of("MESH_API_TOKEN", "hunter2")))
+        .isEqualTo(written);
+    Map<String, String> staging = Map.of("MESH_API_URL", "https://staging.example");
+    assertThat(address(ClusterAddress.NONE, staging))
+        .as("the file's token is for its own cluster")
+        .isEqualTo(" --api https://staging.example");
+    assertThat(
+            address(
+                new ClusterAddress(
+                    Optional.of("local"), Optional.empty(), Optional.empty(), Optional.empty()),
+                staging))
+        .isEqualTo(" --cluster local");
+  }
+
+  @Test
+  void otherCommandsIgnoreAFileThatNamesNoCluster() throws IOException {
+    Files.writeString(file, "services: [not, even, valid");
+    assertThat(ServiceFile.clusterOf(file)).isEqualTo(ClusterAddress.NONE);
   }
 
   @Test
@@ -238,6 +278,13 @@ class ServiceFileTest {
                 .getJsonObject("properties")
                 .fieldNames())
         .containsExactlyElementsOf(Stream.of(ServiceKey.values()).map(ServiceKey::key).toList());
+    assertThat(
+            schema
+                .getJsonObject("properties")
+                .getJsonObject("cluster")
+                .getJsonObject("properties")
+                .fieldNames())
+        .containsExactlyElementsOf(ServiceFile.CLUSTER_KEYS);
     Validator validator =
         Validator.create(
             JsonSchema.of(schema),

@@ -1,0 +1,63 @@
+package dev.vertxmesh.cli;
+
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * How a command reaches its cluster, as the options, the environment or {@code mesh.yaml} say.
+ *
+ * @param name of a cluster with a host on this machine; {@code api} takes precedence
+ * @param certificate a PEM file, or its text
+ */
+record ClusterAddress(
+    Optional<String> name,
+    Optional<String> api,
+    Optional<String> certificate,
+    Optional<String> tokenFile) {
+
+  static final String TOKEN_VARIABLE = "MESH_API_TOKEN";
+  static final ClusterAddress NONE =
+      new ClusterAddress(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+
+  /** Completes these options from the environment, and then from the file. */
+  ClusterAddress resolve(Function<String, Optional<String>> shell, Supplier<ClusterAddress> file) {
+    ClusterAddress environment =
+        new ClusterAddress(
+            shell.apply("MESH_CLUSTER_NAME"),
+            shell.apply("MESH_API_URL").map(String::strip),
+            shell.apply("MESH_API_CERTIFICATE"),
+            Optional.empty());
+    ClusterAddress given = namesCluster() ? this : environment;
+    if (given.name.isPresent() && given.api.isEmpty()) {
+      return given;
+    }
+    // The token and the certificate of a file are not for another cluster than the one it names.
+    ClusterAddress written =
+        Optional.of(file.get())
+            .filter(one -> given.api.isEmpty() || one.api.isEmpty() || one.api.equals(given.api))
+            .orElse(NONE);
+    return new ClusterAddress(
+        written.name,
+        given.api.or(() -> written.api),
+        certificate.or(() -> environment.certificate).or(() -> written.certificate),
+        tokenFile.or(() -> written.tokenFile.filter(any -> shell.apply(TOKEN_VARIABLE).isEmpty())));
+  }
+
+  private boolean namesCluster() {
+    return name.isPresent() || api.isPresent();
+  }
+
+  /** The options that name it, each after a blank. */
+  String options() {
+    return Stream.of(
+            name.map(" --cluster "::concat),
+            api.map(" --api "::concat),
+            certificate.filter(text -> !ClusterSession.isPem(text)).map(" --certificate "::concat),
+            tokenFile.map(" --token-file "::concat))
+        .flatMap(Optional::stream)
+        .collect(Collectors.joining());
+  }
+}
