@@ -44,6 +44,8 @@ record Console(PrintWriter answers, PrintWriter remarks, boolean hasColours, Str
       Pattern.compile(
           "(?!\u001b\\[(?:0|1|2|31|32|33)m)" + "[\\p{Cc}\\u202a-\\u202e\\u2066-\\u2069&&[^\n\t]]");
 
+  private static final Pattern COLOURS = Pattern.compile("\u001b\\[[0-9;]*m");
+
   /** Whether what this JVM prints is a log of JSON objects. */
   private static volatile boolean objects;
 
@@ -115,7 +117,7 @@ record Console(PrintWriter answers, PrintWriter remarks, boolean hasColours, Str
   }
 
   void remark(String text) {
-    print(remarks, paint(Colour.DIM, withProgram(text)));
+    print(remarks, paint(Colour.DIM, plain(withProgram(text))));
   }
 
   /** Prints a line of what explains an error. */
@@ -140,7 +142,7 @@ record Console(PrintWriter answers, PrintWriter remarks, boolean hasColours, Str
   }
 
   void error(String text) {
-    print(remarks, paint(Colour.RED, ERROR) + withProgram(text));
+    print(remarks, paint(Colour.RED, ERROR) + plain(withProgram(text)));
   }
 
   /** One line for each row under a line of titles; if there is no row, {@code none} or nothing. */
@@ -171,6 +173,11 @@ record Console(PrintWriter answers, PrintWriter remarks, boolean hasColours, Str
   /** The text in that colour, or as it is where colours would be noise. */
   String paint(Colour colour, String text) {
     return hasColours && !objects ? "\u001b[" + colour.code + "m" + text + "\u001b[0m" : text;
+  }
+
+  /** A text of others without its colours; printing escapes the other control characters. */
+  static String plain(String text) {
+    return COLOURS.matcher(text).replaceAll("").replace("\u001b", "\\u001b");
   }
 
   /** Commands in backticks can be pasted. */

@@ -138,7 +138,7 @@ final class DescribeCommand extends ClientCommand {
       lines.add("last output");
       event.getJsonArray("output").forEach(line -> lines.add("  " + line));
     }
-    return lines.stream().map(line -> "  " + line.replace("\n", "\n    ")).toList();
+    return lines.stream().map(line -> "  " + Console.plain(line).replace("\n", "\n    ")).toList();
   }
 
   private static void addThrown(List<String> lines, String before, JsonObject thrown) {

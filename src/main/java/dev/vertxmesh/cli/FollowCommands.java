@@ -129,8 +129,6 @@ final class FollowCommands {
         Pattern.compile(
             " INFO +(d\\.v|dev\\.vertxmesh)\\.(audit|agent\\.LeaseMonitor|proc\\.Proc(Agent|Main)) - ");
 
-    private static final Pattern COLOURS = Pattern.compile("\u001b\\[[0-9;]*m");
-
     enum Stream {
       OUT,
       ERR;
@@ -334,7 +332,7 @@ final class FollowCommands {
       console.line(
           json
               ? Json.encode(row.put("line", line), false)
-              : before + COLOURS.matcher(line.toString()).replaceAll(""));
+              : before + Console.plain(line.toString()));
     }
   }
 }

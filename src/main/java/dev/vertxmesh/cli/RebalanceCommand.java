@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "rebalance",
     description = {
-      "Makes drained hosts eligible for ranks again.",
+      "Makes drained hosts eligible for replicas and ranks again.",
       "Displaced ranks with a restart policy then migrate back in the background, one at a time."
     },
     footer = "  ${COMMAND-FULL-NAME}")

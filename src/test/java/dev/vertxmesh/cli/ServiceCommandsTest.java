@@ -210,6 +210,14 @@ final class ServiceCommandsTest {
     rolledBack("shop-1.4.jar", "shop-1.5.jar", new Finding(path, path, path));
     assertThat(api.run("deploy", "--name=shop")).isEqualTo(1);
     assertThat(api.run("describe", "shop")).isZero();
+    String colours = "\u001b[31m\u001b[\u001b[0m32m";
+    refuse("services", "replica 0 failed: " + colours);
+    assertThat(api.run("deploy", "--name=shop")).isEqualTo(1);
+    JsonObject event =
+        JsonObject.of(
+            "time", "t", "event", "threw", "sentence", path, "output", JsonArray.of(colours));
+    api.answer("meshes/shop/events", JsonObject.of("events", JsonArray.of(event)).encode());
+    assertThat(api.run("events", "shop", "--full")).isZero();
     assertThat(api.stdout() + api.stderr())
         .doesNotContain("\u001b", "\u0007", "\nfaked")
         .contains("--accept 'GET /\\u001b[31m\\u001b]0;title\\u0007'\\''$(id)\\nfaked'");
