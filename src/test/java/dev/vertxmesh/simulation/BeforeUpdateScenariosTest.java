@@ -13,10 +13,15 @@ import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.protocol.ServiceMessages.Deployed;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Before-update runs once for each new version, before it, and never beside another run. */
@@ -27,6 +32,9 @@ class BeforeUpdateScenariosTest extends Scenario {
   private static final Version FIRST = Version.good(1);
   private static final Version SECOND = Version.good(2);
   private static final Version THIRD = Version.good(3);
+
+  /** Milliseconds into a deployment whose run takes 5 s. */
+  private static final int[] STEPS = {10, 60, 5030};
 
   private final List<Migrations.Run> runs = world.migrations.all;
 
@@ -157,6 +165,47 @@ class BeforeUpdateScenariosTest extends Scenario {
     assertThat(runs).hasSize(2);
     assertRuns(2, FIRST);
     assertThat(outcome(deploy(world.host("c"), SECOND, 2, 1, 0))).isEqualTo("updated");
+  }
+
+  static Stream<Arguments> faultsAtEachStep() {
+    return Stream.of("crash", "freeze", "partition", "shutdown")
+        .flatMap(
+            fault ->
+                IntStream.of(STEPS)
+                    .boxed()
+                    .flatMap(
+                        delay ->
+                            Stream.of(true, false)
+                                .map(first -> Arguments.of(fault, delay, first))));
+  }
+
+  @ParameterizedTest(name = "{0} after {1} ms, first deployment: {2}")
+  @MethodSource("faultsAtEachStep")
+  void aFaultOfTheControllerNeitherRepeatsNorSkipsIt(String fault, int delay, boolean first) {
+    if (first) {
+      world.start("a", "b", "c");
+      // Until the others are voters, the loss of the first host is that of the quorum.
+      world.run(ofSeconds(30));
+    } else {
+      create();
+    }
+    Host controller = world.host("a");
+    deploy(first ? controller : world.host("c"), SECOND, 2, 5, 0);
+    world.run(Duration.ofMillis(delay));
+    switch (fault) {
+      case "crash" -> faults.crash(controller);
+      case "freeze" -> faults.freeze(controller.jvm, ofMinutes(4));
+      case "partition" -> faults.partition(controller.machine, Network.Block.DROP, ofMinutes(4));
+      default -> faults.shutDown(controller);
+    }
+    world.run(ofMinutes(1));
+    assertThat(outcome(deploy(world.host("b"), THIRD, 2, 5, 0))).isIn("created", "updated");
+    world.run(ofMinutes(4));
+    assertThat(runs).extracting(run -> run.jar).doesNotHaveDuplicates();
+    assertThat(world.instances.of(PROCS))
+        .allMatch(
+            proc ->
+                runs.stream().anyMatch(run -> run.succeeded && run.jar.equals(proc.version.jar())));
   }
 
   @Test

@@ -20,6 +20,7 @@ final class Migrations {
   static final class Run {
     final String jar;
     final Jvm host;
+    boolean succeeded;
     private boolean exited;
 
     private Run(String jar, Jvm host) {
@@ -62,6 +63,7 @@ final class Migrations {
   private static void exit(Run run, Promise<End> ended, String code) {
     if (run.isAlive()) {
       run.exited = true;
+      run.succeeded = code.equals("0");
       Optional<String> failure = Optional.of("exit code " + code).filter(any -> !code.equals("0"));
       run.host.execute(() -> ended.complete(new End(failure, List.of("its last line"))));
     }
