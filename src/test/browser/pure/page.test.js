@@ -10,7 +10,7 @@ import { broken, heard, start, tick } from "../../../main/resources/dev/vertxmes
 import { distance, SIGHTS } from "../fixture/colour.js";
 
 test("an address names what is open, and survives odd names", () => {
-  for (const route of [{ kind: "rank", mesh: "a/b ü", rank: 12 }, { kind: "mesh", mesh: "pi" }, { kind: "proc", proc: "w.1#x" }, { kind: "host", host: "h" }, { kind: "none" }]) {
+  for (const route of [{ kind: "rank", mesh: "a/b ü", rank: 12 }, { kind: "mesh", mesh: "pi" }, { kind: "service", service: "shop", rank: 0 }, { kind: "service", service: "shop", log: "s.1" }, { kind: "proc", proc: "w.1#x" }, { kind: "host", host: "h" }, { kind: "none" }]) {
     assert.deepEqual(parseRoute(formatRoute(route)), route);
   }
   assert.deepEqual(["#/mesh/pi/rank/x", "#/nothing/pi", "#/mesh/", "#/mesh/%E0%A4%A/rank"].map((hash) => parseRoute(hash).kind), ["none", "none", "none", "none"]);

@@ -19,7 +19,7 @@ test("the meshes of a service are one, whichever has its replicas", () => {
   assert.equal(only(shopProcs).mesh.name, "shop-procs", "before its actors start");
   assert.equal(only({ ...shop, status: "ended" }, shopProcs).mesh.name, "shop-procs", "once it is standalone");
   assert.deepEqual(plainMeshes(stateOf([shop, { ...shopProcs, "service-name": undefined }])), [], "of an earlier release");
-  assert.equal(only({ ...billing, extent: "replicas=0", ranks: [], places: [] }).summary, "scaled to 0 replicas");
+  assert.equal(only({ ...billing, desired: { ...billing.desired, ranks: 0 } }).summary, "scaled to 0 replicas");
 });
 
 test("uncaught exceptions mark their replica for a minute, and a replacement is listed beside its replica", () => {

@@ -68,6 +68,9 @@ test("an event opens to its stack, a replica to its log, and nothing is wider th
   await visible('#timeline pre:has-text("EmbeddingVerticle.embed")');
   await page.click("#replicas a:text-is('1')");
   await visible('#log pre[aria-label="Log of shop-procs.1.e1"]');
+  await page.selectOption("#log select", "#/service/shop/log/shop-procs.2.e0");
+  await visible('#log pre[aria-label="Log of shop-procs.2.e0"]');
+  assert.match(await text("#log option:checked"), /replica 2, crashed at/);
   const width = () => page.evaluate(() => document.documentElement.scrollWidth);
   assert.equal(await width(), 360);
   await page.keyboard.press("Escape");

@@ -13,7 +13,7 @@ export class Detail {
   #logEnded = false;
   #onChange;
 
-  /** What is known: `{query, proc?, rank?, event?, problem?, log?, logProblem?, threads?, threadsProblem?}`. */
+  /** What is known: `{query, proc?, crashes?, rank?, event?, problem?, log?, logProblem?, threads?, threadsProblem?}`. */
   found = { query: QUERY };
 
   constructor(onChange) {
@@ -33,9 +33,12 @@ export class Detail {
   /** Shows something else. */
   open(route) {
     this.#following?.close();
+    const crashes = route.service === this.#route.service ? this.found.crashes : undefined;
     this.#route = route;
-    this.found = { query: QUERY };
-    if (route.kind === "rank") {
+    this.found = { query: QUERY, crashes };
+    if (route.kind === "service") {
+      this.#readCrashes();
+    } else if (route.kind === "rank") {
       this.#readRank(true);
     } else if (route.kind === "proc") {
       this.readLog(route.proc, {});
@@ -47,7 +50,7 @@ export class Detail {
     if (proc && proc !== this.found.proc) {
       const query = this.found.proc ? this.found.query : { ...QUERY, follow: true };
       this.#route = { ...this.#route };
-      this.found = { proc, query };
+      this.found = { proc, query, crashes: this.found.crashes };
       this.readLog(proc, { previous: false, follow: query.follow || this.#logEnded });
     }
   }
@@ -56,6 +59,17 @@ export class Detail {
   refresh(route, { type, body }) {
     if (route.kind === "rank" && (type === "loaded" || isAbout(body, route.mesh, route.rank))) {
       this.#readRank(this.found.log === undefined);
+    } else if (route.kind === "service" && (type === "loaded" || body.event === "failed")) {
+      this.#readCrashes();
+    }
+  }
+
+  /** The replicas that have crashed, newest first. If they cannot be read, those that are known stay. */
+  async #readCrashes() {
+    const { service } = this.#route;
+    const answer = await api.exits(service).catch(() => undefined);
+    if (answer && service === this.#route.service) {
+      this.#add({ crashes: answer.exits.filter(({ failed }) => failed).reverse() });
     }
   }
 

@@ -7,6 +7,19 @@ const ENDS = ["failed", "stopped", "restarting", "restarted", "gave-up"];
 const LOOKS = new Set([...ENDS, "out-of-reach", "back-in-reach", "stalled", "answers-again"]);
 const GLYPHS = { fault: "▨", warning: "◉", note: "○" };
 
+const SERVICE_VERBS = {
+  moving: "being replaced",
+  moved: "replaced",
+  resized: "scaled",
+  "gave-up": "not restarted",
+  "out-of-reach": "unreachable",
+  "back-in-reach": "reachable again",
+  stalled: "blocked",
+  "answers-again": "responding again",
+  ended: "stopped",
+  other: "",
+};
+
 /** Equal events that are further apart than this are not grouped. */
 const EPISODE_MILLISECONDS = 10 * 60_000;
 
@@ -41,6 +54,11 @@ export function whom(event, member = "rank") {
     return `all ${member}s`;
   }
   return `${member}${/[-,]/.test(event.ranks) ? "s" : ""} ${event.ranks}`;
+}
+
+/** What has happened, in a word or two; `ofService` if it has happened to replicas. */
+export function verbOf({ event }, ofService) {
+  return (ofService ? SERVICE_VERBS[event] : undefined) ?? event.replaceAll("-", " ");
 }
 
 /**

@@ -50,7 +50,8 @@ function serviceOf(name, parts, state, now) {
   const mesh = clustered ? actors : procs;
   const events = state.events.filter((event) => parts.some((part) => part.name === event.mesh));
   const threw = events.filter((event) => event.event === "threw" && now - Date.parse(event.time) < THROWING_MILLISECONDS);
-  const replicas = Array.from({ length: mesh.size }, (_, rank) => replicaOf(mesh, rank, state, threw));
+  // An extent has at least one rank.
+  const replicas = Array.from({ length: mesh.desired?.ranks === 0 ? 0 : mesh.size }, (_, rank) => replicaOf(mesh, rank, state, threw));
   const beside = [...state.procs.values()]
     .filter((proc) => proc.mesh === procs?.name && replicas.every((replica) => replica.proc !== proc.proc))
     .map((proc) => besideOf(mesh, proc, replicas[proc.rank]?.process));

@@ -13,6 +13,7 @@ export const cluster = () => get(path("cluster"));
 export const events = (mesh, before) => get(`${path("meshes", mesh, "events")}?${new URLSearchParams({ before })}`);
 export const rank = (mesh, number) => get(path("meshes", mesh, "ranks", String(number)));
 export const traffic = (service, minutes) => get(`${path("meshes", service, "traffic")}?${new URLSearchParams({ minutes })}`);
+export const exits = (service) => get(path("services", service, "exits"), SLOW_TIMEOUT_MILLISECONDS);
 export const threads = (proc) => get(path("procs", proc, "threads"), SLOW_TIMEOUT_MILLISECONDS);
 export const log = (proc, query) => get(`${path("logs", proc)}?${new URLSearchParams(query)}`, SLOW_TIMEOUT_MILLISECONDS);
 export const logStreamUrl = (proc, query) => `${path("logs", proc)}?${new URLSearchParams({ ...query, follow: "true" })}`;

@@ -1,7 +1,7 @@
 /** The page of one service: charts, versions, replicas, what is wrong, events and logs. */
-import { eventKey, grouped, severity, severityGlyph, unreadOf, whom } from "../model/events.js";
+import { eventKey, grouped, severity, severityGlyph, unreadOf, verbOf, whom } from "../model/events.js";
 import { ago, clock, duration, mebibytes, number, plural, rate } from "../model/format.js";
-import { formatRoute } from "../model/route.js";
+import { formatRoute, parseRoute } from "../model/route.js";
 import { serviceNames } from "../model/services.js";
 import { charts } from "./charts.js";
 import { commands } from "./detail.js";
@@ -75,7 +75,7 @@ function events(service, { state, now, shownEvents, actions }) {
   const row = (event) => html`<li class=${severity(event)}><details>
     <summary>
       <span class="sign" aria-hidden="true">${severityGlyph(event)}</span>
-      <span class="what">${whom(event, "replica")} <em>${event.event.replaceAll("-", " ")}</em>${times(event)}</span>
+      <span class="what">${whom(event, "replica")} <em>${verbOf(event, true)}</em>${times(event)}</span>
       <span class="cause">${event.cause}</span>
       <time datetime=${event.time}>${ago(event.time, now)}</time>
     </summary>
@@ -90,10 +90,12 @@ function events(service, { state, now, shownEvents, actions }) {
 }
 
 function logs({ name, replicas: all }, page) {
-  const { proc } = page.detail;
-  const choose = (event) => page.actions.open({ kind: "service", service: name, rank: Number(event.target.value) });
-  const chooser = html`<select aria-label="Log of which replica" @change=${choose}>
-    ${all.filter((one) => one.proc).map((one) => html`<option value=${one.rank} .selected=${one.proc === proc}>replica ${one.rank}</option>`)}
+  const { proc, crashes = [] } = page.detail;
+  const option = (target, text, id) => html`<option value=${formatRoute({ kind: "service", service: name, ...target })} .selected=${id === proc}>${text}</option>`;
+  const chooser = html`<select aria-label="Log of which replica" @change=${(event) => page.actions.open(parseRoute(event.target.value))}>
+    ${all.filter((one) => one.proc).map(({ rank, proc: id }) => option({ rank }, `replica ${rank}`, id))}
+    ${crashes.map((one) => option({ log: one.proc }, `replica ${one.replica}, crashed at ${clock(one.ended, page.now)}`, one.proc))}
   </select>`;
-  return proc ? html`<div class="panel">${log(page, proc, chooser)}${threads(page, proc)}</div>` : nothing;
+  const isRunning = page.state.procs.has(proc);
+  return proc ? html`<div class="panel">${log(page, proc, chooser)}${isRunning ? threads(page, proc) : nothing}</div>` : nothing;
 }

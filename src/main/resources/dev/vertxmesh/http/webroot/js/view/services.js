@@ -29,7 +29,8 @@ export function services(page) {
 }
 
 function card(service, { traffic, now }) {
-  const { name, mesh, replicas, level, problem, stopped } = service;
+  const { name, mesh, level, problem, stopped } = service;
+  const replicas = [...service.replicas, ...service.beside];
   const history = traffic.get(name);
   const worstFirst = [...replicas].sort((left, right) => weight(right.state.level) - weight(left.state.level));
   const more = replicas.length - MOST_REPLICAS;
@@ -76,7 +77,7 @@ function figures(traffic, history) {
 function chip(service, { rank, state, reason }) {
   const text = `replica ${rank}: ${state.label}${reason ? `, ${reason}` : ""}`;
   return html`<a class="replica ${state.level}" data-state=${state.name} href=${formatRoute({ kind: "service", service, rank })} title=${text} aria-label=${text}
-    ><span class="glyph">${state.glyph}</span>#${rank}</a>`;
+    ><span class="glyph">${state.glyph}</span>#${rank}${state.label === "new" ? " new" : ""}</a>`;
 }
 
 function commonest(thrown) {
