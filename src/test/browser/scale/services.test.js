@@ -32,7 +32,7 @@ test("a service has one card, with both rates and its failing replicas; equal ev
   assert.match(await text("#headline"), /shop: 10% of requests fail/);
   assert.match(await text('[data-service="shop"]'), /version 2 · shop-1\.4\.jar · port 8888 · orders.*120\s+requests\/s\s+10\s+messages\/s\s+13\s+errors\/s.*version 3 was rolled back/s);
   assert.deepEqual(await values('[data-service="shop"] .replica', "state"), ["running", "failing", "unhealthy"]);
-  assert.deepEqual(await page.locator(".events .what").allInnerTexts(), ["shop replicas 0-1 threw 32 ×", "shop replica 2 failed"]);
+  assert.deepEqual(await page.locator(".events .what").allInnerTexts(), ["shop replicas 0-1 threw 32 ×", "shop replica 2 failed", "shop replica 0 being replaced"]);
   assert.doesNotMatch(await text("main"), /\b(rank|mesh)/i);
 });
 
@@ -61,11 +61,15 @@ test("the charts mark deployments, and are read by keyboard", async () => {
   await visible('[data-chart="latency"] [aria-valuemax="719"]');
 });
 
-test("an event opens to its stack, a replica to its log, and nothing is wider than a phone", async () => {
+test("an event opens to its stack or dumps, a replica to its log, and nothing is wider than a phone", async () => {
   await page.setViewportSize({ width: 360, height: 740 });
   await page.keyboard.press("t");
   await page.keyboard.press("Enter");
   await visible('#timeline pre:has-text("EmbeddingVerticle.embed")');
+  await page.click('#timeline summary:has-text("heap is 98% full")');
+  assert.match(await text("#timeline li:last-child"), /Thread dump\s+Class histogram\s*$/);
+  await page.click('summary:text("Class histogram")');
+  await visible('#timeline pre:text-is("1: 912 MB [B")');
   await page.click("#replicas a:text-is('1')");
   await visible('#log pre[aria-label="Log of shop-procs.1.e1"]');
   await page.selectOption("#log select", "#/service/shop/log/shop-procs.2.e0");

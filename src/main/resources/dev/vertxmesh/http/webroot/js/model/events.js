@@ -30,7 +30,7 @@ export function eventKey(event) {
 
 /** fault, warning or note. */
 export function severity(event) {
-  return FAULTS.has(event.event) ? "fault" : WARNINGS.has(event.event) ? "warning" : "note";
+  return FAULTS.has(event.event) ? "fault" : WARNINGS.has(event.event) || (event.event === "moving" && event.learned === "ping") ? "warning" : "note";
 }
 
 /** The sign of a severity, beside its colour. */

@@ -33,8 +33,18 @@ export function attachments(event, now) {
   return html`
     ${event.thrown ? exception(event.thrown) : nothing}
     ${event["post-mortem"] ? postMortem(event["post-mortem"], event, now) : nothing}
-    ${event.output?.length ? html`<h3>Last output</h3><pre class="output" tabindex="0">${event.output.join("\n")}</pre>` : nothing}
+    ${event.output?.length ? output(event.output) : nothing}
   `;
+}
+
+/** The event of an unhealthy replica has a thread dump and a class histogram in place of its last output. */
+function output(lines) {
+  const text = (some) => html`<pre class="output" tabindex="0">${some.join("\n")}</pre>`;
+  const collapsed = (title, some) => html`<details class="attachment"><summary>${title}</summary>${text(some)}</details>`;
+  const heap = lines.lastIndexOf("Heap by class:");
+  return lines[0] === "Threads:" && heap > 0
+    ? html`${collapsed("Thread dump", lines.slice(1, heap))}${collapsed("Class histogram", lines.slice(heap + 1))}`
+    : html`<h3>Last output</h3>${text(lines)}`;
 }
 
 function exception(thrown) {
