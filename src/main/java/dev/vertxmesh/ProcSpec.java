@@ -63,7 +63,7 @@ public final class ProcSpec extends MeshSpec<ProcSpec> {
   }
 
   /**
-   * Replaces the procs of a lost host after about 20 seconds, without waiting for their lease. In
+   * Replaces the procs of a lost host as soon as it is fenced, without waiting for their lease. In
    * return, a host kills them when it has not reached a majority for {@code mesh.quorum.timeout}.
    * For {@link #resident() resident} meshes with a {@link #restart restart policy}.
    */

@@ -238,7 +238,7 @@ final class SpawnCommand {
 
     @Option(
         names = "--fast-failover",
-        description = "Kills them on a host without quorum, to replace them after about 20 s.")
+        description = "Kills them on a host without quorum, so that they are replaced sooner.")
     private boolean fastFailover;
 
     @Option(

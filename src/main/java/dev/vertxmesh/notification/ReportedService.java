@@ -96,7 +96,7 @@ record ReportedService(List<Outcome> versions, Instant since, Optional<Alarm> al
   /** The first version is current before it has started, and a rollback is listed as it begins. */
   private static boolean isSettled(ServiceState service, VersionSummary version, String before) {
     return switch (version.outcome()) {
-      case CURRENT -> version.number() > 1 || !before.isEmpty() || service.isReady();
+      case CURRENT -> version.number() > 1 || !before.isEmpty() || service.hasStarted();
       case ROLLED_BACK -> service.procs().roll().isEmpty() || service.target() > version.number();
       case REPLACED, FAILED -> true;
       default -> false;

@@ -40,6 +40,11 @@ record ServiceState(
         .allMatch(one -> one.ready() >= one.ranks() && (!lacksActors || one.ranks() == 0));
   }
 
+  /** A new service has no replicas until its migration has run. */
+  boolean hasStarted() {
+    return isReady() && desired().allMatch(one -> one.ready() > 0);
+  }
+
   List<Waiting> unhealthy() {
     return desired().flatMap(one -> one.unhealthy().orElse(List.of()).stream()).distinct().toList();
   }

@@ -45,14 +45,28 @@ final class CliReferenceTest {
     assertThat(REFERENCE).usingCharset(StandardCharsets.UTF_8).hasContent(page);
   }
 
-  private static String page() {
+  @Test
+  @DisplayName("docs/deploying-services.md explains the options of a service instead")
+  void serviceOptions() throws IOException {
+    assertThat(Files.readString(Path.of("docs", "deploying-services.md")))
+        .contains(
+            spec(commandLine(), "deploy").mixins().get("service").options().stream()
+                .map(option -> "`" + option.longestName() + "`")
+                .toList());
+  }
+
+  private static CommandLine commandLine() {
     Console console =
         new Console(
             new PrintWriter(new StringWriter()),
             new PrintWriter(new StringWriter()),
             false,
             "mesh");
-    CommandLine mesh = Main.commandLine(console, new Await(console), Main.COMMANDS);
+    return Main.commandLine(console, new Await(console), Main.COMMANDS);
+  }
+
+  private static String page() {
+    CommandLine mesh = commandLine();
     CommandSpec hosts = spec(mesh, "hosts");
     CommandSpec up = spec(mesh, "up");
     StringBuilder page = new StringBuilder(HEAD);
@@ -108,8 +122,15 @@ final class CliReferenceTest {
     page.append("\n\n").append(String.join(" ", command.usageMessage().description())).append("\n");
     StringBuilder options = new StringBuilder();
     List<String> repeated = new ArrayList<>();
+    List<OptionSpec> ofServices =
+        command.mixins().containsKey("service")
+            ? command.mixins().get("service").options()
+            : List.of();
+    if (!ofServices.isEmpty()) {
+      options.append("- The [options of a service](deploying-services.md#options).\n");
+    }
     for (OptionSpec option : command.options()) {
-      if (common.contains(option.userObject())) {
+      if (common.contains(option.userObject()) || ofServices.contains(option)) {
         continue;
       }
       if (explained.add(name(option) + meaning(option))) {

@@ -33,6 +33,7 @@ class ReportedServiceTest {
   private List<String> outcomes = List.of("current");
   private List<Waiting> unhealthy = List.of();
   private String cause = "";
+  private int replicas = 2;
   private int ready = 2;
   private boolean hasActors = true;
   private long takeovers;
@@ -40,6 +41,11 @@ class ReportedServiceTest {
   @Test
   void aFirstVersionIsDeployedOnceItsActorsRun() {
     hasActors = false;
+    replicas = 0;
+    ready = 0;
+    assertThat(during(5)).as("its migration runs").isEmpty();
+    replicas = 2;
+    ready = 2;
     assertThat(during(5)).isEmpty();
     hasActors = true;
     ready = 1;
@@ -213,7 +219,8 @@ class ReportedServiceTest {
     int open = Math.max(outcomes.indexOf("rolling"), outcomes.indexOf("failed"));
     int target = 1 + (open < 0 ? outcomes.indexOf("current") : open);
     DesiredState desired =
-        new DesiredState(1, 2, ready, ready, target, List.of(), versions, Optional.of(unhealthy));
+        new DesiredState(
+            1, replicas, ready, ready, target, List.of(), versions, Optional.of(unhealthy));
     JsonObject state =
         JsonObject.of(
                 "mesh",

@@ -68,7 +68,8 @@ class SettingsReferenceTest {
             .accepts()
             .replaceFirst(", as [^;]*", "")
             .replaceFirst("[,;] or nothing", "")
-            .replaceFirst("^(a duration|a size|true or false|a name)(; |$)", "")
+            .replaceFirst(
+                "^(a duration|a size|true or false|a name|a directory|a web address)(; |$)", "")
             .replaceFirst("^a whole number from (\\d+) to ", "$1–");
     return values.isEmpty() ? "" : " (" + values + ")";
   }
