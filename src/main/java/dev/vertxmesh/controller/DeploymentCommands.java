@@ -267,8 +267,13 @@ final class DeploymentCommands {
   }
 
   private boolean isUpdating() {
-    return runner.desired().rollout().isRunning()
-        || runner.assignments().anyMatch(slot -> slot.is(Reason.UPDATE) || slot.is(Reason.RESTORE));
+    Rollout rollout = runner.desired().rollout();
+    return rollout.isRunning()
+        || runner
+            .assignments()
+            .anyMatch(
+                slot ->
+                    (slot.is(Reason.UPDATE) && !rollout.hasControl()) || slot.is(Reason.RESTORE));
   }
 
   private boolean maySupersede() {

@@ -145,15 +145,14 @@ final class EventPublisher {
   }
 
   Notice announce(MeshEvent.Kind kind, Status status, Ranks ranks, String message) {
-    return announce(kind, status, ranks, 0, message);
+    boolean asked = kind == MeshEvent.Kind.STOPPED;
+    return announce(
+        kind, status, ranks, 0, Cause.of(asked ? DetectedBy.REQUEST : DetectedBy.POLL, message));
   }
 
   /** As the other one, about that life of the ranks. */
-  Notice announce(
-      MeshEvent.Kind kind, Status status, Ranks ranks, long incarnation, String message) {
+  Notice announce(MeshEvent.Kind kind, Status status, Ranks ranks, long incarnation, Cause cause) {
     Subject subject = new Subject(Subject.Kind.CONTROLLER, "controller of " + scope.mesh());
-    boolean asked = kind == MeshEvent.Kind.STOPPED;
-    Cause cause = Cause.of(asked ? DetectedBy.REQUEST : DetectedBy.POLL, message);
     return publish(
         new MeshEvent(
                 scope.mesh(), ranks, new MeshEvent(kind, subject, status, cause, Instant.now()))

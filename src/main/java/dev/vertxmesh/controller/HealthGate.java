@@ -28,7 +28,7 @@ import java.util.function.Predicate;
 /**
  * Judges the instances that a rolling update has started by the traffic of their procs. One is
  * unhealthy if its health path fails, or if clearly more of its requests fail than of the old
- * version's.
+ * version's. A service is only judged so while no replica of its old version serves.
  */
 final class HealthGate {
 
@@ -135,6 +135,10 @@ final class HealthGate {
 
   /** Checks the ranks that are being verified. One whose proc does not answer is not settled. */
   Future<Check> check(long at) {
+    if (mesh.runner.desired().rollout().hasControl()
+        || mesh.strategy.health().filter(health -> health.release.compares()).isPresent()) {
+      return Future.succeededFuture(new Check(at, mesh.runner.assignments().ranks(), List.of()));
+    }
     List<Fault> faults = new ArrayList<>();
     Ranks.Builder silent = Ranks.builder();
     List<Future<?>> answers = new ArrayList<>();

@@ -41,6 +41,7 @@ import org.slf4j.event.Level;
 final class MeshCommands {
 
   private static final Duration LONGEST_SCALING = Duration.ofMinutes(10);
+  private static final Duration DEFAULT_WATCH = Duration.ofMinutes(2);
 
   private final ControlledMesh mesh;
   private final ControllerContext scope;
@@ -227,20 +228,30 @@ final class MeshCommands {
   }
 
   private void requireEarlierVersion(Rollout rollout) {
+    if (rollout.isReverted()) {
+      throw ErrorCode.CONFLICT.because(
+          "'%s' is back at version %s already, because its last update was rolled back: to go further back, deploy or roll to that version"
+              .formatted(scope.mesh(), rollout.lastGood()));
+    }
     if (rollout.backTarget() == 0) {
       throw ErrorCode.CONFLICT.because(
           "'" + scope.mesh() + "' was not rolled: there is nothing to go back to");
     }
   }
 
-  private static Rollout.Terms terms(long id, RollMesh request, HealthGate.Rules rules) {
+  private Rollout.Terms terms(long id, RollMesh request, HealthGate.Rules rules) {
+    Rollout.Comparison comparison =
+        new Rollout.Comparison(
+            request.accept().orElse(List.of()), request.watch().orElse(DEFAULT_WATCH).toMillis());
+    boolean compares = scope.spec().serviceName().isPresent() && !rules.minHealthy().isZero();
     return new Rollout.Terms(
         id,
         request.reason(),
         request.atMost(),
         request.stopDeadline().map(Duration::toMillis).orElse(0L),
         rules.minHealthy().toMillis(),
-        rules.reverts());
+        rules.reverts(),
+        Optional.of(comparison).filter(any -> compares));
   }
 
   private Intent backward(Intent intent, Rollout.Terms terms) {

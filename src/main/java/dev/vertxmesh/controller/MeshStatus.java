@@ -97,7 +97,11 @@ record MeshStatus(ControlledMesh mesh) {
         mesh.runner.waiting().stream()
             .map(waiting -> new MeshState.Waiting(waiting.ranks(), reason(waiting)))
             .toList(),
-        mesh.runner.versions().all().stream().map(this::summary).toList());
+        mesh.runner.versions().all().stream().map(this::summary).toList(),
+        mesh.strategy
+            .health()
+            .map(health -> health.liveness.unhealthy())
+            .filter(all -> !all.isEmpty()));
   }
 
   private boolean isService() {
@@ -132,8 +136,8 @@ record MeshStatus(ControlledMesh mesh) {
         version.createdAt(),
         outcome(version),
         restated(version.failure()),
-        assignments()
-            .ranks(slot -> slot.current().isAlive() && slot.current().version() == number));
+        assignments().ranks(slot -> slot.current().isAlive() && slot.current().version() == number),
+        version.verdict());
   }
 
   private String outcome(Versions.Version version) {

@@ -155,6 +155,11 @@ abstract class MeshStrategy {
     return Check.NONE;
   }
 
+  /** Present for the procs of a service. */
+  Optional<ServiceHealth> health() {
+    return Optional.empty();
+  }
+
   Followers followers() {
     return Followers.NONE;
   }

@@ -241,6 +241,12 @@ final class PlanRunner {
             });
   }
 
+  /** Changes what is known about the versions; it is stored with the next plan that is. */
+  void annotate(UnaryOperator<Versions> change) {
+    versions = change.apply(versions);
+    run();
+  }
+
   /** Stops the mesh, whether or not that can be stored. A request has stored it before. */
   void terminate(Stop stop, boolean byOwner) {
     desired = desired.terminate(stop, byOwner);

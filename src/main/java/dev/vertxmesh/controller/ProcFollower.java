@@ -144,9 +144,11 @@ final class ProcFollower {
       return busy.build();
     }
     Assignments assignments = mesh.runner.assignments();
+    Ranks held = held();
     for (Placed placed : assignments.instances()) {
       Member proc = placed.instance().member();
       if (!mesh.lost.contains(proc)
+          && !held.containsAll(placed.ranks())
           && procs.targets().stream().noneMatch(target -> target.member().equals(proc))) {
         busy.add(proc.rank());
       }
@@ -159,6 +161,7 @@ final class ProcFollower {
                     slot.change().isPresent()
                         && !slot.is(Stage.VERIFYING)
                         && slot.notBefore() <= now)
+            .minus(held)
             .union(mesh.runner.unverified());
     Shape shape = mesh.runner.desired().shape();
     for (int block = 0; block < procs.targets().size(); block++) {
@@ -167,6 +170,17 @@ final class ProcFollower {
       }
     }
     return busy.build();
+  }
+
+  /** The ranks that serve on both of the procs that are being compared. */
+  private Ranks held() {
+    Ranks.Builder held = Ranks.builder();
+    for (Assignment one : mesh.runner.assignments().slots()) {
+      if (targetOf(one.ranks().first()).filter(target -> target.holds(one.slot())).isPresent()) {
+        held.addAll(one.ranks());
+      }
+    }
+    return held.build();
   }
 
   private List<Fault> rejections() {

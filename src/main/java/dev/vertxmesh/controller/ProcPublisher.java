@@ -122,7 +122,8 @@ final class ProcPublisher {
       return target.with(Target.State.PENDING, "");
     }
     if (proc.isServing()) {
-      return target;
+      boolean compared = onTrial && mesh.runner.desired().rollout().compares(slot);
+      return compared ? target.inComparison() : target;
     }
     return slot.outcome() == Outcome.NONE || mesh.runner.desired().restarting().contains(rank)
         ? target.with(Target.State.PENDING, "")

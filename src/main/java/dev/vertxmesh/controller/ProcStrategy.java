@@ -73,6 +73,7 @@ final class ProcStrategy extends MeshStrategy {
   private ActorCheck actors;
   private Optional<ServiceActors> service = Optional.empty();
   private Optional<BeforeUpdateRunner> beforeUpdate = Optional.empty();
+  private Optional<ServiceHealth> health = Optional.empty();
 
   ProcStrategy(ControllerContext scope) {
     super(scope, Policy.Kind.PROCS);
@@ -97,6 +98,7 @@ final class ProcStrategy extends MeshStrategy {
     actors = new ActorCheck(controlled, publisher);
     service = scope.spec().serviceName().map(name -> new ServiceActors(controlled, name));
     beforeUpdate = service.map(any -> new BeforeUpdateRunner(controlled));
+    health = scope.spec().serviceName().map(name -> new ServiceHealth(controlled, name));
   }
 
   @Override
@@ -104,6 +106,7 @@ final class ProcStrategy extends MeshStrategy {
     actors.close();
     service.ifPresent(ServiceActors::close);
     beforeUpdate.ifPresent(BeforeUpdateRunner::close);
+    health.ifPresent(ServiceHealth::close);
   }
 
   // Shapes
@@ -244,7 +247,13 @@ final class ProcStrategy extends MeshStrategy {
 
   @Override
   Check check() {
-    return actors.take();
+    Check check = actors.take();
+    return health.map(own -> own.judge(check)).orElse(check);
+  }
+
+  @Override
+  Optional<ServiceHealth> health() {
+    return health;
   }
 
   @Override
@@ -268,6 +277,7 @@ final class ProcStrategy extends MeshStrategy {
     actors.onPlan(publisher.update());
     beforeUpdate.ifPresent(BeforeUpdateRunner::onPlan);
     service.ifPresent(ServiceActors::onPlan);
+    health.ifPresent(ServiceHealth::onPlan);
     if (plan.needsHosts() && !survey.hosts().fresh() && !survey.isPending()) {
       survey
           .refresh(allowed, mesh.spec())

@@ -3,6 +3,8 @@ package dev.vertxmesh.controller;
 import dev.vertxmesh.agent.Traces;
 import dev.vertxmesh.controller.ControlledMesh.Phase;
 import dev.vertxmesh.controller.Poller.PollRequest;
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Kind;
 import dev.vertxmesh.model.Notice;
@@ -21,6 +23,7 @@ import dev.vertxmesh.service.Advice;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -47,6 +50,8 @@ final class RankEvents {
   private Optional<String> trace = Optional.empty();
 
   private final Map<Placed, MeshEvent> incidents = new LinkedHashMap<>();
+
+  private final Map<Ranks, Cause> restartCauses = new HashMap<>();
 
   RankEvents(ControlledMesh mesh) {
     this.mesh = mesh;
@@ -162,11 +167,19 @@ final class RankEvents {
         back ? Status.RUNNING : kind == Kind.GAVE_UP ? Status.FAILED : Status.INITIALIZING;
     long incarnation = kind == Kind.MOVED ? latestIncarnation(ranks) : 0;
     String what = kind.name().toLowerCase(Locale.ROOT).replace('_', ' ');
-    publisher.logLater(Level.INFO, ranks.named() + ": " + what + ": " + announcement.message());
-    Notice notice = publisher.announce(kind, status, ranks, incarnation, announcement.message());
+    Optional<Cause> found =
+        Optional.ofNullable(kind == Kind.RESTARTING ? restartCauses.remove(ranks) : null);
+    Cause cause = found.orElseGet(() -> Cause.of(DetectedBy.POLL, announcement.message()));
+    publisher.logLater(Level.INFO, ranks.named() + ": " + what + ": " + cause.message());
+    Notice notice = publisher.announce(kind, status, ranks, incarnation, cause);
     if (!mesh.runner.desired().isStoppedByOwner(ranks)) {
       mesh.owner.send(notice);
     }
+  }
+
+  /** The next restart of {@code ranks} is announced with this cause; none if it is empty. */
+  void explainRestart(Ranks ranks, Optional<Cause> cause) {
+    restartCauses.compute(ranks, (same, before) -> cause.orElse(null));
   }
 
   private long latestIncarnation(Ranks ranks) {

@@ -46,9 +46,10 @@ record ServiceRules(Versions versions, Rollout rollout) {
         .max(Comparator.naturalOrder());
   }
 
-  /** The numbers of the target and of the last good version. */
+  /** The numbers of the target, and of the last good version or the control. */
   Stream<Integer> inUse() {
-    return Stream.of(rollout.target(), rollout.lastGood());
+    return Stream.of(
+        rollout.target(), rollout.hasControl() ? rollout.previous() : rollout.lastGood());
   }
 
   boolean isStandalone(Instance proc) {

@@ -5,10 +5,13 @@ import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.reconciler.Desired;
 import dev.vertxmesh.reconciler.Shape;
+import dev.vertxmesh.verdict.Verdict;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** The specifications of a mesh by version number: the recent ones, and all that are in use. */
@@ -17,7 +20,12 @@ record Versions(List<Version> all) {
   private static final int RECENT = 5;
 
   /** One version; {@code failure} is why its rolling update failed, or empty. */
-  record Version(int number, SpawnMesh spec, Instant createdAt, String failure) {
+  record Version(
+      int number, SpawnMesh spec, Instant createdAt, String failure, Optional<Verdict> verdict) {
+
+    Version(int number, SpawnMesh spec, Instant createdAt, String failure) {
+      this(number, spec, createdAt, failure, Optional.empty());
+    }
 
     /** Names the class path or the verticle, and never a configuration value. */
     String describe() {
@@ -84,13 +92,17 @@ record Versions(List<Version> all) {
   }
 
   Versions failed(int number, String cause) {
+    return revised(number, old -> new Version(number, old.spec, old.createdAt, cause, old.verdict));
+  }
+
+  Versions judged(int number, Verdict verdict) {
+    return revised(
+        number,
+        old -> new Version(number, old.spec, old.createdAt, old.failure, Optional.of(verdict)));
+  }
+
+  private Versions revised(int number, UnaryOperator<Version> change) {
     return new Versions(
-        all.stream()
-            .map(
-                old ->
-                    old.number() == number
-                        ? new Version(number, old.spec(), old.createdAt(), cause)
-                        : old)
-            .toList());
+        all.stream().map(old -> old.number() == number ? change.apply(old) : old).toList());
   }
 }

@@ -265,6 +265,9 @@ public final class Agent {
   }
 
   private Optional<String> unhealthy() {
+    if (withdrawn) {
+      return health.flatMap(HealthCheck::failure).or(() -> Optional.of(Examiner.WITHDRAWN));
+    }
     return replica.isStarting()
         ? Optional.of(readiness.waitingFor())
         : health.flatMap(HealthCheck::failure);

@@ -3,6 +3,7 @@ package dev.vertxmesh.proc;
 import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.serving.Examiner;
 import dev.vertxmesh.serving.Recorder;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
@@ -27,6 +28,7 @@ final class SpawnEndpoints {
   private final Map<Integer, HealthProbe> probes = new HashMap<>();
   private final Recorder recorder = new Recorder();
   private final BitSet deployed = new BitSet();
+  private volatile boolean withdrawn;
 
   SpawnEndpoints(
       AgentContext agent,
@@ -82,7 +84,10 @@ final class SpawnEndpoints {
   }
 
   Optional<String> unhealthy() {
-    return probes.values().stream().flatMap(probe -> probe.failure().stream()).findFirst();
+    return probes.values().stream()
+        .flatMap(probe -> probe.failure().stream())
+        .findFirst()
+        .or(() -> Optional.of(Examiner.WITHDRAWN).filter(any -> withdrawn));
   }
 
   /** What all these actors have served; for any thread. */
@@ -98,8 +103,9 @@ final class SpawnEndpoints {
     endpoints.values().forEach(actor -> actor.servers().forEach(server -> server.shed(share)));
   }
 
-  /** Stops probing, and keeps the latest verdicts. */
-  void freezeProbes() {
+  /** Stops probing, keeps the latest verdicts, and is unhealthy from now on. */
+  void withdraw() {
+    withdrawn = true;
     probes.values().forEach(HealthProbe::close);
   }
 

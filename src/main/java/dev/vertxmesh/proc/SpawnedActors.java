@@ -386,7 +386,7 @@ final class SpawnedActors {
         type.service()
             .flatMap(ServiceDefinition::stopTimeout)
             .orElseGet(() -> agent.settings().get(MeshSettings.ACTOR_STOP_TIMEOUT));
-    endpoints.freezeProbes();
+    endpoints.withdraw();
     drain.withdraw(endpoints.existing(live(current)).values(), limit);
   }
 

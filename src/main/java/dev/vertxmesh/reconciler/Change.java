@@ -10,6 +10,7 @@ import java.util.Optional;
  * @param version of the new instance
  * @param after the incarnation that is replaced: a current instance above it is the new one
  * @param replacement the new instance, while it runs beside the current one
+ * @param passedAt when the new instance passed its comparison; the old one's actors then stop
  */
 public record Change(
     Reason reason,
@@ -20,7 +21,8 @@ public record Change(
     long since,
     Stage stage,
     long stageSince,
-    Optional<Instance> replacement) {
+    Optional<Instance> replacement,
+    Optional<Long> passedAt) {
 
   public enum Reason {
     SPAWN,
@@ -66,6 +68,30 @@ public record Change(
     REVERTING
   }
 
+  /** A change that has passed no comparison. */
+  public Change(
+      Reason reason,
+      String message,
+      int version,
+      long after,
+      long stopDeadline,
+      long since,
+      Stage stage,
+      long stageSince,
+      Optional<Instance> replacement) {
+    this(
+        reason,
+        message,
+        version,
+        after,
+        stopDeadline,
+        since,
+        stage,
+        stageSince,
+        replacement,
+        Optional.empty());
+  }
+
   static Change of(Reason reason, String message, int version, long stopDeadline, long now) {
     return new Change(
         reason, message, version, 0, stopDeadline, now, Stage.STARTING, now, Optional.empty());
@@ -87,15 +113,39 @@ public record Change(
 
   Change with(Optional<Instance> next) {
     return new Change(
-        reason, message, version, after, stopDeadline, since, stage, stageSince, next);
+        reason, message, version, after, stopDeadline, since, stage, stageSince, next, passedAt);
   }
 
   Change at(Stage next, long now) {
-    return new Change(reason, message, version, after, stopDeadline, since, next, now, replacement);
+    return new Change(
+        reason, message, version, after, stopDeadline, since, next, now, replacement, passedAt);
   }
 
   Change saying(String text) {
     return new Change(
-        reason, text, version, after, stopDeadline, since, stage, stageSince, replacement);
+        reason,
+        text,
+        version,
+        after,
+        stopDeadline,
+        since,
+        stage,
+        stageSince,
+        replacement,
+        passedAt);
+  }
+
+  Change passed(long now) {
+    return new Change(
+        reason,
+        message,
+        version,
+        after,
+        stopDeadline,
+        since,
+        stage,
+        stageSince,
+        replacement,
+        Optional.of(now));
   }
 }

@@ -135,9 +135,15 @@ public record Observed(
    * @param renewedAt as {@link Slot#renewedAt}
    * @param message why the proc was replaced, or does not run
    * @param stopDeadlineMs how long actors on an earlier proc may take to stop; 0 for their default
+   * @param compared true while start-first actors keep serving on the earlier proc as well
    */
   public record Target(
-      Member member, State state, long renewedAt, String message, long stopDeadlineMs) {
+      Member member,
+      State state,
+      long renewedAt,
+      String message,
+      long stopDeadlineMs,
+      Optional<Boolean> compared) {
 
     /** The message of a pending target that takes no actors until its service is clustered. */
     public static final String STANDALONE = "its replica is standalone";
@@ -152,6 +158,11 @@ public record Observed(
       ENDED
     }
 
+    /** A target that is not compared with an earlier proc. */
+    public Target(Member member, State state, long renewedAt, String message, long stopDeadlineMs) {
+      this(member, state, renewedAt, message, stopDeadlineMs, Optional.empty());
+    }
+
     /** A member that runs, and is never replaced. */
     public static Target of(Member member) {
       return new Target(member, State.READY, 0, "", 0);
@@ -159,6 +170,21 @@ public record Observed(
 
     public Target with(State next, String why) {
       return new Target(member, next, renewedAt, why, stopDeadlineMs);
+    }
+
+    public Target inComparison() {
+      return new Target(member, state, renewedAt, message, stopDeadlineMs, Optional.of(true));
+    }
+
+    /**
+     * Whether the actors of {@code slot} serve here and on the earlier proc, and are to stay so.
+     */
+    public boolean holds(Slot slot) {
+      return compared.orElse(false)
+          && slot.current().isServing()
+          && slot.replacement()
+              .filter(next -> next.isServing() && next.member().name().equals(member.name()))
+              .isPresent();
     }
 
     boolean isStandalone() {

@@ -37,9 +37,10 @@ final class Progress {
       return;
     }
     draft.update(this::isObsolete, this::cancel);
+    draft.update(Progress::isUp, this::returnToOldProc);
     draft.update(checked, slot -> slot.is(Stage.REVERTING), this::reverted);
     draft.update(checked, slot -> slot.is(Stage.MIGRATING), this::verify);
-    draft.update(checked, slot -> slot.is(Stage.VERIFYING) && hasStayedHealthy(slot), this::commit);
+    draft.update(checked, slot -> slot.is(Stage.VERIFYING) && hasStayedHealthy(slot), this::pass);
     Set<Long> starting =
         draft.slots().stream()
             .flatMap(one -> one.slot().candidate().stream())
@@ -54,11 +55,30 @@ final class Progress {
                 && !carriesActors(slot)
                 && (slot.change().orElseThrow().reason().adds()
                     || !starting.contains(slot.candidate().orElseThrow().incarnation())),
-        this::activate);
+        (ranks, slot) -> isHeld(ranks, slot) ? slot : activate(ranks, slot));
     draft.await(
         draft.ranks(slot -> slot.is(Stage.MIGRATING) || slot.is(Stage.REVERTING)),
         Plan.Waiting.MIGRATING,
         Obstacle.TEMPORARY);
+  }
+
+  private boolean isHeld(Ranks ranks, Slot slot) {
+    return draft.targetOf(ranks).filter(target -> target.holds(slot)).isPresent();
+  }
+
+  /** An actor whose proc is taken back before it has taken over leaves its predecessor serving. */
+  private Slot returnToOldProc(Ranks ranks, Slot slot) {
+    String old = slot.current().member().name();
+    boolean returns =
+        slot.current().isServing()
+            && slot.replacement().filter(next -> !next.member().name().equals(old)).isPresent()
+            && draft
+                .targetOf(ranks)
+                .filter(target -> target.isUsable() && target.member().name().equals(old))
+                .isPresent();
+    return returns
+        ? reverted(ranks, slot.with(slot.change().orElseThrow().saying("its proc stays")))
+        : slot;
   }
 
   /** Lets the new instance serve, which has no actors to wait for. */
@@ -105,14 +125,25 @@ final class Progress {
   }
 
   private Slot verify(Ranks ranks, Slot slot) {
-    return slot.is(Reason.UPDATE) && draft.rollout().isGated()
+    Change change = slot.change().orElseThrow();
+    boolean gated = draft.rollout().isGated() || draft.rollout().isControl(change.version());
+    return slot.is(Reason.UPDATE) && gated && change.passedAt().isEmpty()
         ? enter(ranks, slot, Stage.VERIFYING)
         : commit(ranks, slot);
   }
 
+  /** After a comparison, the actors of the old proc stop before that does. */
+  private Slot pass(Ranks ranks, Slot slot) {
+    return slot.replacement().isPresent() && draft.rollout().compares(slot)
+        ? enter(ranks, slot.with(slot.change().orElseThrow().passed(draft.now)), Stage.MIGRATING)
+        : commit(ranks, slot);
+  }
+
   private boolean hasStayedHealthy(Slot slot) {
-    long since = slot.change().orElseThrow().stageSince();
-    return draft.observed.check().at() >= since + draft.rollout().terms().minHealthy();
+    Rollout rollout = draft.rollout();
+    long needed = rollout.back() ? 0 : rollout.terms().minHealthy();
+    return !rollout.hasControl()
+        && draft.observed.check().at() >= slot.change().orElseThrow().stageSince() + needed;
   }
 
   /** Makes the new instance the one that serves, and says so. */
@@ -159,14 +190,20 @@ final class Progress {
       return false;
     }
     Rollout rollout = draft.rollout();
+    int version = slot.change().get().version();
     return (slot.is(Reason.UPDATE)
-            && !(rollout.isRunning() && rollout.target() == slot.change().get().version()))
+            && !(rollout.isRunning() && rollout.target() == version)
+            && !rollout.isControl(version))
         || (draft.hasProcs()
             && slot.replacement().filter(next -> draft.isDraining(next.member())).isPresent());
   }
 
   private Slot cancel(Ranks ranks, Slot slot) {
-    return abandon(ranks, slot, "the change was cancelled");
+    Rollout rollout = draft.rollout();
+    boolean control =
+        rollout.watch().isPresent() && slot.change().orElseThrow().version() == rollout.previous();
+    return abandon(
+        ranks, slot, control ? "the previous version does no better" : "the change was cancelled");
   }
 
   /** The new instance of a planned change has failed, or its actors have. */
@@ -177,6 +214,8 @@ final class Progress {
       case UPDATE -> {
         if (failed.version() == draft.rollout().target()) {
           failRollout(cause);
+        } else if (draft.rollout().isControl(failed.version())) {
+          draft.desired = draft.desired.with(draft.rollout().withControl(false));
         }
       }
       case REQUEST -> {

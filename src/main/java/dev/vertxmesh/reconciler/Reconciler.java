@@ -55,6 +55,7 @@ public final class Reconciler {
       leaveDrainedHosts();
       dropUnusedVersion();
       updateOutdated();
+      startControl();
       rebalance();
       starts.launch();
       complete();
@@ -211,7 +212,7 @@ public final class Reconciler {
     if (rollout.isRunning()) {
       int unavailable = draft.ranks(slot -> slot.change().isPresent()).size();
       Ranks idle = draft.ranks(slot -> slot.isIdle() && !slot.is(Reason.UPDATE));
-      replace(outdated().intersect(idle).minus(returning()), unavailable, Reason.UPDATE);
+      replace(onTrial(outdated().intersect(idle).minus(returning())), unavailable, Reason.UPDATE);
     }
     Ranks astray = draft.ranks(slot -> slot.change().isEmpty() && isAstray(slot));
     if (!astray.isEmpty()) {
@@ -236,6 +237,41 @@ public final class Reconciler {
       returning = returning.union(draft.ranks(waits).intersect(leftover.ranks()));
     }
     return returning;
+  }
+
+  /**
+   * A version that may be rolled back is tried on few ranks at a time, also if the others are down:
+   * those restart in the last good version.
+   */
+  private Ranks onTrial(Ranks candidates) {
+    Rollout rollout = draft.rollout();
+    if (!rollout.isGated() || !rollout.terms().reverts()) {
+      return candidates;
+    }
+    Ranks down = candidates.minus(draft.ranks(slot -> slot.current().isServing()));
+    int room = rollout.terms().budget() - draft.ranks(slot -> slot.is(Reason.UPDATE)).size();
+    return down.size() <= room
+        ? candidates
+        : Ranks.of(down.stream().limit(Math.max(0, room)).toArray());
+  }
+
+  /** The control starts beside a rank that serves, and stays on trial until its verdict. */
+  private void startControl() {
+    Rollout rollout = draft.rollout();
+    if (rollout.hasControl() && draft.ranks(slot -> slot.is(Reason.UPDATE)).isEmpty()) {
+      Ranks idle = draft.ranks(slot -> slot.change().isEmpty() && slot.current().isServing());
+      Change control =
+          Change.of(
+              Reason.UPDATE,
+              "the service has got worse: starting the previous version to compare",
+              rollout.previous(),
+              rollout.terms().stopDeadline(),
+              draft.now);
+      draft.update(
+          Ranks.of(idle.stream().limit(1).toArray()),
+          slot -> true,
+          (ranks, slot) -> starts.begin(ranks, slot, control));
+    }
   }
 
   private void replace(Ranks candidates, int unavailable, Reason reason) {
@@ -333,7 +369,7 @@ public final class Reconciler {
     }
     if (draft.rollout().isRunning() && outdated().isEmpty() && !isUpdating()) {
       int version = draft.rollout().target();
-      draft.desired = draft.desired.with(draft.rollout().complete());
+      draft.desired = draft.desired.with(draft.rollout().complete(draft.now));
       draft.update(slot -> true, (ranks, slot) -> slot.withVersion(version));
     }
     Shape shape = draft.desired.shape();

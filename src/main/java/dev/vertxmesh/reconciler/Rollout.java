@@ -1,5 +1,8 @@
 package dev.vertxmesh.reconciler;
 
+import java.util.List;
+import java.util.Optional;
+
 /**
  * The versions of a mesh, by number, and its latest rolling update.
  *
@@ -9,6 +12,7 @@ package dev.vertxmesh.reconciler;
  * @param back whether the target is a version that ran before; that needs no health gate
  * @param failure why the update failed; empty if it did not
  * @param upTo ranks that failed in an incarnation up to this one are started again
+ * @param watch present once an update whose terms ask for it has completed
  */
 public record Rollout(
     State state,
@@ -18,7 +22,8 @@ public record Rollout(
     boolean back,
     String failure,
     long upTo,
-    Terms terms) {
+    Terms terms,
+    Optional<Watch> watch) {
 
   static final Rollout INITIAL =
       new Rollout(State.COMPLETE, 1, 1, 0, false, "", 0, new Terms(0, "", 1, 0, 0, false));
@@ -38,9 +43,53 @@ public record Rollout(
    * @param budget how many ranks may be unavailable
    * @param minHealthy how long each updated rank must stay healthy
    * @param reverts whether a failure rolls back the ranks that were updated
+   * @param comparison present if the new version is compared with the old one while both serve
    */
   public record Terms(
-      long id, String reason, int budget, long stopDeadline, long minHealthy, boolean reverts) {}
+      long id,
+      String reason,
+      int budget,
+      long stopDeadline,
+      long minHealthy,
+      boolean reverts,
+      Optional<Comparison> comparison) {
+
+    /** Terms without a comparison. */
+    public Terms(
+        long id, String reason, int budget, long stopDeadline, long minHealthy, boolean reverts) {
+      this(id, reason, budget, stopDeadline, minHealthy, reverts, Optional.empty());
+    }
+  }
+
+  /**
+   * How the versions of a service are compared.
+   *
+   * @param accepted the routes, addresses and ports that are exempt
+   * @param watch for how long after the update a regression can still roll it back
+   */
+  public record Comparison(List<String> accepted, long watch) {}
+
+  /**
+   * The time after an update in which a regression starts a control: one replica of the previous
+   * version.
+   *
+   * @param earlier the previous version before the update
+   * @param controlled whether a control is to run now
+   */
+  public record Watch(long until, int earlier, boolean controlled) {}
+
+  /** A state without a watch. */
+  public Rollout(
+      State state,
+      int target,
+      int lastGood,
+      int previous,
+      boolean back,
+      String failure,
+      long upTo,
+      Terms terms) {
+    this(state, target, lastGood, previous, back, failure, upTo, terms, Optional.empty());
+  }
 
   /** The state of a mesh whose controller was of a release without rollouts. */
   public static Rollout adopted(int latest, int before, boolean complete) {
@@ -94,9 +143,54 @@ public record Rollout(
     return new Rollout(State.RUNNING, previous, previous, earlier, true, cause, incarnation, terms);
   }
 
-  Rollout complete() {
+  Rollout complete(long now) {
     int before = target == lastGood ? previous : lastGood;
-    return new Rollout(State.COMPLETE, target, target, before, back, failure, upTo, terms);
+    Optional<Watch> next =
+        terms
+            .comparison()
+            .filter(comparison -> comparison.watch() > 0 && !back && target != lastGood)
+            .map(comparison -> new Watch(now + comparison.watch(), previous, false));
+    return new Rollout(State.COMPLETE, target, target, before, back, failure, upTo, terms, next);
+  }
+
+  /** Whether the controller has rolled the latest update back by itself. */
+  public boolean isReverted() {
+    return state == State.COMPLETE && !failure.isEmpty() && terms.reverts();
+  }
+
+  // The watch
+
+  /** Whether a regression can roll the latest update back. A control always gets its verdict. */
+  public boolean isWatched(long now) {
+    return watch.filter(one -> now < one.until()).isPresent() || hasControl();
+  }
+
+  public boolean hasControl() {
+    return watch.filter(Watch::controlled).isPresent();
+  }
+
+  /** Whether a change to that version is the control. */
+  boolean isControl(int version) {
+    return hasControl() && version == previous;
+  }
+
+  /** Starts or stops the control, if there is a watch. */
+  public Rollout withControl(boolean wanted) {
+    Optional<Watch> next = watch.map(one -> new Watch(one.until(), one.earlier(), wanted));
+    return new Rollout(state, target, lastGood, previous, back, failure, upTo, terms, next);
+  }
+
+  /** Rolls the update back because its control does better; the control then stays. */
+  public Rollout yieldToControl(String cause, long incarnation) {
+    return hasControl() ? undo(watch.orElseThrow().earlier(), cause, incarnation) : this;
+  }
+
+  /** Whether the old instance keeps serving beside the new one of {@code slot}. */
+  public boolean compares(Slot slot) {
+    return slot.is(Change.Reason.UPDATE)
+        && slot.change().filter(change -> change.passedAt().isEmpty()).isPresent()
+        && terms.comparison().isPresent()
+        && (isGated() || hasControl());
   }
 
   /** Whether a rank that has just been updated must pass the health gate. */

@@ -21,6 +21,7 @@ public final class Call {
   Call previous;
 
   Call next;
+  boolean overdue;
 
   /** Null unless a route has matched; ends with {@code *} if that route takes a whole subtree. */
   String template;

@@ -11,6 +11,9 @@ import java.util.function.Supplier;
 /** Takes a thread dump and a class histogram, on threads of its own. */
 public final class Examiner {
 
+  /** Why a replica that takes no more traffic is unhealthy, whatever else has passed. */
+  public static final String WITHDRAWN = "it was taken out of service";
+
   private static final Duration STEP_LIMIT = Duration.ofSeconds(4);
   private static final int DUMP_CHARACTERS = 20_000;
 

@@ -1,5 +1,8 @@
 package dev.vertxmesh.serving;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /** Calls without an outcome, the oldest first, linked through themselves. Safe from any thread. */
 final class OpenCalls {
 
@@ -33,6 +36,18 @@ final class OpenCalls {
 
   synchronized boolean contains(Call call) {
     return call.next != null;
+  }
+
+  /** The calls that began by {@code limit}, each only once. */
+  synchronized List<Call> overdue(long limit) {
+    List<Call> late = new ArrayList<>();
+    for (Call call = head.next; call != head && call.start - limit <= 0; call = call.next) {
+      if (!call.overdue) {
+        call.overdue = true;
+        late.add(call);
+      }
+    }
+    return late;
   }
 
   /** Null if there is none. */

@@ -21,7 +21,7 @@ public final class Recorder {
   public static final String OTHER = "(other)";
 
   /** The requests that got 404 without a route. */
-  public static final String NOT_FOUND = "(not found)";
+  public static final String NOT_FOUND = Evidence.NOT_FOUND;
 
   private static final long UNANSWERED_NANOS = Duration.ofSeconds(10).toNanos();
   private static final int STATUS_NOT_FOUND = 404;
@@ -221,11 +221,13 @@ public final class Recorder {
     long now = clock.getAsLong();
     for (OpenCalls list : open) {
       expire(list, now);
+      list.overdue(now - 1_000 * Evidence.OVERDUE_MICROS)
+          .forEach(call -> tally(call, false).countOverdue());
     }
     List<Route> served =
         tallies().stream()
             .map(Tally::route)
-            .filter(route -> route.requests() > 0)
+            .filter(route -> route.requests() > 0 || route.overdue() > 0)
             .sorted(Comparator.comparing(Route::name))
             .toList();
     synchronized (this) {

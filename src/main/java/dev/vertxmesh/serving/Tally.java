@@ -29,6 +29,7 @@ final class Tally {
   private long rejected;
   private long dropped;
   private long unanswered;
+  private long overdue;
   private Route reported;
 
   Tally(String name) {
@@ -47,6 +48,10 @@ final class Tally {
     }
   }
 
+  synchronized void countOverdue() {
+    overdue++;
+  }
+
   synchronized long requests() {
     return latency.getTotalCount();
   }
@@ -56,7 +61,7 @@ final class Tally {
   }
 
   synchronized Route route() {
-    if (reported.requests() != requests()) {
+    if (reported.requests() != requests() || reported.overdue() != overdue) {
       List<Long> bounds = new ArrayList<>();
       List<Long> counts = new ArrayList<>();
       for (HistogramIterationValue bucket : latency.recordedValues()) {
@@ -64,7 +69,8 @@ final class Tally {
         counts.add(bucket.getCountAtValueIteratedTo());
       }
       Latencies latencies = new Latencies(bounds, counts);
-      reported = new Route(name, requests(), failed, rejected, dropped, unanswered, latencies);
+      reported =
+          new Route(name, requests(), failed, rejected, dropped, unanswered, latencies, overdue);
     }
     return reported;
   }

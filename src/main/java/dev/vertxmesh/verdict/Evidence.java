@@ -21,6 +21,12 @@ public record Evidence(long millis, List<Route> routes, List<Thrown> exceptions,
   /** What {@link Route#name} begins with for an event-bus address. */
   public static final String ADDRESS = "address ";
 
+  /** From this time on, a request without a response is {@link Route#overdue}. */
+  public static final long OVERDUE_MICROS = 1_000_000;
+
+  /** The name of the requests that matched no route. */
+  public static final String NOT_FOUND = "(not found)";
+
   /**
    * The requests of one route or address. Each is counted once, when its outcome is known.
    *
@@ -31,6 +37,7 @@ public record Evidence(long millis, List<Route> routes, List<Thrown> exceptions,
    * @param dropped their connection or stream was closed before the response began
    * @param unanswered no response had begun after 10 seconds
    * @param latency until the response began; for those without one, until they were counted
+   * @param overdue how many were seen waiting for a second; they are not in {@code requests} yet
    */
   public record Route(
       String name,
@@ -39,7 +46,20 @@ public record Evidence(long millis, List<Route> routes, List<Thrown> exceptions,
       long rejected,
       long dropped,
       long unanswered,
-      Latencies latency) {
+      Latencies latency,
+      long overdue) {
+
+    /** A route without overdue requests. */
+    public Route(
+        String name,
+        long requests,
+        long failed,
+        long rejected,
+        long dropped,
+        long unanswered,
+        Latencies latency) {
+      this(name, requests, failed, rejected, dropped, unanswered, latency, 0);
+    }
 
     /** A route without requests. */
     public static Route idle(String name) {
@@ -63,7 +83,8 @@ public record Evidence(long millis, List<Route> routes, List<Thrown> exceptions,
           rejected + sign * other.rejected,
           dropped + sign * other.dropped,
           unanswered + sign * other.unanswered,
-          latency.plus(other.latency, sign));
+          latency.plus(other.latency, sign),
+          overdue + sign * other.overdue);
     }
   }
 
@@ -111,6 +132,10 @@ public record Evidence(long millis, List<Route> routes, List<Thrown> exceptions,
     holds = List.copyOf(holds);
   }
 
+  long httpRequests() {
+    return routes.stream().filter(route -> !route.isAddress()).mapToLong(Route::requests).sum();
+  }
+
   /** The evidence of both together. */
   public Evidence plus(Evidence other) {
     return combine(other, 1);
@@ -125,7 +150,7 @@ public record Evidence(long millis, List<Route> routes, List<Thrown> exceptions,
     return new Evidence(
         millis + sign * other.millis,
         merge(routes, other.routes, sign, Route::name, (a, b) -> a.plus(b, sign)).stream()
-            .filter(route -> route.requests > 0)
+            .filter(route -> route.requests > 0 || route.overdue > 0)
             .toList(),
         merge(exceptions, other.exceptions, sign, a -> a.type + a.frame, (a, b) -> a.plus(b, sign))
             .stream()

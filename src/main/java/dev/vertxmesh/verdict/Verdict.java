@@ -1,6 +1,7 @@
 package dev.vertxmesh.verdict;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * How a version compares with the one before it, while both served.
@@ -9,6 +10,8 @@ import java.util.List;
  * @param findings in what the new version is worse; empty unless the result is {@code WORSE}
  */
 public record Verdict(Result result, long requests, List<Finding> findings) {
+
+  static final String HEALTH_PATH = "health path";
 
   public enum Result {
     WORSE,
@@ -23,9 +26,34 @@ public record Verdict(Result result, long requests, List<Finding> findings) {
    * @param before what the old version did, as in {@code 0 of 41 failed}
    * @param after what the new version did
    */
-  public record Finding(String subject, String before, String after) {}
+  public record Finding(String subject, String before, String after) {
+
+    /** As in {@code GET /items: p90 610 ms (old version: p90 14 ms)}. */
+    public String summary() {
+      return "%s: %s (old version: %s)".formatted(subject, after, before);
+    }
+
+    /** What {@code --accept} takes to exempt it; empty if only turning the comparison off does. */
+    public Optional<String> exemption() {
+      return Optional.of(subject.replaceFirst("^(address|port) ", ""))
+          .filter(name -> !name.equals(HEALTH_PATH) && !name.equals(Comparison.ALL));
+    }
+  }
 
   public Verdict {
     findings = List.copyOf(findings);
+  }
+
+  /** One line that says why the version is worse, and how one that is meant to be can pass. */
+  public String cause() {
+    Finding first = findings.get(0);
+    return "the new version is worse: %s%s; if that is intended, deploy with %s--min-healthy 0s"
+        .formatted(
+            first.summary(),
+            findings.size() == 1 ? "" : ", and " + (findings.size() - 1) + " more",
+            first
+                .exemption()
+                .map(name -> "--accept '" + name.replace("'", "'\\''") + "' or ")
+                .orElse(""));
   }
 }

@@ -81,7 +81,13 @@ final class Deployments {
   }
 
   Deployment deploy(Host host, Optional<Version> version, Optional<Integer> replicas) {
-    JsonObject request = JsonObject.of("service", SERVICE, "min-healthy-ms", 3_000);
+    return deploy(host, version, replicas, new JsonObject());
+  }
+
+  Deployment deploy(
+      Host host, Optional<Version> version, Optional<Integer> replicas, JsonObject options) {
+    JsonObject request =
+        JsonObject.of("service", SERVICE, "min-healthy-ms", 3_000).mergeIn(options);
     version.ifPresent(one -> request.put("jar", one.jar()));
     replicas.ifPresent(count -> request.put("replicas", count));
     if (all.isEmpty()) {

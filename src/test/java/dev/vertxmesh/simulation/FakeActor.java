@@ -12,11 +12,15 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.simulation.Version.Defect;
+import dev.vertxmesh.verdict.Evidence;
+import dev.vertxmesh.verdict.Evidence.Route;
+import dev.vertxmesh.verdict.Latencies;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** An actor that behaves as its version, and that of its proc, prescribe. */
@@ -35,6 +39,8 @@ final class FakeActor {
   private final Promise<Void> started = Promise.promise();
   private final Promise<Void> terminated = Promise.promise();
   private final List<Promise<Void>> openRequests = new ArrayList<>();
+  private long counted;
+  private long failedByFault;
 
   FakeActor(Proc proc, SpawnActors spawn, int rank, Consumer<FakeActor> onChange) {
     Version version =
@@ -71,6 +77,21 @@ final class FakeActor {
 
   long failedRequests() {
     return instance.has(Defect.FAILS_REQUESTS) ? requests() : 0;
+  }
+
+  /** Its requests so far; those since the last call fail if a fault applies to it now. */
+  Evidence evidence() {
+    long requests = requests();
+    failedByFault += proc.world.faults.failsRequests.test(instance) ? requests - counted : 0;
+    counted = requests;
+    long failed = Math.max(failedRequests(), failedByFault);
+    Route route = new Route("GET /", requests, failed, 0, 0, 0, Latencies.NONE);
+    return new Evidence(requests * MILLIS_PER_REQUEST, List.of(route), List.of(), List.of());
+  }
+
+  Optional<String> unhealthy() {
+    return Optional.of("/health answers 503")
+        .filter(any -> proc.world.faults.failsHealth.test(instance));
   }
 
   /** Begins a request that takes {@code time}. It fails if the actor terminates before that. */

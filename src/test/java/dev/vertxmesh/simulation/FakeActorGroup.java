@@ -10,6 +10,7 @@ import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.verdict.Evidence;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -182,10 +183,23 @@ final class FakeActorGroup {
     return new StateReport(mesh, proc.id, Optional.of(epoch), true, RankReport.together(states));
   }
 
-  Traffic traffic() {
+  Traffic traffic(boolean withEvidence) {
     long requests = current.values().stream().mapToLong(FakeActor::requests).sum();
     long failures = current.values().stream().mapToLong(FakeActor::failedRequests).sum();
-    return new Traffic(mesh, List.of(), List.of(mesh), requests, failures, Optional.empty());
+    return new Traffic(
+        mesh,
+        List.of(),
+        List.of(mesh),
+        requests,
+        failures,
+        current.values().stream().flatMap(actor -> actor.unhealthy().stream()).findFirst(),
+        Optional.empty(),
+        current.values().stream()
+            .filter(any -> withEvidence)
+            .map(FakeActor::evidence)
+            .reduce(Evidence::plus),
+        Optional.empty(),
+        Optional.empty());
   }
 
   void reportTo(String receiver) {

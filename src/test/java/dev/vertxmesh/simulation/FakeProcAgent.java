@@ -21,6 +21,8 @@ import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
+import dev.vertxmesh.protocol.ProcMessages.Examination;
+import dev.vertxmesh.protocol.ProcMessages.ExamineProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
@@ -65,7 +67,11 @@ final class FakeProcAgent {
             .on(Action.STOP_ALL, StopAll.class, this::onStopAll)
             .on(Action.GET_STATES, GetStates.class, this::onGetStates)
             .on(Action.STREAM_STATES, StreamStates.class, this::onStreamStates)
-            .on(Action.DESCRIBE_PROC, DescribeProc.class, any -> describe());
+            .on(Action.DESCRIBE_PROC, DescribeProc.class, this::describe)
+            .on(
+                Action.EXAMINE_PROC,
+                ExamineProc.class,
+                any -> Future.succeededFuture(new Examination("main: RUNNABLE", "byte[] 1 MB")));
   }
 
   void open() {
@@ -199,11 +205,11 @@ final class FakeProcAgent {
         .orElseGet(() -> StateReport.unknown(mesh, proc.id));
   }
 
-  private Future<ProcState> describe() {
+  private Future<ProcState> describe(DescribeProc question) {
     List<Traffic> traffic =
         groups.values().stream()
             .filter(group -> !group.live().isEmpty())
-            .map(FakeActorGroup::traffic)
+            .map(group -> group.traffic(question.evidence()))
             .toList();
     return Future.succeededFuture(new ProcState(proc.id, List.of(), Optional.empty(), traffic));
   }

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Injects faults, and remembers what they have hit and when: some guarantees depend on that. */
@@ -13,6 +14,12 @@ final class Faults {
 
   /** The wait for a lost host: a heartbeat timeout, the longest lease and its margin. */
   private static final long AFTERMATH_MILLIS = 120_000;
+
+  /** The actors whose requests fail now, as in an outage. */
+  Predicate<Instance> failsRequests = actor -> false;
+
+  /** The actors whose health path fails now. */
+  Predicate<Instance> failsHealth = actor -> false;
 
   private final World world;
   private final Network network;

@@ -7,6 +7,7 @@ import dev.vertxmesh.simulation.Version.Defect;
 import java.time.Duration;
 import java.util.IntSummaryStatistics;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,6 +48,16 @@ class HealthGateScenariosTest extends Scenario {
       mode = EnumSource.Mode.EXCLUDE)
   void unhealthyProcsAreRolledBack(Defect defect) {
     revertsByItself(POOL, new Version(2, defect));
+  }
+
+  @Test
+  void rollbackAfterAnAutomaticOneIsRefused() {
+    revertsByItself(POOL, new Version(2, Defect.FAILS_REQUESTS));
+
+    Command back = operator.rollBack(POOL);
+
+    fails(back);
+    assertThat(back.toString()).contains("is back at version 1 already");
   }
 
   private void revertsByItself(String mesh, Version unhealthy) {

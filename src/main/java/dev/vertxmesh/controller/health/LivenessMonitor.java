@@ -1,0 +1,110 @@
+package dev.vertxmesh.controller.health;
+
+import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.controller.health.MonitoredService.Replica;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
+import dev.vertxmesh.verdict.Liveness;
+import dev.vertxmesh.verdict.Liveness.Replacement;
+import dev.vertxmesh.verdict.Sample;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.event.Level;
+
+/** Polls the replicas of a service, and has those replaced that run but do not work. */
+public final class LivenessMonitor {
+
+  private static final Duration INTERVAL = Duration.ofSeconds(3);
+
+  private final MonitoredService service;
+  private final Sampler sampler;
+  private final Scheduler scheduler;
+  private final Liveness liveness;
+  private long timer = Scheduler.NO_TIMER;
+  private boolean polling;
+  private boolean closed;
+
+  /** A blocked replica is examined before {@code hangTimeout} ends its JVM; zero for never. */
+  public LivenessMonitor(
+      MonitoredService service, Sampler sampler, Scheduler scheduler, Duration hangTimeout) {
+    this.service = service;
+    this.sampler = sampler;
+    this.scheduler = scheduler;
+    this.liveness =
+        new Liveness(hangTimeout.isZero() ? Long.MAX_VALUE : hangTimeout.toMillis() / 2);
+  }
+
+  /** Polls while there are replicas. */
+  public void onPlan() {
+    if (!closed && !polling && !service.replicas().isEmpty()) {
+      polling = true;
+      timer = scheduler.after(scheduler.coalesced(INTERVAL), this::poll);
+    }
+  }
+
+  private void poll() {
+    List<Replica> replicas = service.replicas();
+    sampler
+        .sample(replicas, new DescribeProc(false))
+        .compose(samples -> closed ? Future.succeededFuture() : observe(replicas, samples))
+        .onComplete(
+            done -> {
+              polling = false;
+              onPlan();
+            });
+  }
+
+  private Future<Void> observe(List<Replica> replicas, List<Sample> samples) {
+    Map<String, String> before = liveness.unhealthy();
+    liveness.observe(replicas.stream().map(Replica::proc).toList(), samples, service.now());
+    Map<String, String> after = liveness.unhealthy();
+    for (Replica replica : replicas) {
+      String name = "replica " + replica.rank();
+      if (after.containsKey(replica.proc()) && !before.containsKey(replica.proc())) {
+        service.log(Level.WARN, name + " is unhealthy: " + reason(replica));
+      } else if (before.containsKey(replica.proc()) && !after.containsKey(replica.proc())) {
+        service.log(Level.INFO, name + " is healthy again");
+      }
+    }
+    return service.isAtRest()
+        ? liveness
+            .next(service.now())
+            .map(next -> replace(replicas, next))
+            .orElseGet(Future::succeededFuture)
+        : Future.succeededFuture();
+  }
+
+  private Future<Void> replace(List<Replica> replicas, Replacement next) {
+    Replica replica =
+        replicas.stream().filter(one -> one.proc().equals(next.replica())).findAny().orElseThrow();
+    return sampler
+        .examine(replica, next.withdraw())
+        .compose(
+            evidence ->
+                closed
+                    ? Future.succeededFuture()
+                    : service.replace(replica, "it is unhealthy: " + next.reason(), evidence));
+  }
+
+  private String reason(Replica replica) {
+    return liveness.unhealthy().get(replica.proc())
+        + (liveness.isOutage() ? "; most replicas are, so the cause is probably outside" : "");
+  }
+
+  /** The replicas that are unhealthy now, and why. */
+  public List<MeshState.Waiting> unhealthy() {
+    Map<String, String> all = liveness.unhealthy();
+    return service.replicas().stream()
+        .filter(replica -> all.containsKey(replica.proc()))
+        .map(replica -> new MeshState.Waiting(Ranks.of(replica.rank()), reason(replica)))
+        .toList();
+  }
+
+  public void close() {
+    closed = true;
+    scheduler.cancel(timer);
+  }
+}

@@ -1,0 +1,282 @@
+package dev.vertxmesh.controller.health;
+
+import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.controller.health.MonitoredService.Replica;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
+import dev.vertxmesh.reconciler.Observed.Check;
+import dev.vertxmesh.reconciler.Observed.Fault;
+import dev.vertxmesh.reconciler.Rollout;
+import dev.vertxmesh.verdict.Accepted;
+import dev.vertxmesh.verdict.Evidence;
+import dev.vertxmesh.verdict.Regression;
+import dev.vertxmesh.verdict.Sample;
+import dev.vertxmesh.verdict.Trial;
+import dev.vertxmesh.verdict.Trial.Shed;
+import dev.vertxmesh.verdict.Verdict;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.slf4j.event.Level;
+
+/**
+ * Compares the new version of a service with the old one during an update, and watches it
+ * afterwards. What it has sampled is not stored: after a failover, the comparison begins again.
+ */
+public final class ReleaseMonitor {
+
+  private static final Duration TRIAL_INTERVAL = Duration.ofMillis(250);
+  private static final Duration WATCH_INTERVAL = Duration.ofSeconds(1);
+
+  /** So many replicas of each version are compared, and twice as many are watched. */
+  private static final int MOST_SAMPLED = 4;
+
+  private static final double SHED_SHARE = 0.15;
+
+  /** How long a control runs at least, unless it does better; it starts with a cold JVM. */
+  private static final long CONTROL_MILLIS = 15_000;
+
+  private static final long BETWEEN_CONTROLS = 30_000;
+
+  private final MonitoredService service;
+  private final Sampler sampler;
+  private final Scheduler scheduler;
+  private Release release;
+  private long timer = Scheduler.NO_TIMER;
+  private boolean sampling;
+  private boolean closed;
+
+  /** What is known about one update. */
+  private static final class Release {
+    private final long update;
+    private final Accepted accepted;
+    private final Map<String, Long> onTrialSince = new HashMap<>();
+    private final Set<String> passed = new HashSet<>();
+    private Trial trial;
+    private boolean controlled;
+    private Shed shed = Shed.NONE;
+    private Optional<Verdict> worse = Optional.empty();
+    private Optional<Evidence> reference = Optional.empty();
+    private Optional<Regression> regression = Optional.empty();
+    private long noControlBefore = Long.MIN_VALUE;
+
+    /** Whether a replica on a host of an earlier release has reported no evidence. */
+    private boolean lacksEvidence;
+
+    Release(Rollout.Terms terms) {
+      this.update = terms.id();
+      this.accepted =
+          terms.comparison().map(one -> new Accepted(one.accepted())).orElse(Accepted.NOTHING);
+      this.trial = new Trial(accepted);
+    }
+  }
+
+  public ReleaseMonitor(MonitoredService service, Sampler sampler, Scheduler scheduler) {
+    this.service = service;
+    this.sampler = sampler;
+    this.scheduler = scheduler;
+    this.release = new Release(service.rollout().terms());
+  }
+
+  private Release release() {
+    Rollout rollout = service.rollout();
+    if (release.update != rollout.terms().id()) {
+      release = new Release(rollout.terms());
+    }
+    if (release.controlled != rollout.hasControl()) {
+      release.controlled = rollout.hasControl();
+      release.trial = new Trial(release.accepted);
+      release.regression = Optional.empty();
+      release.noControlBefore = service.now() + BETWEEN_CONTROLS;
+    }
+    return release;
+  }
+
+  private boolean isUpdating() {
+    Rollout rollout = service.rollout();
+    return rollout.isGated() && rollout.terms().comparison().isPresent();
+  }
+
+  private boolean isWatching() {
+    return service.rollout().isWatched(service.now()) && service.allowsControl();
+  }
+
+  /** Whether replicas of the old version serve, with which those on trial are compared. */
+  public boolean compares() {
+    int target = service.rollout().target();
+    return isUpdating()
+        && !release().lacksEvidence
+        && service.replicas().stream().anyMatch(replica -> replica.version() != target);
+  }
+
+  /** Adds to a check that ranks on trial wait for their verdict, and fail by it. */
+  public Check judge(Check check, Ranks verifying) {
+    if (!compares()) {
+      return check;
+    }
+    Ranks settled = check.settled();
+    List<Fault> faults = new ArrayList<>(check.faults());
+    for (Replica replica : service.replicas()) {
+      if (replica.onTrial() && !release.passed.contains(replica.proc())) {
+        Ranks rank = Ranks.of(replica.rank());
+        settled = settled.minus(rank.intersect(verifying));
+        release.worse.ifPresent(
+            verdict -> faults.add(new Fault(rank, replica.incarnation(), verdict.cause())));
+      }
+    }
+    return new Check(check.at(), settled, faults);
+  }
+
+  /** Begins to sample if there is anything to compare or to watch. */
+  public void onPlan() {
+    if (!closed && !sampling && timer == Scheduler.NO_TIMER && (isUpdating() || isWatching())) {
+      sampling = true;
+      boolean trying = isUpdating() || service.rollout().hasControl();
+      (trying ? compare(release()) : watch(release()))
+          .onComplete(
+              done -> {
+                sampling = false;
+                if (!closed) {
+                  timer = scheduler.after(trying ? TRIAL_INTERVAL : WATCH_INTERVAL, this::onTimer);
+                }
+              });
+    }
+  }
+
+  private void onTimer() {
+    timer = Scheduler.NO_TIMER;
+    onPlan();
+  }
+
+  // The trial
+
+  private Future<Void> compare(Release current) {
+    List<Replica> all = service.replicas();
+    List<Replica> onTrial = all.stream().filter(Replica::onTrial).toList();
+    if (onTrial.isEmpty()) {
+      return Future.succeededFuture();
+    }
+    int target = service.rollout().target();
+    Trial trial = current.trial;
+    Future<List<Sample>> old =
+        sample(all, onTrial, one -> one.version() != target, current.shed == Shed.OLD);
+    Future<List<Sample>> fresh =
+        sample(all, onTrial, one -> one.version() == target, current.shed == Shed.NEW);
+    return Future.all(old, fresh)
+        .compose(
+            both -> {
+              if (closed || release() != current || current.trial != trial) {
+                return Future.succeededFuture();
+              }
+              List<Sample> samples =
+                  Stream.concat(old.result().stream(), fresh.result().stream()).toList();
+              current.lacksEvidence |= samples.stream().anyMatch(one -> one.totals().isEmpty());
+              current.shed = trial.observe(old.result(), fresh.result(), service.now());
+              List<String> answered = samples.stream().map(Sample::replica).toList();
+              List<Replica> judged =
+                  onTrial.stream().filter(one -> answered.contains(one.proc())).toList();
+              if (current.controlled) {
+                return judgeControl(current, judged);
+              }
+              judged.forEach(replica -> judgeUpdate(current, replica));
+              return Future.succeededFuture();
+            });
+  }
+
+  /** A closed connection comes back to the same host, so those of the trial are preferred. */
+  private Future<List<Sample>> sample(
+      List<Replica> all, List<Replica> onTrial, Predicate<Replica> side, boolean sheds) {
+    List<String> hosts = onTrial.stream().map(Replica::host).toList();
+    List<Replica> chosen =
+        all.stream()
+            .filter(side)
+            .sorted(
+                Comparator.comparing((Replica one) -> !one.onTrial())
+                    .thenComparing(one -> !hosts.contains(one.host()))
+                    .thenComparing(Replica::rank))
+            .limit(Math.max(MOST_SAMPLED, onTrial.size()))
+            .toList();
+    return sampler.sample(chosen, new DescribeProc(false, true, sheds ? SHED_SHARE : 0));
+  }
+
+  private Optional<Verdict> verdict(Release current, Replica replica, long minimum) {
+    long since = current.onTrialSince.computeIfAbsent(replica.proc(), first -> service.now());
+    return current.trial.verdict(service.now() - since, minimum);
+  }
+
+  private void judgeUpdate(Release current, Replica replica) {
+    if (!compares() || current.worse.isPresent()) {
+      return;
+    }
+    current.reference = current.reference.or(() -> Optional.of(current.trial.reference()));
+    verdict(current, replica, service.rollout().terms().minHealthy())
+        .ifPresent(
+            verdict -> {
+              if (verdict.result() == Verdict.Result.WORSE) {
+                current.worse = Optional.of(verdict);
+                current.passed.clear();
+              } else {
+                current.passed.add(replica.proc());
+              }
+              service.onVerdict(replica.version(), verdict);
+            });
+  }
+
+  // The watch
+
+  private Future<Void> watch(Release current) {
+    int target = service.rollout().target();
+    List<Replica> watched =
+        service.replicas().stream()
+            .filter(replica -> replica.version() == target)
+            .sorted(Comparator.comparing(Replica::rank))
+            .limit(2 * MOST_SAMPLED)
+            .toList();
+    Regression regression =
+        current.regression.orElseGet(() -> new Regression(current.accepted, current.reference));
+    current.regression = Optional.of(regression);
+    return sampler
+        .sample(watched, new DescribeProc(false, true, 0))
+        .map(regression::observe)
+        .compose(
+            found -> {
+              if (found.isEmpty()
+                  || closed
+                  || release() != current
+                  || service.now() < current.noControlBefore
+                  || !service.isAtRest()) {
+                return Future.succeededFuture();
+              }
+              service.log(
+                  Level.WARN, "it has got worse since its update: " + found.get().summary());
+              return service.setControl(current.update, true);
+            });
+  }
+
+  private Future<Void> judgeControl(Release current, List<Replica> control) {
+    Optional<Verdict> verdict =
+        control.stream().findFirst().flatMap(one -> verdict(current, one, CONTROL_MILLIS));
+    if (verdict.isEmpty()) {
+      return Future.succeededFuture();
+    }
+    if (verdict.get().result() == Verdict.Result.WORSE) {
+      return service.rollBack(current.update, verdict.get());
+    }
+    service.log(Level.WARN, "the previous version does no better, so the new one stays");
+    return service.setControl(current.update, false);
+  }
+
+  public void close() {
+    closed = true;
+    scheduler.cancel(timer);
+  }
+}

@@ -1,0 +1,115 @@
+package dev.vertxmesh.verdict;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Decides which replicas of a service run but do not work, and when one of them is replaced. Times
+ * are in milliseconds.
+ */
+public final class Liveness {
+
+  private static final long FAILING_FOR = 8_000;
+  private static final long FULL_FOR = 15_000;
+  private static final double FULL = 0.9;
+
+  /** If most replicas are unhealthy, the cause is probably outside, and may pass by itself. */
+  private static final long OUTAGE_PATIENCE = 60_000;
+
+  private static final long FIRST_BACKOFF = 10_000;
+  private static final long LONGEST_BACKOFF = 600_000;
+
+  private final long blockedLimit;
+  private final Map<String, Long> failingSince = new HashMap<>();
+  private final Map<String, Long> fullSince = new HashMap<>();
+  private final Map<String, String> unhealthy = new LinkedHashMap<>();
+  private int healthy;
+  private Optional<Long> outageSince = Optional.empty();
+  private long troubledAt;
+  private long notBefore = Long.MIN_VALUE;
+  private long backoff = FIRST_BACKOFF;
+
+  /** {@code withdraw} is whether the others can take its traffic until its successor runs. */
+  public record Replacement(String replica, String reason, boolean withdraw) {}
+
+  /** {@code blockedLimit} is for how long an event loop may be held. */
+  public Liveness(long blockedLimit) {
+    this.blockedLimit = blockedLimit;
+  }
+
+  /** Takes the samples of those of the {@code running} replicas that have answered. */
+  public void observe(List<String> running, List<Sample> samples, long now) {
+    failingSince.keySet().retainAll(running);
+    fullSince.keySet().retainAll(running);
+    unhealthy.keySet().retainAll(running);
+    healthy = 0;
+    int troubled = 0;
+    for (Sample sample : samples) {
+      problem(sample, now)
+          .ifPresentOrElse(
+              why -> unhealthy.put(sample.replica(), why),
+              () -> unhealthy.remove(sample.replica()));
+      if (sample.unhealthy().isPresent() || unhealthy.containsKey(sample.replica())) {
+        troubled++;
+      } else {
+        healthy++;
+      }
+    }
+    boolean outage = troubled > 1 && troubled > healthy;
+    outageSince = outage ? outageSince.or(() -> Optional.of(now)) : Optional.empty();
+    troubledAt = unhealthy.isEmpty() ? troubledAt : now;
+    backoff = now - troubledAt >= LONGEST_BACKOFF ? FIRST_BACKOFF : backoff;
+  }
+
+  private Optional<String> problem(Sample sample, long now) {
+    long failing = lasted(failingSince, sample, sample.unhealthy().isPresent(), now);
+    long full = lasted(fullSince, sample, sample.heap() >= FULL, now);
+    if (sample.blockedMillis() >= blockedLimit) {
+      return Optional.of("an event loop is blocked");
+    }
+    if (full >= FULL_FOR) {
+      return Optional.of(
+          "its heap stays %s %% full after garbage collection: look for a leak, or raise --memory"
+              .formatted(Math.round(100 * sample.heap())));
+    }
+    return sample.unhealthy().filter(why -> failing >= FAILING_FOR);
+  }
+
+  private static long lasted(Map<String, Long> since, Sample sample, boolean holds, long now) {
+    if (!holds) {
+      since.remove(sample.replica());
+      return 0;
+    }
+    return now - since.computeIfAbsent(sample.replica(), first -> now);
+  }
+
+  /** Why each unhealthy replica is, the one that has been for longest first. */
+  public Map<String, String> unhealthy() {
+    return new LinkedHashMap<>(unhealthy);
+  }
+
+  /** Whether most replicas are unhealthy at once. */
+  public boolean isOutage() {
+    return outageSince.isPresent();
+  }
+
+  /** The replica to replace now. Each one that is returned doubles the pause before the next. */
+  public Optional<Replacement> next(long now) {
+    if (unhealthy.isEmpty()
+        || now < notBefore
+        || outageSince.filter(since -> now - since < OUTAGE_PATIENCE).isPresent()) {
+      return Optional.empty();
+    }
+    backoff = isOutage() ? Math.max(backoff, 2 * OUTAGE_PATIENCE) : backoff;
+    notBefore = now + backoff;
+    backoff = Math.min(2 * backoff, LONGEST_BACKOFF);
+    String replica = unhealthy.keySet().iterator().next();
+    // If it cannot be replaced, the others have their turn first.
+    String reason = unhealthy.remove(replica);
+    unhealthy.put(replica, reason);
+    return Optional.of(new Replacement(replica, reason, healthy > 0 && !isOutage()));
+  }
+}

@@ -1,0 +1,69 @@
+package dev.vertxmesh.verdict;
+
+import dev.vertxmesh.verdict.Evidence.Route;
+import dev.vertxmesh.verdict.Verdict.Finding;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Notices when a service does worse than it did before its update. That may be an outage as well,
+ * so it is only a reason for a {@link Trial}.
+ */
+public final class Regression {
+
+  private static final int PERIODS = 15;
+
+  /** A route without a past counts as if so many requests had succeeded. */
+  private static final int PRESUMED = 50;
+
+  private static final long WARM = Long.MAX_VALUE;
+
+  private final Accepted accepted;
+  private final Periods periods = new Periods();
+  private final Deque<Evidence> recent = new ArrayDeque<>();
+  private Optional<Evidence> reference;
+
+  /** Without a {@code reference}, the replicas are compared with their own past. */
+  public Regression(Accepted accepted, Optional<Evidence> reference) {
+    this.accepted = accepted;
+    this.reference = reference;
+  }
+
+  /** Takes samples of the replicas, and returns in what they have become worse. */
+  public Optional<Finding> observe(List<Sample> samples) {
+    List<Sample> healthy = samples.stream().filter(one -> one.unhealthy().isEmpty()).toList();
+    if (2 * healthy.size() < samples.size()) {
+      return samples.stream()
+          .flatMap(sample -> sample.unhealthy().stream())
+          .findFirst()
+          .map(why -> new Finding(Verdict.HEALTH_PATH, "passed", why));
+    }
+    // A few unhealthy replicas say nothing about their version, and are replaced.
+    if (reference.isEmpty() && !healthy.isEmpty()) {
+      reference = Optional.of(Periods.totals(healthy));
+    }
+    recent.addLast(periods.next(healthy));
+    if (recent.size() > PERIODS) {
+      recent.removeFirst();
+    }
+    Evidence past = reference.orElse(Evidence.NONE);
+    Comparison comparison = new Comparison(accepted);
+    recent.forEach(period -> comparison.add(past.plus(presumed(period, past)), period, WARM));
+    return comparison.findings().stream().findFirst();
+  }
+
+  private static Evidence presumed(Evidence period, Evidence past) {
+    Set<String> known = past.routes().stream().map(Route::name).collect(Collectors.toSet());
+    List<Route> routes =
+        period.routes().stream()
+            .filter(route -> !route.name().equals(Evidence.NOT_FOUND))
+            .filter(route -> !known.contains(route.name()))
+            .map(route -> new Route(route.name(), PRESUMED, 0, 0, 0, 0, Latencies.NONE))
+            .toList();
+    return new Evidence(0, routes, List.of(), List.of());
+  }
+}

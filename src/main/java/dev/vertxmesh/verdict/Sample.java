@@ -1,0 +1,23 @@
+package dev.vertxmesh.verdict;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What one replica reports at one time.
+ *
+ * @param replica names the instance
+ * @param addresses the addresses of the cluster's event bus that it consumes
+ * @param unhealthy why its health path fails
+ * @param heap the share of its heap that is in use after a collection
+ * @param blockedMillis for how long an event loop has been held
+ * @param totals absent unless they were asked for, and from a host of an earlier release
+ */
+public record Sample(
+    String replica,
+    List<Integer> ports,
+    List<String> addresses,
+    Optional<String> unhealthy,
+    double heap,
+    long blockedMillis,
+    Optional<Evidence> totals) {}

@@ -1,0 +1,150 @@
+package dev.vertxmesh.verdict;
+
+import java.util.Arrays;
+import java.util.stream.IntStream;
+
+/**
+ * Tests whether the requests of the new version are bad more often than those of the old one.
+ *
+ * <p>Requests are compared in <em>blocks</em> that both versions served at the same time, so an
+ * outage weighs on both alike, however the traffic is divided. If the versions are equally good,
+ * the bad requests of a block fall on the new one by the hypergeometric distribution. Each block
+ * multiplies the {@linkplain #evidence() evidence} by a likelihood ratio whose mean is then at most
+ * 1. By Ville's inequality the evidence ever reaches {@code 1 / a} with a probability of at most
+ * {@code a}, however often it is looked at.
+ */
+final class SequentialTest {
+
+  /** The alternatives: by how much the odds of a bad request have risen. */
+  private static final double[] ODDS_RATIOS = {2, 5, 30, 1_000};
+
+  private static final int SMALLEST_BLOCK = 8;
+
+  /** So many requests of one version wait for the other; older ones are not of the same time. */
+  private static final int MOST_UNMATCHED = 16;
+
+  /** Replicas are sampled some milliseconds apart, which can make one block very convincing. */
+  private static final double STRONGEST_BLOCK = 500;
+
+  private static final double LIKELY = 20;
+
+  /** Keeps a long run of bad blocks finite. */
+  private static final double CERTAIN = 1e100;
+
+  private final double tolerance;
+  private final int persistence;
+  private final double[] evidence = new double[ODDS_RATIOS.length];
+  private Counts total = Counts.NONE;
+  private Counts open = Counts.NONE;
+  private int blocks;
+  private int worseBlocks;
+
+  /** The requests of both versions, and how many of them were bad. */
+  record Counts(long oldBad, long oldAll, long newBad, long newAll) {
+
+    static final Counts NONE = new Counts(0, 0, 0, 0);
+
+    Counts plus(Counts other) {
+      return new Counts(
+          oldBad + other.oldBad,
+          oldAll + other.oldAll,
+          newBad + other.newBad,
+          newAll + other.newAll);
+    }
+
+    boolean hasBoth() {
+      return oldAll > 0 && newAll > 0;
+    }
+
+    /** By how much the share of bad requests is higher in the new version. */
+    double excess() {
+      return hasBoth() ? (double) newBad / newAll - (double) oldBad / oldAll : 0;
+    }
+  }
+
+  /**
+   * @param tolerance the {@linkplain Counts#excess excess} from which a difference matters
+   * @param persistence in how many blocks it must have been seen
+   */
+  SequentialTest(double tolerance, int persistence) {
+    this.tolerance = tolerance;
+    this.persistence = persistence;
+  }
+
+  /** Adds what both versions have served in one period. */
+  void add(Counts period) {
+    total = total.plus(period);
+    if (!open.hasBoth() && open.oldAll + open.newAll > MOST_UNMATCHED) {
+      open = Counts.NONE;
+    }
+    open = open.plus(period);
+    if (open.hasBoth() && open.oldAll + open.newAll >= SMALLEST_BLOCK) {
+      for (int index = 0; index < evidence.length; index++) {
+        evidence[index] = withOpenBlock(index);
+      }
+      blocks++;
+      worseBlocks += open.excess() >= tolerance ? 1 : 0;
+      open = Counts.NONE;
+    }
+  }
+
+  Counts total() {
+    return total;
+  }
+
+  /** Whether the new version is worse, at that probability of a false alarm. */
+  boolean isWorse(double falseAlarms) {
+    return total.excess() >= tolerance
+        && worseBlocks >= persistence
+        && evidence() * falseAlarms >= 1;
+  }
+
+  /** Whether the new version looks worse, so that more requests are worth waiting for. */
+  boolean isSuspect() {
+    return total.excess() >= tolerance && provisional() > 1;
+  }
+
+  /** Whether it is worth naming, once another test has shown that the version is worse. */
+  boolean isLikelyWorse() {
+    return total.excess() >= tolerance && provisional() > LIKELY;
+  }
+
+  private double provisional() {
+    return IntStream.range(0, evidence.length).mapToDouble(this::withOpenBlock).sum()
+        / evidence.length;
+  }
+
+  private double evidence() {
+    return Arrays.stream(evidence).sum() / evidence.length;
+  }
+
+  /** A fault may begin in any block, so each gets a part of the initial stake of 1. */
+  private double withOpenBlock(int index) {
+    double stake = 1.0 / ((blocks + 1.0) * (blocks + 2.0));
+    double ratio = Math.min(STRONGEST_BLOCK, likelihoodRatio(open, ODDS_RATIOS[index]));
+    return Math.min(CERTAIN, (evidence[index] + stake) * ratio);
+  }
+
+  /** Fisher's noncentral hypergeometric distribution over the central one, at what was seen. */
+  private static double likelihoodRatio(Counts block, double odds) {
+    long bad = block.oldBad + block.newBad;
+    long fewest = Math.max(0, bad - block.oldAll);
+    long most = Math.min(bad, block.newAll);
+    double logOdds = Math.log(odds);
+    double logTerm = 0;
+    double central = 0;
+    double noncentral = (fewest - block.newBad) * logOdds;
+    for (long k = fewest; k < most; k++) {
+      logTerm +=
+          Math.log((double) (block.newAll - k) * (bad - k))
+              - Math.log((k + 1.0) * (block.oldAll - bad + k + 1));
+      central = logSum(central, logTerm);
+      noncentral = logSum(noncentral, logTerm + (k + 1 - block.newBad) * logOdds);
+    }
+    return Math.exp(central - noncentral);
+  }
+
+  private static double logSum(double first, double second) {
+    return Math.max(first, second) + Math.log1p(Math.exp(-Math.abs(first - second)));
+  }
+}

@@ -1,0 +1,263 @@
+package dev.vertxmesh.simulation;
+
+import static dev.vertxmesh.simulation.Deployments.PROCS;
+import static dev.vertxmesh.simulation.Deployments.SERVICE;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.MeshState.VersionSummary;
+import dev.vertxmesh.simulation.Deployments.Deployment;
+import dev.vertxmesh.simulation.Version.Defect;
+import dev.vertxmesh.verdict.Verdict.Result;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The trial of a service's new version, the watch after it, and liveness. */
+class ReleaseScenariosTest extends Scenario {
+
+  private static final Version FAILING = new Version(2, Defect.FAILS_REQUESTS);
+
+  private final Deployments deployments = new Deployments(world);
+
+  private void create(int replicas) {
+    world.start("a", "b", "c");
+    Deployment first = deployments.deploy(world.host("a"), Optional.of(V1), Optional.of(replicas));
+    world.await("the service", first::isOver);
+    assertThat(first.result()).isEqualTo("created");
+    world.run(ofSeconds(20));
+  }
+
+  private Deployment begin(Version version, JsonObject options) {
+    return deployments.deploy(world.host("b"), Optional.of(version), Optional.empty(), options);
+  }
+
+  private String update(Version version, JsonObject options) {
+    Deployment update = begin(version, options);
+    world.await("the update", update::isOver);
+    return update.result();
+  }
+
+  private String update(Version version) {
+    return update(version, new JsonObject());
+  }
+
+  private VersionSummary version(int number) {
+    return state(PROCS).desired().orElseThrow().versions().get(number - 1);
+  }
+
+  private long started(String mesh, Version version) {
+    return world.instances.of(mesh).filter(one -> one.version.equals(version)).count();
+  }
+
+  private void serves(int replicas, Version version) {
+    for (String mesh : List.of(PROCS, SERVICE)) {
+      assertThat(world.instances.live(mesh))
+          .as(mesh)
+          .hasSize(replicas)
+          .allMatch(one -> one.isRunning() && one.version.equals(version));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void goodVersionIsKeptWithItsVerdict(int replicas) {
+    create(replicas);
+    IntSummaryStatistics serving = watchRunningRanks(SERVICE);
+
+    assertThat(update(V2)).isEqualTo("updated");
+
+    serves(replicas, V2);
+    assertThat(serving.getMin()).isEqualTo(replicas);
+    assertThat(version(2).verdict().orElseThrow().result()).isEqualTo(Result.NOT_WORSE);
+    world.run(ofMinutes(3));
+    assertThat(started(PROCS, V1)).as("no control has started").isEqualTo(replicas);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void rollbackStartsNothingBecauseTheOldReplicaHasKeptServing(int replicas) {
+    create(replicas);
+
+    assertThat(update(FAILING)).contains("rolled back", "GET /", "--accept 'GET /'");
+
+    serves(replicas, V1);
+    assertThat(started(SERVICE, V1)).isEqualTo(replicas);
+    assertThat(started(PROCS, FAILING)).isEqualTo(1);
+    assertThat(version(2).verdict().orElseThrow().result()).isEqualTo(Result.WORSE);
+  }
+
+  @Test
+  void acceptedRouteMayFail() {
+    create(2);
+    assertThat(update(FAILING, JsonObject.of("accept", JsonArray.of("/")))).isEqualTo("updated");
+    world.run(ofMinutes(3));
+    serves(2, FAILING);
+  }
+
+  @Test
+  void comparisonCanBeTurnedOff() {
+    create(2);
+    assertThat(update(FAILING, JsonObject.of("min-healthy-ms", 0))).isEqualTo("updated");
+    world.run(ofMinutes(3));
+    serves(2, FAILING);
+  }
+
+  @Test
+  void outageDuringTheUpdateIsNoReasonForARollback() {
+    create(2);
+    Deployment update = begin(V2, new JsonObject());
+    world.await("the trial", () -> running(SERVICE).size() == 3);
+    world.run(ofSeconds(1));
+    faults.failsRequests = actor -> true;
+    world.await("the update", update::isOver);
+
+    assertThat(update.result()).isEqualTo("updated");
+  }
+
+  @Test
+  void trialContinuesAfterAFailover() {
+    create(3);
+    faults.failsRequests = actor -> actor.version.equals(V2);
+    Deployment update = begin(V2, new JsonObject());
+    world.await("the trial", () -> started(SERVICE, V2) == 1);
+    faults.crash(world.controllerOf(PROCS));
+    world.await("the update", update::isOver);
+    world.run(ofMinutes(3));
+
+    assertThat(update.result()).contains("rolled back");
+    serves(3, V1);
+  }
+
+  @Test
+  void ranksThatRestartDuringATrialGetTheGoodVersion() {
+    create(3);
+    begin(FAILING, new JsonObject());
+    world.await("the trial", () -> started(SERVICE, FAILING) == 1);
+    List.of("a", "b", "c").forEach(name -> faults.powerOff(world.host(name)));
+    world.run(ofSeconds(5));
+    world.start("a", "b", "c");
+    world.run(ofMinutes(5));
+
+    serves(3, V1);
+    assertThat(reachedBy(PROCS, FAILING)).hasSize(1);
+  }
+
+  // The watch
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void lateRegressionIsRolledBackAndItsControlStays(int replicas) {
+    create(replicas);
+    assertThat(update(V2)).isEqualTo("updated");
+    world.run(ofSeconds(30));
+    faults.failsRequests = actor -> actor.version.equals(V2);
+    world.run(ofSeconds(60));
+
+    serves(replicas, V1);
+    assertThat(started(PROCS, V1)).isEqualTo(2L * replicas);
+    assertThat(version(2).outcome()).isEqualTo("rolled back");
+    assertThat(version(2).verdict().orElseThrow().result()).isEqualTo(Result.WORSE);
+  }
+
+  @Test
+  void outageAfterTheUpdateLeavesTheVersion() {
+    create(2);
+    assertThat(update(V2)).isEqualTo("updated");
+    List<Instance> before = running(SERVICE);
+    faults.failsRequests = actor -> true;
+    world.run(ofMinutes(4));
+
+    assertThat(running(SERVICE)).isEqualTo(before);
+    serves(2, V2);
+    assertThat(started(PROCS, V1) - 2).as("controls").isBetween(1L, 3L);
+  }
+
+  @Test
+  void watchSurvivesAFailover() {
+    create(3);
+    assertThat(update(V2, JsonObject.of("watch-ms", 600_000))).isEqualTo("updated");
+    faults.crash(world.controllerOf(PROCS));
+    world.run(ofMinutes(3));
+    serves(3, V2);
+    faults.failsRequests = actor -> actor.version.equals(V2);
+    world.run(ofMinutes(1));
+
+    serves(3, V1);
+  }
+
+  @Test
+  void controlSurvivesAFailover() {
+    create(3);
+    assertThat(update(V2)).isEqualTo("updated");
+    faults.failsRequests = actor -> actor.version.equals(V2);
+    world.await("the control", () -> started(PROCS, V1) == 4);
+    faults.crash(world.controllerOf(PROCS));
+    world.run(ofMinutes(5));
+
+    serves(3, V1);
+  }
+
+  @Test
+  void deploymentSupersedesAControl() {
+    create(2);
+    assertThat(update(V2)).isEqualTo("updated");
+    faults.failsRequests = actor -> !actor.version.equals(V3);
+    world.await("the control", () -> started(SERVICE, V1) == 3);
+
+    assertThat(update(V3)).isEqualTo("updated");
+    serves(2, V3);
+  }
+
+  @Test
+  void regressionAfterTheWatchChangesNothing() {
+    create(2);
+    assertThat(update(V2, JsonObject.of("watch-ms", 10_000))).isEqualTo("updated");
+    world.run(ofSeconds(10));
+    faults.failsRequests = actor -> true;
+    world.run(ofMinutes(1));
+
+    assertThat(started(PROCS, V1)).isEqualTo(2);
+  }
+
+  // Liveness
+
+  @Test
+  void unhealthyReplicaIsReplacedAndItsVersionStays() {
+    create(2);
+    assertThat(update(V2)).isEqualTo("updated");
+    Instance sick = instance(SERVICE, 1);
+    Instance well = instance(SERVICE, 0);
+    faults.failsHealth = sick::equals;
+    faults.failsRequests = sick::equals;
+    world.run(ofSeconds(30));
+
+    serves(2, V2);
+    assertThat(running(SERVICE)).contains(well).doesNotContain(sick);
+    assertThat(state(PROCS).desired().orElseThrow().unhealthy()).isEmpty();
+  }
+
+  @Test
+  void replicasThatAreAllUnhealthyAreReportedAndLeftRunning() {
+    create(3);
+    List<Instance> before = running(SERVICE);
+    faults.failsHealth = actor -> true;
+    world.run(ofSeconds(50));
+
+    assertThat(state(PROCS).desired().orElseThrow().unhealthy().orElseThrow())
+        .hasSize(3)
+        .extracting(MeshState.Waiting::reason)
+        .allMatch(reason -> reason.contains("503") && reason.contains("outside"));
+    faults.failsHealth = actor -> false;
+    world.run(ofMinutes(2));
+    assertThat(running(SERVICE)).isEqualTo(before);
+    assertThat(state(PROCS).desired().orElseThrow().unhealthy()).isEmpty();
+  }
+}
