@@ -6,6 +6,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -25,6 +26,14 @@ public final class Heap {
   private static final int ROWS = 25;
   private static final int ROW_LENGTH = 150;
 
+  private static final String G1_OLD = "G1 Old Gen";
+  private static final double SUSPICIOUS = 0.85;
+  private static final long PATIENCE_NANOS = Duration.ofSeconds(3).toNanos();
+  private static final long PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
+
+  /** When a full collection is due if G1's old generation stays that full; null if it is not. */
+  private static Long confirmAt;
+
   private Heap() {}
 
   /** The bytes in use now, garbage included. */
@@ -38,19 +47,48 @@ public final class Heap {
    */
   public static Optional<Double> live() {
     try {
-      long bytes = afterCollection();
-      double share = (double) Math.min(bytes, used()) / Runtime.getRuntime().maxMemory();
+      List<MemoryPoolMXBean> pools =
+          ManagementFactory.getMemoryPoolMXBeans().stream()
+              .filter(pool -> pool.getType() == MemoryType.HEAP)
+              .toList();
+      pools.stream().filter(pool -> pool.getName().equals(G1_OLD)).forEach(Heap::confirm);
+      long bytes = afterCollection(pools);
+      double share = (double) Math.min(bytes, used()) / capacity(pools);
       return bytes == 0 ? Optional.empty() : Optional.of(Math.min(1, share));
     } catch (LinkageError withoutManagement) {
       return Optional.empty();
     }
   }
 
-  private static long afterCollection() {
-    List<MemoryPoolMXBean> pools =
-        ManagementFactory.getMemoryPoolMXBeans().stream()
-            .filter(pool -> pool.getType() == MemoryType.HEAP)
-            .toList();
+  /**
+   * G1 collects only parts of its old generation, and none that has no garbage: a leak would not
+   * show before the JVM runs out of memory. Only a full collection tells.
+   */
+  private static synchronized void confirm(MemoryPoolMXBean old) {
+    long now = System.nanoTime();
+    if (old.getUsage().getUsed() < SUSPICIOUS * Runtime.getRuntime().maxMemory()) {
+      // After a collection that found garbage, the pause still holds.
+      confirmAt = confirmAt != null && confirmAt - now > PATIENCE_NANOS ? confirmAt : null;
+    } else if (confirmAt == null) {
+      confirmAt = now + PATIENCE_NANOS;
+    } else if (now - confirmAt >= 0) {
+      confirmAt = now + PAUSE_NANOS;
+      System.gc();
+    }
+  }
+
+  /** Survivor spaces of a fixed size hold nothing once the rest is full. */
+  private static long capacity(List<MemoryPoolMXBean> pools) {
+    long sum = 0;
+    for (MemoryPoolMXBean pool : pools) {
+      long limit = pool.getUsage().getMax();
+      sum += pool.getName().contains("Survivor") ? 0 : Math.max(0, limit);
+    }
+    long maximum = Runtime.getRuntime().maxMemory();
+    return sum == 0 ? maximum : Math.min(sum, maximum);
+  }
+
+  private static long afterCollection(List<MemoryPoolMXBean> pools) {
     for (Object bean : ManagementFactory.getGarbageCollectorMXBeans()) {
       if (bean instanceof GarbageCollectorMXBean collector
           && collector.getName().equals(GENERATIONAL_ZGC)) {

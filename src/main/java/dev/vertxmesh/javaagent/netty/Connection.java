@@ -41,7 +41,8 @@ final class Connection extends ChannelDuplexHandler {
           return switch (type.getName()) {
             case "io.netty.handler.codec.http.HttpRequestDecoder",
                 "io.netty.handler.codec.http.HttpResponseEncoder",
-                "io.netty.handler.codec.http.HttpServerCodec" ->
+                "io.netty.handler.codec.http.HttpServerCodec",
+                "com.linecorp.armeria.server.HttpServerCodec" ->
                 Codec.HTTP1;
             case "io.netty.handler.codec.http2.Http2ConnectionHandler" -> Codec.HTTP2;
             case "io.netty.handler.codec.http.websocketx.WebSocket08FrameEncoder" ->
