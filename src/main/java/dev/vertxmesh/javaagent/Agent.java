@@ -1,5 +1,6 @@
 package dev.vertxmesh.javaagent;
 
+import java.util.concurrent.CompletableFuture;
 import dev.vertxmesh.agent.Fence;
 import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.javaagent.Readiness.Observation;
@@ -74,6 +75,7 @@ public final class Agent {
   private final Fence fence = new Fence(Ticker.sinceBoot(), this::onLeaseExpired);
   private final AtomicBoolean startReported = new AtomicBoolean();
   private final AtomicBoolean stopping = new AtomicBoolean();
+  private final CompletableFuture<Void> instrumented = new CompletableFuture<>();
   private volatile Optional<ControlSocket> host = Optional.empty();
   private volatile boolean hostGone;
   private volatile boolean withdrawn;
@@ -88,14 +90,19 @@ public final class Agent {
   }
 
   /** Runs before the application's {@code main}; does nothing in a JVM that no host launched. */
-  public static void start(Instrumentation instrumentation, String temporary) {
+  public static void start(Instrumentation instrumentation, String temporary)
+      throws InterruptedException {
     String options = System.getenv(AgentOptions.VARIABLE);
     if (options != null && System.getenv(ControlSocket.SOCKET_VARIABLE) != null) {
       Agent agent = new Agent(AgentOptions.decode(options), Path.of(temporary));
+      // Both mostly load classes, and the application waits for both.
+      Thread connecting = daemon("mesh-connect", agent::connect);
       if (!agent.options.isTask()) {
         agent.instrument(instrumentation);
       }
-      agent.connect();
+      agent.instrumented.complete(null);
+      connecting.join();
+      agent.watch();
     }
   }
 
@@ -104,7 +111,7 @@ public final class Agent {
       Set<Module> agent = Set.of(Agent.class.getModule());
       instrumentation.redefineModule(
           Object.class.getModule(),
-          Set.of(),
+          Set.of(Hooks.class.getModule()),
           Map.of(),
           Map.of("sun.nio.ch", agent, "java.lang", agent, "jdk.internal.misc", agent),
           Set.of(),
@@ -114,9 +121,11 @@ public final class Agent {
               .getDeclaredMethod("add", int.class, boolean.class, Runnable.class);
       addHook.setAccessible(true);
       addHook.invoke(null, LAST_SHUTDOWN_SLOT, false, (Runnable) this::onExit);
-      Hooks.connect(new JdkSockets(replica.ports()), new Libraries(replica));
-      Instrumenter.install(instrumentation, replica);
-    } catch (ReflectiveOperationException
+      Hooks.connect(
+          new JdkSockets(replica.ports()), new Libraries(replica), new Instrumenter(replica));
+      Instrumenter.changeJdk(instrumentation);
+    } catch (IOException
+        | ReflectiveOperationException
         | UnmodifiableClassException
         | RuntimeException
         | LinkageError failure) {
@@ -135,9 +144,12 @@ public final class Agent {
             ControlSocket.fromEnvironment(
                 System.getenv(), options.beat(), this::onMessage, this::onHostGone);
       }
-    } catch (IOException nobody) {
+    } catch (IOException | RuntimeException nobody) {
       ProcessGroup.endOwn();
     }
+  }
+
+  private void watch() {
     repeat("mesh-fence", this::checkLease);
     if (options.isTask()) {
       return;
@@ -316,6 +328,7 @@ public final class Agent {
 
   /** A real signal also reaches a handler that the application has installed itself. */
   private void terminate() {
+    instrumented.join();
     try {
       Class<?> signal = Class.forName("jdk.internal.misc.Signal");
       Object term = signal.getConstructor(String.class).newInstance("TERM");
@@ -395,10 +408,11 @@ public final class Agent {
     }
   }
 
-  private static void daemon(String name, Runnable work) {
+  private static Thread daemon(String name, Runnable work) {
     Thread thread = new Thread(work, name);
     thread.setDaemon(true);
     thread.setUncaughtExceptionHandler((failed, failure) -> {});
     thread.start();
+    return thread;
   }
 }

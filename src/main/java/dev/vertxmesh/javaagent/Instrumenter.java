@@ -1,11 +1,14 @@
 package dev.vertxmesh.javaagent;
 
 import dev.vertxmesh.javaagent.boot.Hooks;
-import java.lang.instrument.ClassFileTransformer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.instrument.ClassDefinition;
 import java.lang.instrument.Instrumentation;
 import java.lang.instrument.UnmodifiableClassException;
 import java.security.ProtectionDomain;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -19,14 +22,19 @@ import org.objectweb.asm.Type;
 /**
  * Inserts the calls of {@link Hooks}. It adds no field, method or branch to any class.
  *
+ * <p>The classes of the JDK are redefined once, and those of libraries are changed on their way
+ * through {@link ClassLoader}. A transformer would get a copy of every class that the JVM loads.
+ *
  * <p>This runs while classes are being loaded, so it uses no lambda and loads as little as it can.
  */
-final class Instrumenter implements ClassFileTransformer {
+final class Instrumenter implements Hooks.Classes {
 
   private static final String HOOKS = Type.getInternalName(Hooks.class);
   private static final String NET = "sun/nio/ch/Net";
   private static final String CONNECT =
       "(Ljava/net/ProtocolFamily;Ljava/io/FileDescriptor;Ljava/net/InetAddress;I)I";
+  private static final String LOADER = "java/lang/ClassLoader";
+  private static final String DEFINE = "Ljava/lang/String;[BIILjava/security/ProtectionDomain;)";
   private static final String DATAGRAMS = "sun/nio/ch/DatagramChannelImpl";
 
   private static final String TOMCAT = "org/apache/tomcat/util/net/AbstractEndpoint";
@@ -48,46 +56,55 @@ final class Instrumenter implements ClassFileTransformer {
   private static final int VERSION = 7;
 
   private final Replica replica;
-  private final Set<String> targets = new HashSet<>(SERVER_SOCKETS);
+  private final Set<String> targets = new HashSet<>();
 
-  private Instrumenter(Replica replica) {
+  Instrumenter(Replica replica) {
     this.replica = replica;
-    targets.addAll(List.of(NET, DATAGRAMS, TOMCAT));
-    targets.addAll(DISPATCHERS);
+    targets.add(TOMCAT.replace('/', '.'));
     for (Hook hook : Hook.values()) {
-      targets.add(hook.owner);
+      targets.add(hook.owner.replace('/', '.'));
     }
   }
 
-  static void install(Instrumentation instrumentation, Replica replica)
-      throws UnmodifiableClassException {
-    Instrumenter instrumenter = new Instrumenter(replica);
-    instrumentation.addTransformer(instrumenter, true);
-    List<Class<?>> loaded = new ArrayList<>();
-    for (Class<?> type : instrumentation.getAllLoadedClasses()) {
-      if (instrumenter.targets.contains(type.getName().replace('.', '/'))) {
-        loaded.add(type);
+  static void changeJdk(Instrumentation instrumentation)
+      throws IOException, ClassNotFoundException, UnmodifiableClassException {
+    List<String> names = new ArrayList<>(SERVER_SOCKETS);
+    names.addAll(DISPATCHERS);
+    names.addAll(List.of(NET, DATAGRAMS, LOADER, Hook.THREAD_EXCEPTION.owner));
+    List<ClassDefinition> changed = new ArrayList<>();
+    for (String name : names) {
+      try (InputStream file = Object.class.getModule().getResourceAsStream(name.concat(".class"))) {
+        if (file != null) {
+          Class<?> type = Class.forName(name.replace('/', '.'), false, null);
+          changed.add(new ClassDefinition(type, instrument(name, file.readAllBytes())));
+        }
       }
     }
-    instrumentation.retransformClasses(loaded.toArray(new Class<?>[0]));
+    instrumentation.redefineClasses(changed.toArray(new ClassDefinition[0]));
   }
 
   @Override
-  public byte[] transform(
-      ClassLoader loader, String name, Class<?> redefined, ProtectionDomain domain, byte[] bytes) {
+  public byte[] define(
+      ClassLoader loader,
+      String name,
+      byte[] bytes,
+      int offset,
+      int length,
+      ProtectionDomain domain) {
     if (isApplicationCode(loader, domain)) {
       replica.onStartActivity();
     }
     if (!targets.contains(name)) {
-      return null;
+      return bytes;
     }
     try {
       // A class whose loader cannot see the hooks would fail at the first call.
-      Class<?> visible = Class.forName(Hooks.class.getName(), false, loader);
-      return visible == Hooks.class ? instrument(name, bytes) : null;
+      return Class.forName(Hooks.class.getName(), false, loader) == Hooks.class
+          ? instrument(name.replace('.', '/'), Arrays.copyOfRange(bytes, offset, offset + length))
+          : bytes;
     } catch (ClassNotFoundException | RuntimeException | LinkageError failure) {
-      replica.warn("The agent cannot observe " + name.replace('/', '.') + ": " + failure);
-      return null;
+      replica.warn("The agent cannot observe " + name + ": " + failure);
+      return bytes;
     }
   }
 
@@ -100,12 +117,13 @@ final class Instrumenter implements ClassFileTransformer {
         && domain.getCodeSource().getLocation() != null;
   }
 
-  private static byte[] instrument(String type, byte[] original) {
+  /** Overwrites {@code readable}. */
+  private static byte[] instrument(String type, byte[] readable) {
     // ASM refuses the classes of a JDK that is newer than itself, although it could copy them.
-    byte[] readable = original.clone();
-    readable[VERSION] = (byte) Math.min(original[VERSION], Opcodes.V17);
+    byte version = readable[VERSION];
+    readable[VERSION] = (byte) Math.min(version, Opcodes.V17);
     ClassReader reader = new ClassReader(readable);
-    ClassWriter writer = new ClassWriter(reader, ClassWriter.COMPUTE_MAXS);
+    ClassWriter writer = new ClassWriter(reader, 0);
     reader.accept(
         new ClassVisitor(Opcodes.ASM9, writer) {
           @Override
@@ -113,8 +131,14 @@ final class Instrumenter implements ClassFileTransformer {
               int access, String name, String descriptor, String signature, String[] exceptions) {
             MethodVisitor next = super.visitMethod(access, name, descriptor, signature, exceptions);
             boolean plain = (access & (Opcodes.ACC_STATIC | Opcodes.ACC_BRIDGE)) == 0;
-            if (SERVER_SOCKETS.contains(type) || type.equals(DATAGRAMS)) {
+            if (SERVER_SOCKETS.contains(type)
+                || (type.equals(DATAGRAMS) && name.startsWith("bind"))) {
               return new NativeCalls(next, type.equals(DATAGRAMS));
+            }
+            if (type.equals(LOADER)
+                && name.equals("defineClass")
+                && descriptor.startsWith(DEFINE, 1)) {
+              return new Definition(next);
             }
             if (type.equals(NET) && name.equals("connect") && descriptor.equals(CONNECT)) {
               return new Destination(next);
@@ -124,7 +148,7 @@ final class Instrumenter implements ClassFileTransformer {
         },
         0);
     byte[] changed = writer.toByteArray();
-    changed[VERSION] = original[VERSION];
+    changed[VERSION] = version;
     return changed;
   }
 
@@ -147,8 +171,16 @@ final class Instrumenter implements ClassFileTransformer {
 
   private static class Caller extends MethodVisitor {
 
+    /** The most arguments that a hook has. */
+    private static final int EXTRA_STACK = 6;
+
     Caller(MethodVisitor next) {
       super(Opcodes.ASM9, next);
+    }
+
+    @Override
+    public void visitMaxs(int stack, int locals) {
+      super.visitMaxs(stack + EXTRA_STACK, locals);
     }
 
     void call(String hook, String descriptor) {
@@ -196,6 +228,38 @@ final class Instrumenter implements ClassFileTransformer {
       mv.visitVarInsn(Opcodes.ASTORE, 2);
       mv.visitMethodInsn(Opcodes.INVOKEVIRTUAL, RESULT, "getPort", "()I", false);
       mv.visitVarInsn(Opcodes.ISTORE, 3);
+    }
+  }
+
+  /** Replaces the bytes of {@link #DEFINE}, their offset and their length. */
+  private static final class Definition extends Caller {
+    private static final int BYTES = 2;
+    private static final int OFFSET = 3;
+    private static final int LENGTH = 4;
+    private static final int DOMAIN = 5;
+
+    Definition(MethodVisitor next) {
+      super(next);
+    }
+
+    @Override
+    public void visitCode() {
+      super.visitCode();
+      for (int slot = 0; slot <= DOMAIN; slot++) {
+        mv.visitVarInsn(slot == OFFSET || slot == LENGTH ? Opcodes.ILOAD : Opcodes.ALOAD, slot);
+      }
+      call("define", "(L" + LOADER + ";" + DEFINE + "[B");
+      adjust(OFFSET, "offset");
+      adjust(LENGTH, "length");
+      mv.visitVarInsn(Opcodes.ASTORE, BYTES);
+    }
+
+    private void adjust(int slot, String hook) {
+      mv.visitInsn(Opcodes.DUP);
+      mv.visitVarInsn(Opcodes.ALOAD, BYTES);
+      mv.visitVarInsn(Opcodes.ILOAD, slot);
+      call(hook, "([B[BI)I");
+      mv.visitVarInsn(Opcodes.ISTORE, slot);
     }
   }
 

@@ -65,9 +65,10 @@ public final class JavaAgent {
       jars = build();
     }
     Files.createDirectories(absolute);
+    install(absolute, "boot");
+    // With -javaagent or -Xbootclasspath, the JVM could not use its archived graph of modules.
     return List.of(
-        "-Xbootclasspath/a:" + install(absolute, "boot"),
-        "-javaagent:%s=%s\t%s"
+        "-agentlib:instrument=%s=%s\t%s"
             .formatted(
                 install(absolute, "manifest"),
                 install(absolute, "classes"),
@@ -75,15 +76,16 @@ public final class JavaAgent {
   }
 
   private static Map<String, byte[]> build() throws IOException {
-    String manifest =
-        "Manifest-Version: 1.0\nPremain-Class: %s\nCan-Retransform-Classes: true\n"
-            .formatted(PREMAIN.replace('/', '.'));
     Map<String, byte[]> boot = closure(BOOT);
     Map<String, byte[]> classes = closure(ROOTS);
     classes.keySet().removeAll(boot.keySet());
+    byte[] bootJar = zip(boot);
+    String manifest =
+        "Manifest-Version: 1.0\nPremain-Class: %s\nCan-Redefine-Classes: true\nBoot-Class-Path: %s\n"
+            .formatted(PREMAIN.replace('/', '.'), fileName("boot", bootJar));
     return Map.of(
         "manifest", zip(Map.of(JarFile.MANIFEST_NAME, manifest.getBytes(StandardCharsets.UTF_8))),
-        "boot", zip(boot),
+        "boot", bootJar,
         "classes", zip(classes));
   }
 
@@ -125,10 +127,14 @@ public final class JavaAgent {
   }
 
   /** A jar is named after its content, so that no running replica has its jar replaced. */
+  private static String fileName(String part, byte[] content) {
+    String digest = UUID.nameUUIDFromBytes(content).toString().replace("-", "").substring(0, 12);
+    return "mesh-agent-" + part + "-" + digest + ".jar";
+  }
+
   private static Path install(Path directory, String part) throws IOException {
     byte[] content = jars.get(part);
-    String digest = UUID.nameUUIDFromBytes(content).toString().replace("-", "").substring(0, 12);
-    Path jar = directory.resolve("mesh-agent-" + part + "-" + digest + ".jar");
+    Path jar = directory.resolve(fileName(part, content));
     if (!Files.isRegularFile(jar) || !Arrays.equals(Files.readAllBytes(jar), content)) {
       Path draft = Files.createTempFile(directory, "mesh-agent-", ".tmp");
       try {

@@ -223,13 +223,17 @@ class PlainApplicationTest {
   @DisplayName("The application can see only the hooks, and a damaged jar is installed again")
   void jars() throws IOException {
     List<String> options = JavaAgent.jvmOptions(directory);
-    Path boot = Path.of(options.get(0).substring("-Xbootclasspath/a:".length()));
+    String manifest = options.get(0).replaceAll("-agentlib:instrument=|=.*", "");
+    Path boot;
+    try (JarFile agent = new JarFile(manifest)) {
+      boot = directory.resolve(agent.getManifest().getMainAttributes().getValue("Boot-Class-Path"));
+    }
     Files.writeString(boot, "damaged");
 
     assertThat(JavaAgent.jvmOptions(directory)).isEqualTo(options);
 
     try (JarFile visible = new JarFile(boot.toFile());
-        JarFile agent = new JarFile(options.get(1).replaceAll("-javaagent:|=.*", ""))) {
+        JarFile agent = new JarFile(manifest)) {
       assertThat(visible.stream().map(ZipEntry::getName))
           .isNotEmpty()
           .allMatch(name -> name.startsWith("dev/vertxmesh/javaagent/boot/"));

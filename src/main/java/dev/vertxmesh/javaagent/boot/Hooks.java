@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ProtocolFamily;
+import java.security.ProtectionDomain;
 
 /** What instrumented classes call. The agent connects to it before it instruments any. */
 public final class Hooks {
@@ -43,13 +44,28 @@ public final class Hooks {
     Object wrap(Class<?> owner, int hook, Object handler);
   }
 
+  /** Changes the classes of libraries; never throws. */
+  public interface Classes {
+
+    /** Returns {@code bytes} itself, or a whole other class file. */
+    byte[] define(
+        ClassLoader loader,
+        String name,
+        byte[] bytes,
+        int offset,
+        int length,
+        ProtectionDomain domain);
+  }
+
+  private static volatile Classes classes;
   private static volatile Sockets sockets;
   private static volatile Observer observer;
   private static volatile boolean draining;
 
   private Hooks() {}
 
-  public static void connect(Sockets newSockets, Observer newObserver) {
+  public static void connect(Sockets newSockets, Observer newObserver, Classes newClasses) {
+    classes = newClasses;
     sockets = newSockets;
     observer = newObserver;
   }
@@ -60,6 +76,24 @@ public final class Hooks {
 
   public static boolean isDraining() {
     return draining;
+  }
+
+  public static byte[] define(
+      ClassLoader loader,
+      String name,
+      byte[] bytes,
+      int offset,
+      int length,
+      ProtectionDomain domain) {
+    return classes.define(loader, name, bytes, offset, length, domain);
+  }
+
+  public static int offset(byte[] defined, byte[] original, int offset) {
+    return defined == original ? offset : 0;
+  }
+
+  public static int length(byte[] defined, byte[] original, int length) {
+    return defined == original ? length : defined.length;
   }
 
   public static void bind(FileDescriptor socket, InetAddress address, int port) throws IOException {

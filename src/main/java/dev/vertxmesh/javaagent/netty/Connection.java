@@ -29,6 +29,8 @@ final class Connection extends ChannelDuplexHandler {
   private enum Codec {
     NONE,
     HTTP1,
+    /** Armeria has a codec of its own, and then turns requests into objects of its own. */
+    BEHIND_HTTP1,
     HTTP2,
     WEB_SOCKET
   }
@@ -41,9 +43,9 @@ final class Connection extends ChannelDuplexHandler {
           return switch (type.getName()) {
             case "io.netty.handler.codec.http.HttpRequestDecoder",
                 "io.netty.handler.codec.http.HttpResponseEncoder",
-                "io.netty.handler.codec.http.HttpServerCodec",
-                "com.linecorp.armeria.server.HttpServerCodec" ->
+                "io.netty.handler.codec.http.HttpServerCodec" ->
                 Codec.HTTP1;
+            case "com.linecorp.armeria.server.Http1RequestDecoder" -> Codec.BEHIND_HTTP1;
             case "io.netty.handler.codec.http2.Http2ConnectionHandler" -> Codec.HTTP2;
             case "io.netty.handler.codec.http.websocketx.WebSocket08FrameEncoder" ->
                 Codec.WEB_SOCKET;
@@ -88,20 +90,21 @@ final class Connection extends ChannelDuplexHandler {
 
   void onHandlerAdded(ChannelHandlerContext added) {
     switch (CODECS.get(added.handler().getClass())) {
-      case HTTP1 -> {
-        if (!(protocol instanceof Http1)) {
-          protocol = new Http1(replica.recorder(), server.shedding);
-        }
-        ChannelPipeline pipeline = channel.pipeline();
-        if (pipeline.context(this) != null) {
-          pipeline.remove(this);
-        }
-        pipeline.addAfter(added.name(), HANDLER_NAME, this);
-      }
+      case HTTP1 -> leaveForHttp1().addAfter(added.name(), HANDLER_NAME, this);
+      case BEHIND_HTTP1 -> leaveForHttp1().addBefore(added.name(), HANDLER_NAME, this);
       case HTTP2 -> switchTo(new Http2(added, replica.recorder(), server.shedding));
       case WEB_SOCKET -> switchTo(new WebSocket(channel));
       case NONE -> {}
     }
+  }
+
+  /** Returns the pipeline without this handler. */
+  private ChannelPipeline leaveForHttp1() {
+    if (!(protocol instanceof Http1)) {
+      protocol = new Http1(replica.recorder(), server.shedding);
+    }
+    ChannelPipeline pipeline = channel.pipeline();
+    return pipeline.context(this) == null ? pipeline : pipeline.remove(this);
   }
 
   private void switchTo(Protocol next) {

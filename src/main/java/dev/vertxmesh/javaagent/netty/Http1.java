@@ -33,6 +33,7 @@ final class Http1 implements Protocol {
 
   private KeptAlive keptAlive;
   private boolean responding;
+  private Class<?> lastContent;
 
   Http1(Recorder recorder, Shedding shedding) {
     this.recorder = recorder;
@@ -72,10 +73,18 @@ final class Http1 implements Protocol {
         }
       }
     }
-    if (responding && message instanceof LastHttpContent) {
+    if (responding && isLast(message)) {
       responding = false;
       open.poll();
     }
+  }
+
+  /** The JVM remembers one interface for each class, and a full response has just been another. */
+  private boolean isLast(Object message) {
+    if (message.getClass() != lastContent && message instanceof LastHttpContent) {
+      lastContent = message.getClass();
+    }
+    return message.getClass() == lastContent;
   }
 
   @Override
