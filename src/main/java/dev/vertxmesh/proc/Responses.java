@@ -24,6 +24,7 @@ final class Responses extends ChannelDuplexHandler {
   private final Channel channel;
   private final KeptAlive keptAlive;
   private final Queue<Open> open = new ConcurrentLinkedQueue<>();
+  private boolean attached;
   private boolean checkQueued;
 
   private record Open(HttpServerRequest request, Call call) {}
@@ -45,9 +46,20 @@ final class Responses extends ChannelDuplexHandler {
   void await(HttpServerRequest request, Call call) {
     if (!isCounted(request, call)) {
       open.add(new Open(request, call));
-      if (!channel.eventLoop().inEventLoop()) {
-        check();
+      if (channel.eventLoop().inEventLoop()) {
+        attach();
+      } else {
+        channel.eventLoop().execute(this::attach);
+        channel.eventLoop().execute(this::check);
       }
+    }
+  }
+
+  /** A connection whose requests are all answered at once does not pay for another handler. */
+  private void attach() {
+    if (!attached && channel.isOpen()) {
+      attached = true;
+      channel.pipeline().addFirst(this);
     }
   }
 

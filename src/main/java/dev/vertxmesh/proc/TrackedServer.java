@@ -192,7 +192,6 @@ final class TrackedServer {
     }
     Responses responses = new Responses(channel, shedding.add());
     channel.attr(RESPONSES).set(responses);
-    channel.pipeline().addFirst(responses);
     connections.add(responses);
     channel
         .closeFuture()
