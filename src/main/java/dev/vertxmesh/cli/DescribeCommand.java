@@ -135,10 +135,17 @@ final class DescribeCommand extends ClientCommand {
       Json.rows(thrown, "causes").forEach(inner -> addThrown(lines, "caused by ", inner));
     }
     if (event.containsKey("output")) {
-      lines.add("last output");
+      // The event of an unhealthy replica has its dumps there, with their own headings.
+      lines.add(isReplacement(event) ? "before it was replaced" : "last output");
       event.getJsonArray("output").forEach(line -> lines.add("  " + line));
     }
     return lines.stream().map(line -> "  " + Console.plain(line).replace("\n", "\n    ")).toList();
+  }
+
+  /** Whether the event announces that an unhealthy replica is replaced. */
+  static boolean isReplacement(JsonObject event) {
+    return "restarting".equals(event.getString("event"))
+        && "ping".equals(event.getString("learned"));
   }
 
   private static void addThrown(List<String> lines, String before, JsonObject thrown) {

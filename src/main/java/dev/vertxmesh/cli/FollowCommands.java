@@ -81,14 +81,35 @@ final class FollowCommands {
     ExitCode run() {
       String path = ClusterSession.path("meshes", mesh, "events");
       ClusterSession session = session();
-      Target target = new Target(mesh, Ranks.none()).among(meshes(session));
+      List<JsonObject> meshes = meshes(session);
+      Target target = new Target(mesh, Ranks.none()).among(meshes);
+      // The dumps of a clustered service are in the events of its proc mesh.
+      Optional<String> dumps =
+          meshes.stream()
+              .filter(one -> full && target.isService() && mesh.equals(one.getString("mesh")))
+              .filter(one -> !one.getString("status").equals("ended"))
+              .map(one -> ClusterSession.path("meshes", one.getString("on"), "events"))
+              .findFirst();
       String what = "asking " + target;
       if (follow) {
         Consumer<String> handler = event -> print(Json.object(event));
         streams.add(session.follow(what, path + "?follow=true", handler));
+        Consumer<String> dumpHandler =
+            text ->
+                Optional.of(Json.object(text))
+                    .filter(DescribeCommand::isReplacement)
+                    .ifPresent(this::print);
+        dumps.ifPresent(
+            own -> streams.add(session.follow(what, own + "?follow=true", dumpHandler)));
         return untilEnd(target.toString(), () -> false);
       }
       List<JsonObject> events = Json.rows(session.get(what, path), "events");
+      if (dumps.isPresent()) {
+        Json.rows(session.get(what, dumps.get()), "events").stream()
+            .filter(DescribeCommand::isReplacement)
+            .forEach(events::add);
+        events.sort(Comparator.comparing(event -> Instant.parse(event.getString("time"))));
+      }
       if (json || ((full || target.isService()) && !events.isEmpty())) {
         events.forEach(this::print);
       } else {
@@ -98,7 +119,7 @@ final class FollowCommands {
       return ExitCode.OK;
     }
 
-    private void print(JsonObject event) {
+    private synchronized void print(JsonObject event) {
       console.line(json ? Json.encode(event, false) : sentence(console, event));
       if (full && !json) {
         DescribeCommand.evidence(event).forEach(console::line);

@@ -142,7 +142,7 @@ record Rollout(Console console, Await await, ClusterSession session) {
   private CliException explain(String mesh, CliException failure) {
     String message = failure.getMessage();
     Optional<VerdictText> worse =
-        message.contains("rolled back") && !message.startsWith("before-update")
+        message.startsWith("the update was rolled back")
             ? latestVerdict(mesh).filter(VerdictText::isWorse)
             : Optional.empty();
     if (worse.isPresent()) {

@@ -1,6 +1,7 @@
 package dev.vertxmesh.cli;
 
 import dev.vertxmesh.model.LogText;
+import dev.vertxmesh.verdict.Verdict.Finding;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
@@ -124,14 +125,18 @@ record VerdictText(JsonObject version, Optional<JsonObject> before) {
 
   /** How a release passes that means to behave so. */
   String remedy() {
-    String accept =
+    List<Optional<String>> exemptions =
         Json.rows(verdict(), "findings").stream()
-            .map(finding -> LogText.escape(finding.getString("subject")))
+            .map(finding -> new Finding(finding.getString("subject"), "", "").exemption())
             .distinct()
-            .map(subject -> "--accept '" + subject.replace("'", "'\\''") + "'")
-            .collect(Collectors.joining(" "));
-    return "If the change is intended, deploy with "
-        + accept
-        + ", or skip the comparison with --min-healthy 0s.";
+            .toList();
+    String accept =
+        exemptions.stream()
+            .flatMap(Optional::stream)
+            .map(name -> "--accept '" + LogText.escape(name).replace("'", "'\\''") + "'")
+            .collect(Collectors.joining(" ", "deploy with ", ", or "));
+    return "If the change is intended, "
+        + (exemptions.stream().allMatch(Optional::isPresent) ? accept : "")
+        + "skip the comparison with --min-healthy 0s.";
   }
 }

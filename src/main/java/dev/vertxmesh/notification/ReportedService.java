@@ -6,6 +6,7 @@ import static dev.vertxmesh.notification.ChatText.quote;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.notification.Change.Event;
 import dev.vertxmesh.protocol.MeshState.VersionSummary;
+import dev.vertxmesh.service.ServiceText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -152,7 +153,7 @@ record ReportedService(List<Outcome> versions, Instant since, Optional<Alarm> al
       Optional<MeshEvent> crash = crashLoop(service, now);
       if (crash.isPresent()) {
         raised.add(Event.CRASH_LOOP);
-        String cause = details(crash.get().cause().message());
+        String cause = details(new ServiceText(service.name()).of(crash.get().cause().message()));
         changes.add(new Change(Event.CRASH_LOOP, fields, name + " is in a crash loop:" + cause));
       }
     }

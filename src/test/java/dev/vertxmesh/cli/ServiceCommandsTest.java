@@ -150,9 +150,24 @@ final class ServiceCommandsTest {
   @Test
   void anotherFailureDoesNotShowAnEarlierVerdict() {
     rolledBack("shop-1.4.jar", "shop-1.5.jar", ITEMS);
-    refuse("services", "no host has room");
+    refuse("meshes/shop/roll", "it is back already, because its last update was rolled back");
+    assertThat(api.run("roll", "shop", "--back")).isEqualTo(1);
+    assertThat(api.stderr()).contains("it is back already").doesNotContain("worse");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          address orders | deploy with --accept 'orders', or skip
+          port 8081      | deploy with --accept '8081', or skip
+          health path    | skip
+          """)
+  void theRemedyFitsTheFinding(String subject, String remedy) {
+    rolledBack("shop-1.4.jar", "shop-1.5.jar", new Finding(subject, "good", "bad"));
     assertThat(api.run("deploy", "--name=shop")).isEqualTo(1);
-    assertThat(api.stderr()).contains("no host has room").doesNotContain("worse");
+    assertThat(api.stderr()).contains("intended, " + remedy + " the comparison");
   }
 
   @ParameterizedTest
@@ -216,7 +231,9 @@ final class ServiceCommandsTest {
     JsonObject event =
         JsonObject.of(
             "time", "t", "event", "threw", "sentence", path, "output", JsonArray.of(colours));
-    api.answer("meshes/shop/events", JsonObject.of("events", JsonArray.of(event)).encode());
+    event.put("time", Instant.EPOCH.toString());
+    api.answer("meshes/shop/events", JsonObject.of("events", JsonArray.of(event)).encode())
+        .answer("meshes/shop-procs/events", "{}");
     assertThat(api.run("events", "shop", "--full")).isZero();
     assertThat(api.stdout() + api.stderr())
         .doesNotContain("\u001b", "\u0007", "\nfaked")
@@ -225,19 +242,26 @@ final class ServiceCommandsTest {
 
   @Test
   void dumpsAreOnlyShownInFull() {
+    String time = "2026-01-02T12:00:00Z";
     JsonObject event =
-        JsonObject.of("time", "t", "event", "moving", "sentence", "shop: replica 0 is unhealthy")
-            .put("cause", "unhealthy\n\"main\" BLOCKED")
-            .put("output", JsonArray.of("1: 9000 [B"));
+        JsonObject.of("time", time, "event", "moving", "sentence", "shop: replica 0 is unhealthy")
+            .put("cause", "unhealthy\nfor a minute");
+    JsonObject dumps =
+        event
+            .copy()
+            .put("event", "restarting")
+            .put("learned", "ping")
+            .put("output", JsonArray.of("Threads:", "\"main\" BLOCKED"));
     JsonArray events = JsonArray.of(event, event);
-    api.answer("meshes/shop/events", JsonObject.of("events", events).encode());
-    api.answer("meshes/shop", shop.put("events", events).encode());
+    api.answer("meshes/shop/events", JsonObject.of("events", events).encode())
+        .answer("meshes/shop-procs/events", JsonObject.of("events", JsonArray.of(dumps)).encode())
+        .answer("meshes/shop", shop.put("events", events).encode());
     assertThat(api.run("events", "shop")).isZero();
-    assertThat(api.stdout()).isEqualTo("t shop: replica 0 is unhealthy\n".repeat(2));
+    assertThat(api.stdout()).isEqualTo((time + " shop: replica 0 is unhealthy\n").repeat(2));
     assertThat(api.run("describe", "shop")).isZero();
-    assertThat(api.stdout()).contains("is unhealthy (2 times)").doesNotContain("BLOCKED", "[B");
+    assertThat(api.stdout()).contains("is unhealthy (2 times)").doesNotContain("for a minute");
     assertThat(api.run("events", "shop", "--full")).isZero();
-    assertThat(api.stdout()).contains("    \"main\" BLOCKED\n", "1: 9000 [B");
+    assertThat(api.stdout()).contains("    for a minute\n", "    \"main\" BLOCKED\n");
   }
 
   @Test
