@@ -21,6 +21,10 @@ public enum Hook {
       "io/vertx/core/eventbus/impl/MessageConsumerImpl",
       "dispatch",
       "ContextInternal;Lio/vertx/core/Handler;)V"),
+  MESSAGE_HANDLED_5_1(
+      "io/vertx/core/eventbus/impl/MessageConsumerImpl",
+      "dispatchMessage",
+      "ContextInternal;Lio/vertx/core/Handler;)V"),
   MESSAGE_PROCESSED(
       "io/vertx/core/eventbus/impl/MessageConsumerImpl",
       "dispatchMessage",
@@ -64,7 +68,7 @@ public enum Hook {
 
   /** Whether the hook replaces the third argument, a handler. */
   boolean wrapsHandler() {
-    return this == MESSAGE_HANDLED || this == MESSAGE_PROCESSED;
+    return this == MESSAGE_HANDLED || this == MESSAGE_HANDLED_5_1 || this == MESSAGE_PROCESSED;
   }
 
   boolean matches(String type, String name, String descriptor) {

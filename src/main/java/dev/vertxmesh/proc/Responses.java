@@ -6,6 +6,7 @@ import dev.vertxmesh.serving.netty.GoAway;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.vertx.core.Context;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
@@ -22,14 +23,16 @@ final class Responses extends ChannelDuplexHandler {
   private static final int SWITCHING_PROTOCOLS = 101;
 
   private final Channel channel;
+  private final Context server;
   private final KeptAlive keptAlive;
   private final Queue<Open> open = new ConcurrentLinkedQueue<>();
   private boolean attached;
-  private boolean checkQueued;
+  private volatile boolean checkQueued;
 
   private record Open(HttpServerRequest request, Call call) {}
 
-  Responses(Channel channel, KeptAlive keptAlive) {
+  Responses(Channel channel, Context server, KeptAlive keptAlive) {
+    this.server = server;
     this.channel = channel;
     this.keptAlive = keptAlive;
   }
@@ -89,27 +92,27 @@ final class Responses extends ChannelDuplexHandler {
   public void flush(ChannelHandlerContext context) {
     check();
     context.flush();
-    checkLater(context);
+    checkLater();
   }
 
-  /** Vert.x notes a WebSocket handshake, or the reset of a stream, a little later. */
-  private void checkLater(ChannelHandlerContext context) {
+  /**
+   * Vert.x notes a WebSocket handshake, or the reset of a stream, a little later on its context.
+   */
+  private void checkLater() {
     if (!open.isEmpty() && !checkQueued) {
       checkQueued = true;
-      context
-          .executor()
-          .execute(
-              () -> {
-                checkQueued = false;
-                check();
-              });
+      server.runOnContext(
+          later -> {
+            checkQueued = false;
+            check();
+          });
     }
   }
 
   @Override
   public void channelReadComplete(ChannelHandlerContext context) {
     context.fireChannelReadComplete();
-    checkLater(context);
+    checkLater();
   }
 
   void onClose() {

@@ -190,7 +190,7 @@ final class TrackedServer {
     if (known != null) {
       return known;
     }
-    Responses responses = new Responses(channel, shedding.add());
+    Responses responses = new Responses(channel, context, shedding.add());
     channel.attr(RESPONSES).set(responses);
     connections.add(responses);
     channel

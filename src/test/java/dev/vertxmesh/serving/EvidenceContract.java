@@ -139,14 +139,14 @@ public abstract class EvidenceContract {
     assertBlamed(port, "/send?to=pay.crash", "address pay.crash");
     assertBlamed(plainPort, "/plain/throw", "GET /plain/throw");
 
-    Evidence before = evidence();
     try (Socket socket = connect(port)) {
       for (int number = 0; number < 200; number++) {
         exchange(socket, "GET /many/route" + number + "/tea");
         exchange(socket, "SCAN" + number + " /" + Integer.toHexString(number * 7919) + "x");
       }
     }
-    eventually(() -> assertThat(evidence().since(before).routes()).hasSize(201));
+    eventually(() -> assertThat(route("(not found)").requests()).isEqualTo(203));
+    assertThat(evidence().routes()).hasSize(219);
   }
 
   private void assertBlamed(int server, String path, String route) throws Exception {

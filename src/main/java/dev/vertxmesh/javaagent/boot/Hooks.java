@@ -61,6 +61,7 @@ public final class Hooks {
   private static volatile Sockets sockets;
   private static volatile Observer observer;
   private static volatile boolean draining;
+  private static volatile boolean followsTraffic;
 
   private Hooks() {}
 
@@ -68,6 +69,11 @@ public final class Hooks {
     classes = newClasses;
     sockets = newSockets;
     observer = newObserver;
+  }
+
+  /** Passes on reads and writes from now on; a server on Netty never needs that. */
+  public static void followTraffic() {
+    followsTraffic = true;
   }
 
   public static void beginDrain() {
@@ -130,13 +136,15 @@ public final class Hooks {
   }
 
   public static void onRead(long bytes, FileDescriptor socket) {
-    if (bytes > 0) {
+    if (followsTraffic && bytes > 0) {
       sockets.onRead(socket);
     }
   }
 
   public static void onWrite(FileDescriptor socket) {
-    sockets.onWrite(socket);
+    if (followsTraffic) {
+      sockets.onWrite(socket);
+    }
   }
 
   public static void onClose(FileDescriptor socket) {

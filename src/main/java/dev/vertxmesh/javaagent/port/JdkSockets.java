@@ -115,6 +115,7 @@ public final class JdkSockets implements Hooks.Sockets {
         if (result > 0) {
           listener.onAccept(peer[0]);
           if (!listener.observed && !listener.auxiliary && listener.hasFixedPort()) {
+            Hooks.followTraffic();
             ports.conversations().add(accepted);
           }
         }

@@ -35,7 +35,7 @@ final class Consumers {
             });
   }
 
-  /** Later versions of Vert.x 5 have processors, whose future says when they have finished. */
+  /** Vert.x 5.2 has processors, whose future says when they have finished. */
   <T, R> Function<T, R> wrapProcessor(Function<T, R> processor) {
     return message -> process(message, processor);
   }

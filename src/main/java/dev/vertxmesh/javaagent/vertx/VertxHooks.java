@@ -53,9 +53,9 @@ public final class VertxHooks implements Hook.Receiver {
 
   @Override
   public Object wrap(Hook hook, Object handler) {
-    return hook == Hook.MESSAGE_HANDLED
-        ? consumers.wrapHandler((Handler<?>) handler)
-        : consumers.wrapProcessor((Function<?, ?>) handler);
+    return hook == Hook.MESSAGE_PROCESSED
+        ? consumers.wrapProcessor((Function<?, ?>) handler)
+        : consumers.wrapHandler((Handler<?>) handler);
   }
 
   private void onException(Throwable exception) {
