@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { frameOf, pathsOf, pointAt, topOf } from "../../../main/resources/dev/vertxmesh/http/webroot/js/model/chart.js";
-import { grouped } from "../../../main/resources/dev/vertxmesh/http/webroot/js/model/events.js";
+import { causeOf, grouped, verbOf } from "../../../main/resources/dev/vertxmesh/http/webroot/js/model/events.js";
 import { latency, percent } from "../../../main/resources/dev/vertxmesh/http/webroot/js/model/format.js";
 import { headline } from "../../../main/resources/dev/vertxmesh/http/webroot/js/model/overview.js";
 import { plainMeshes, servicesOf } from "../../../main/resources/dev/vertxmesh/http/webroot/js/model/services.js";
@@ -39,6 +39,15 @@ test("the headline speaks of services, unless a mesh is worse off", () => {
 test("equal events are grouped within an episode", () => {
   const events = [[1, "0", "a"], [2, "0", "b"], [3, "2", "a"], [60, "0", "a"]].map(([minutes, ranks, cause]) => event(cluster.ago(minutes), "pi", ranks, "threw", "", cause));
   assert.deepEqual(grouped(events, new Map()).map(({ cause, ranks, count }) => [cause, ranks, count]), [["a", "0,2", 2], ["b", "0", 1], ["a", "0", 1]]);
+});
+
+test("what both meshes of a service report is shown once, and a rollback is no replacement", () => {
+  const events = [
+    ["shop", "restarted", "away for 3s"], ["shop-procs", "restarted", "away for 2s"],
+    ["shop-procs", "moved", "it stays as it was: the new version is worse"], ["shop", "moved", "it stays as it was: its proc stays"],
+  ].map(([mesh, kind, cause]) => event(cluster.ago(1), mesh, "0", kind, "", cause));
+  const shown = grouped(events, new Map([["shop", "shop"], ["shop-procs", "shop"]]));
+  assert.deepEqual(shown.map((one) => `${verbOf(one, true)}: ${causeOf(one)}`), ["restarted: away for 3s", "not replaced: the new version is worse"]);
 });
 
 test("a line is interrupted where samples or values are missing", () => {

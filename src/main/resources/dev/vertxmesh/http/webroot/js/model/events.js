@@ -7,6 +7,8 @@ const ENDS = ["failed", "stopped", "restarting", "restarted", "gave-up"];
 const LOOKS = new Set([...ENDS, "out-of-reach", "back-in-reach", "stalled", "answers-again"]);
 const GLYPHS = { fault: "▨", warning: "◉", note: "○" };
 
+const STAYS = "it stays as it was: ";
+
 const SERVICE_VERBS = {
   moving: "being replaced",
   moved: "replaced",
@@ -30,7 +32,18 @@ export function eventKey(event) {
 
 /** fault, warning or note. */
 export function severity(event) {
-  return FAULTS.has(event.event) ? "fault" : WARNINGS.has(event.event) || (event.event === "moving" && event.learned === "ping") ? "warning" : "note";
+  const unhealthy = event.event === "moving" && event.learned === "ping";
+  return FAULTS.has(event.event) ? "fault" : WARNINGS.has(event.event) || unhealthy || hasStayed(event) ? "warning" : "note";
+}
+
+/** Whether a replacement was called off. */
+function hasStayed({ event, cause }) {
+  return event === "moved" && cause.startsWith(STAYS);
+}
+
+/** Its cause, without what `verbOf` says already. */
+export function causeOf(event) {
+  return hasStayed(event) ? event.cause.slice(STAYS.length) : event.cause;
 }
 
 /** The sign of a severity, beside its colour. */
@@ -57,8 +70,9 @@ export function whom(event, member = "rank") {
 }
 
 /** What has happened, in a word or two; `ofService` if it has happened to replicas. */
-export function verbOf({ event }, ofService) {
-  return (ofService ? SERVICE_VERBS[event] : undefined) ?? event.replaceAll("-", " ");
+export function verbOf(event, ofService) {
+  const verb = (ofService ? SERVICE_VERBS[event.event] : undefined) ?? event.event.replaceAll("-", " ");
+  return hasStayed(event) ? `not ${verb}` : verb;
 }
 
 /**
@@ -70,7 +84,7 @@ export function verbOf({ event }, ofService) {
 export function grouped(events, services) {
   const groups = [];
   const open = new Map();
-  for (const event of events) {
+  for (const event of withoutEchoes(events, services)) {
     const { thrown } = event;
     const key = JSON.stringify([services.get(event.mesh) ?? event.mesh, event.event, thrown?.stack.length ? [thrown.type, thrown.stack[0]] : event.cause]);
     if (!open.has(key) || Date.parse(open.get(key).oldest.time) - Date.parse(event.time) > EPISODE_MILLISECONDS) {
@@ -84,6 +98,17 @@ export function grouped(events, services) {
     group.ranks = bothRanks(group.ranks, event.ranks);
   }
   return groups;
+}
+
+/** Both meshes of a clustered service report these: its procs know why it is replaced, its actors when it serves again. */
+function withoutEchoes(events, services) {
+  const isOfActors = ({ mesh }) => services.get(mesh) === mesh;
+  const keyOf = (event) => JSON.stringify([services.get(event.mesh), event.event, event.ranks]);
+  const both = events.filter((event) => services.has(event.mesh) && ["moving", "moved", "restarted"].includes(event.event));
+  const isOriginal = (event) => isOfActors(event) === (event.event === "restarted");
+  const originals = new Set(both.filter(isOriginal).map(keyOf));
+  const echoes = new Set(both.filter((event) => !isOriginal(event) && originals.has(keyOf(event))));
+  return events.filter((event) => !echoes.has(event));
 }
 
 function bothRanks(left, right) {

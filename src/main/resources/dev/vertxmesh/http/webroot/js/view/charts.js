@@ -17,9 +17,11 @@ const MESSAGES = { label: "messages", style: "second", value: field("message-rat
 const ERRORS = { label: "failed", style: "errors", filled: true, value: field("error-rate") };
 const QUANTILES = [["p50", "first"], ["p90", "second"], ["p99", "third"]].map(([label, style]) => ({ label, style, value: field(`${label}-ms`) }));
 
-/** The span of the charts: as chosen, else a short one while there is little to show. */
+/** The span of the charts: as chosen, else up to a quarter of an hour, as far as there are points. */
 function minutesOf(chosen, history) {
-  return chosen ?? ((history?.points?.length ?? 0) * (history?.["step-ms"] ?? 0) > 300_000 ? 15 : 5);
+  const points = history?.points ?? [];
+  const known = points.length ? Math.ceil((Date.parse(points.at(-1).time) - Date.parse(points[0].time)) / 60_000) : 0;
+  return chosen ?? (known > 5 ? 15 : Math.max(2, known));
 }
 
 function rateSeries({ points }) {

@@ -15,7 +15,8 @@ export function diagnosis(history) {
   if (!evidence) {
     return history?.points ? html`<p class="empty">No replica has reported its routes and exceptions recently.</p>` : nothing;
   }
-  const period = `last ${duration(Math.max(1_000, evidence["period-ms"]))}`;
+  const unit = evidence["period-ms"] < 60_000 ? 1_000 : 60_000;
+  const period = `last ${duration(unit * Math.max(1, Math.round(evidence["period-ms"] / unit)))}`;
   const { routes, exceptions, holds } = evidence;
   return html`<div class="pairs">
     ${panel("failing", "Most failing routes", period, ranking(mostFailing(routes), failingTable, routes.length ? "No request has failed." : "No requests."))}

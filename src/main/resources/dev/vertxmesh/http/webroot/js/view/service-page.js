@@ -1,5 +1,5 @@
 /** The page of one service: charts, versions, replicas, what is wrong, events and logs. */
-import { eventKey, grouped, severity, severityGlyph, unreadOf, verbOf, whom } from "../model/events.js";
+import { causeOf, eventKey, grouped, severity, severityGlyph, unreadOf, verbOf, whom } from "../model/events.js";
 import { ago, clock, duration, mebibytes, number, plural, rate } from "../model/format.js";
 import { formatRoute, parseRoute } from "../model/route.js";
 import { serviceNames } from "../model/services.js";
@@ -40,7 +40,7 @@ function content(service, page) {
       ${panel("replicas", "Replicas", number(service.replicas.length), replicas(service, page))}
     </div>
     ${diagnosis(history)}
-    ${panel("timeline", "Events", number(service.events.length), events(service, page))}
+    ${panel("timeline", "Events", "", events(service, page))}
     ${logs(service, page)}
     ${commands([`mesh describe ${name}`, `mesh logs ${name} --follow`, `mesh events ${name}`])}
   `;
@@ -76,7 +76,7 @@ function events(service, { state, now, shownEvents, actions }) {
     <summary>
       <span class="sign" aria-hidden="true">${severityGlyph(event)}</span>
       <span class="what">${whom(event, "replica")} <em>${verbOf(event, true)}</em>${times(event)}</span>
-      <span class="cause">${event.cause}</span>
+      <span class="cause">${causeOf(event)}</span>
       <time datetime=${event.time}>${ago(event.time, now)}</time>
     </summary>
     <p class="quiet">${event.count > 1 ? `${plural(event.count, "time")} from ${clock(event.oldest.time, now)} to ` : "At "}${clock(event.time, now)}</p>

@@ -55,9 +55,9 @@ export function badge({ level, summary }) {
 }
 
 /** The version, and where it listens. */
-export function about({ mesh: { service, desired, traffic } }) {
+export function about({ mesh: { service, desired, traffic, roll } }) {
   const listeners = [...(traffic?.ports ?? []).map((port) => `port ${port}`), ...(traffic?.addresses ?? [])];
-  return [desired && `version ${desired.version}`, service && jarOf(service.jar).file, ...listeners].filter(Boolean).join(" · ");
+  return [desired && `${roll?.["under-way"] ? "changing to " : ""}version ${desired.version}`, service && jarOf(service.jar).file, ...listeners].filter(Boolean).join(" · ");
 }
 
 function figures(traffic, history) {

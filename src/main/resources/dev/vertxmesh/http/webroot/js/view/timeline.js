@@ -1,5 +1,5 @@
 /** The time line: how much happened in the last quarter of an hour, and what, newest first. */
-import { density, eventKey, eventsOf, grouped, meshesOf, severity, severityGlyph, unreadOf, verbOf, whom } from "../model/events.js";
+import { causeOf, density, eventKey, eventsOf, grouped, meshesOf, severity, severityGlyph, unreadOf, verbOf, whom } from "../model/events.js";
 import { ago, clock, number, plural } from "../model/format.js";
 import { parseRanks } from "../model/ranks.js";
 import { formatRoute } from "../model/route.js";
@@ -81,7 +81,7 @@ function row(event, service, now) {
         <span class="sign" aria-hidden="true">${severityGlyph(event)}</span>
         <span class="what"><b>${service ?? event.mesh}</b> ${whom(event, service && "replica")} <em>${verbOf(event, service)}</em>${times(event)}</span>
         <time datetime=${event.time} title=${`${clock(event.time, now)} (${event.time})`}>${ago(event.time, now)}</time>
-        <span class="cause">${event.cause}</span>
+        <span class="cause">${causeOf(event)}</span>
       </a>
     </li>
   `;
