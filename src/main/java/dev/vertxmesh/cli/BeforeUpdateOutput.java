@@ -77,7 +77,16 @@ final class BeforeUpdateOutput {
               return null;
             })
         .exceptionally(unprinted -> null)
-        .thenCompose(printed -> answer);
+        .thenCompose(printed -> answer)
+        .whenComplete((result, failure) -> remind(failure));
+  }
+
+  private void remind(Throwable failure) {
+    if (failure != null
+        && !run.isEmpty()
+        && CliException.of(failure).getMessage().startsWith("the update was rolled back")) {
+      console.remark("Warning: before-update has run, and the rollback does not undo it.");
+    }
   }
 
   private void printAll() {
@@ -92,7 +101,7 @@ final class BeforeUpdateOutput {
                       + "&err="
                       + err.position
                       + (run.isEmpty() ? "" : "&run=" + ClusterSession.path(run)))
-              .filter(latest -> !latest.getString("run").equals(earlier));
+              .filter(latest -> !latest.getString("run", earlier).equals(earlier));
       more = answer.isPresent() && print(answer.get()) && !answer.get().getBoolean("running");
     }
   }

@@ -24,7 +24,7 @@ public record BeforeUpdateLog(ServiceCluster cluster) {
   /** What a reader has already: the bytes of each stream of one run. */
   public record Position(String run, long out, long err) {}
 
-  /** The run, and the next part of each stream unless its host does not answer. */
+  /** The run, if there is one, and the next part of each stream unless its host does not answer. */
   public Future<JsonObject> read(String service, Position position) {
     String mesh = ServiceMessages.procMesh(service);
     ServiceQuery query = new ServiceQuery(mesh, Optional.empty(), Duration.ZERO);
@@ -46,12 +46,9 @@ public record BeforeUpdateLog(ServiceCluster cluster) {
                         .map(ServiceState::beforeUpdate))
         .compose(
             latest ->
-                read(
-                    latest.orElseThrow(
-                        () ->
-                            ErrorCode.NOT_FOUND.because(
-                                "no recent deployment of " + service + " has run a before-update")),
-                    position));
+                latest
+                    .map(run -> read(run, position))
+                    .orElseGet(() -> Future.succeededFuture(JsonObject.of("running", false))));
   }
 
   private Future<JsonObject> read(LatestRun run, Position position) {

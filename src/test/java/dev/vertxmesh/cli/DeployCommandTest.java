@@ -150,6 +150,23 @@ class DeployCommandTest {
   }
 
   @Test
+  void theOutputOfBeforeUpdateIsPrintedAndOutlastsARollback() {
+    api.answer("services", problem("internal_error", "the update was rolled back: it crashed"))
+        .answer(
+            "meshes/shop/before-update",
+            """
+            {"run": "shop-before-update.0.e1", "host": "alpha", "running": true,
+             "out": {"text": "one\\ntwo", "next": 7}, "err": {"text": "", "next": 0}}
+            """);
+    assertThat(api.run("deploy", jar, "--before-update=migrate", "--before-update=up"))
+        .isEqualTo(1);
+    assertThat(lastDeployment().getJsonArray("before-update")).containsExactly("migrate", "up");
+    assertThat(api.stderr())
+        .containsSubsequence(
+            "before-update on host alpha", "  one", "  two", "does not undo it", "it crashed");
+  }
+
+  @Test
   void aDryRunUploadsNothing() throws IOException {
     api.answer("services", "{\"outcome\": \"scaled\", \"changes\": [\"replicas: 1 → 2\"]}");
     assertThat(api.run("deploy", serviceFile(""), "--dry-run", "--json")).as(api::stderr).isZero();
