@@ -182,6 +182,17 @@ class HouseTest {
           .as("the reconciler uses model, settings and the JDK, and no clock, randomness or log");
 
   @ArchTest
+  static final ArchRule THE_VERDICT_IS_PURE =
+      classes()
+          .that()
+          .resideInAPackage(ROOT + ".verdict")
+          .should()
+          .onlyDependOnClassesThat(
+              resideInAnyPackage(ROOT + ".verdict", "java.lang..", "java.util..")
+                  .and(not(belongToAnyOf(System.class, Thread.class, Timer.class, Date.class))))
+          .as("verdict uses the JDK, and no clock");
+
+  @ArchTest
   static final ArchRule DECISIONS_READ_NO_CLOCK =
       noClasses()
           .that(

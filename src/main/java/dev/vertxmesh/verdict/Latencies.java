@@ -1,5 +1,6 @@
 package dev.vertxmesh.verdict;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -55,15 +56,25 @@ public record Latencies(List<Long> micros, List<Long> counts) {
   }
 
   Latencies plus(Latencies other, int sign) {
-    Map<Long, Long> buckets = new TreeMap<>();
-    addTo(buckets, 1);
-    other.addTo(buckets, sign);
-    return of(buckets);
+    if (other.micros.isEmpty()) {
+      return this;
+    }
+    List<Long> bounds = new ArrayList<>();
+    List<Long> sums = new ArrayList<>();
+    for (int mine = 0, theirs = 0; mine < micros.size() || theirs < other.micros.size(); ) {
+      long bound = Math.min(bound(mine), other.bound(theirs));
+      long sum =
+          (bound(mine) == bound ? counts.get(mine++) : 0)
+              + (other.bound(theirs) == bound ? sign * other.counts.get(theirs++) : 0);
+      if (sum > 0) {
+        bounds.add(bound);
+        sums.add(sum);
+      }
+    }
+    return new Latencies(bounds, sums);
   }
 
-  private void addTo(Map<Long, Long> buckets, int sign) {
-    for (int bucket = 0; bucket < micros.size(); bucket++) {
-      buckets.merge(micros.get(bucket), sign * counts.get(bucket), Long::sum);
-    }
+  private long bound(int bucket) {
+    return bucket < micros.size() ? micros.get(bucket) : Long.MAX_VALUE;
   }
 }

@@ -130,6 +130,9 @@ final class SequentialTest {
     long bad = block.oldBad + block.newBad;
     long fewest = Math.max(0, bad - block.oldAll);
     long most = Math.min(bad, block.newAll);
+    if (fewest == most) {
+      return 1;
+    }
     double logOdds = Math.log(odds);
     double logTerm = 0;
     double central = 0;
