@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The verdict on a version of a service, for people.
@@ -62,6 +63,14 @@ record VerdictText(JsonObject version, Optional<JsonObject> before) {
 
   /** A few words; empty if the version was not compared. */
   String summary() {
+    Stream<String> watch =
+        Stream.ofNullable(version.getLong("watch-ms"))
+            .map(left -> "watched for another " + (left + 999) / 1_000 + " s");
+    return Stream.concat(Stream.of(result()).filter(text -> !text.isEmpty()), watch)
+        .collect(Collectors.joining("; "));
+  }
+
+  private String result() {
     long count = verdict().getLong("requests", 0L);
     String requests = String.format(Locale.ROOT, "%,d request%s", count, count == 1 ? "" : "s");
     return switch (verdict().getString("result", "")) {

@@ -14,6 +14,7 @@ import dev.vertxmesh.reconciler.Plan;
 import dev.vertxmesh.reconciler.Rollout;
 import dev.vertxmesh.reconciler.Slot;
 import dev.vertxmesh.service.ServiceText;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -137,7 +138,17 @@ record MeshStatus(ControlledMesh mesh) {
         outcome(version),
         restated(version.failure()),
         assignments().ranks(slot -> slot.current().isAlive() && slot.current().version() == number),
-        version.verdict());
+        version.verdict(),
+        watchLeft().filter(any -> number == rollout().target()));
+  }
+
+  private Optional<Duration> watchLeft() {
+    long now = mesh.runner.now();
+    return mesh.strategy
+        .health()
+        .filter(health -> health.release.isWatching())
+        .flatMap(any -> rollout().watch())
+        .map(watch -> Duration.ofMillis(Math.max(0, watch.until() - now)));
   }
 
   private String outcome(Versions.Version version) {

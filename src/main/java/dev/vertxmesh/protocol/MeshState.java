@@ -186,6 +186,7 @@ public record MeshState(
    * @param cause why it failed; empty otherwise
    * @param ranks the ranks that have this version
    * @param verdict how it compared with the version before it; absent if it was not compared
+   * @param watch for how much longer a regression rolls it back; absent if it is not watched
    */
   public record VersionSummary(
       int number,
@@ -194,7 +195,8 @@ public record MeshState(
       String outcome,
       String cause,
       Ranks ranks,
-      Optional<Verdict> verdict) {
+      Optional<Verdict> verdict,
+      @JsonProperty("watch-ms") Optional<Duration> watch) {
 
     /** Describes a version without a verdict. */
     public VersionSummary(
@@ -204,7 +206,15 @@ public record MeshState(
         String outcome,
         String cause,
         Ranks ranks) {
-      this(number, description, createdAt, outcome, cause, ranks, Optional.empty());
+      this(
+          number,
+          description,
+          createdAt,
+          outcome,
+          cause,
+          ranks,
+          Optional.empty(),
+          Optional.empty());
     }
   }
 

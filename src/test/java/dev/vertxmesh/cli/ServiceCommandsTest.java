@@ -57,7 +57,8 @@ final class ServiceCommandsTest {
       int number, String jar, String outcome, Optional<Verdict> verdict) {
     Ranks ranks = outcome.equals("current") ? Ranks.range(0, 2) : Ranks.none();
     String description = jar + "@0123456789abcdef, standalone";
-    return new VersionSummary(number, description, Instant.EPOCH, outcome, "", ranks, verdict);
+    return new VersionSummary(
+        number, description, Instant.EPOCH, outcome, "", ranks, verdict, Optional.empty());
   }
 
   private void versions(VersionSummary... versions) {

@@ -77,7 +77,9 @@ class ReleaseScenariosTest extends Scenario {
     serves(replicas, V2);
     assertThat(serving.getMin()).isEqualTo(replicas);
     assertThat(version(2).verdict().orElseThrow().result()).isEqualTo(Result.NOT_WORSE);
+    assertThat(version(2).watch().orElseThrow()).isBetween(ofSeconds(110), ofMinutes(2));
     world.run(ofMinutes(3));
+    assertThat(version(2).watch()).isEmpty();
     assertThat(started(PROCS, V1)).as("no control has started").isEqualTo(replicas);
   }
 

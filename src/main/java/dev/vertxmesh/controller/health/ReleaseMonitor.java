@@ -106,7 +106,8 @@ public final class ReleaseMonitor {
     return rollout.isGated() && rollout.terms().comparison().isPresent();
   }
 
-  private boolean isWatching() {
+  /** Whether a regression would start a control now. */
+  public boolean isWatching() {
     return service.rollout().isWatched(service.now()) && service.allowsControl();
   }
 
