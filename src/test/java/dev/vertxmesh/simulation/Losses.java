@@ -37,6 +37,7 @@ final class Losses {
                 other ->
                     other != host
                         && other.isUp()
+                        && other.isInFirstCluster()
                         && other.member.side.controllers.get(Spec.POOL).isPresent());
     long since = world.cluster.wholeAt();
     if (world.cluster.isSplit() && host.quorum().holds()) {
