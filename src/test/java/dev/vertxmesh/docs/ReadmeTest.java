@@ -75,6 +75,7 @@ class ReadmeTest {
         .filteredOn(
             file -> !file.equals("target/vertx-mesh.jar") && !ROUTE.matcher(file).lookingAt())
         .filteredOn(file -> !RANKS.matcher(file).matches())
+        .filteredOn(file -> !Files.exists(Path.of("docs", "sample", file)))
         .allSatisfy(file -> assertThat(Path.of(file)).exists());
   }
 
@@ -92,6 +93,13 @@ class ReadmeTest {
         }
       }
     }
+  }
+
+  @Test
+  @DisplayName("Getting started speaks of services alone")
+  void gettingStarted() {
+    assertThat(read(Path.of("docs", "getting-started.md")))
+        .doesNotContainPattern("(?i)\\b(rank|extent|lease|proc|actor)s?\\b");
   }
 
   @Test

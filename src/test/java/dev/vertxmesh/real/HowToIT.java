@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,7 @@ class HowToIT {
   @TempDir Path folder;
 
   static List<Path> pages() {
-    return List.of(Path.of("docs", "java-tutorial.md"));
+    return List.of(Path.of("docs", "getting-started.md"), Path.of("docs", "java-tutorial.md"));
   }
 
   @ParameterizedTest(name = "{0}")
@@ -42,18 +43,21 @@ class HowToIT {
    * Runs the blocks of a page as a reader would, in a cluster of their own: {@code shell} is a
    * script, which is waited for; {@code shell stays} is one that runs on until the page is done;
    * {@code text} is what the script before it must print, its lines in that order, each {@code …}
-   * standing for anything. A port of the page that may be taken here is another one.
+   * standing for anything. Scripts keep the directory and the path of those before them. The ports
+   * and the home directory of the page are other ones here.
    */
   private static final class Terminal implements AutoCloseable {
 
     private static final String STAYS = "stays";
     private static final String ANYTHING = "…";
     private static final String ADMIN_PORT = "MESH_ADMIN_PORT";
-    private static final String DEFAULT_ADMIN = "127.0.0.1:7080";
+    private static final String SAMPLE_PORT = "PORT";
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
 
     private final Path folder;
     private final Map<String, String> environment;
     private final List<Script> staying = new ArrayList<>();
+    private final Path session;
     private int scripts;
 
     /** A script that was started. */
@@ -69,7 +73,7 @@ class HowToIT {
 
       void awaitEnd() {
         try {
-          assertThat(process.waitFor(RealCluster.GENEROUS.toSeconds(), TimeUnit.SECONDS))
+          assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS))
               .as("it ends: %s\n%s", text, output())
               .isTrue();
         } catch (InterruptedException stopped) {
@@ -88,6 +92,7 @@ class HowToIT {
 
     Terminal(Path folder) {
       this.folder = folder;
+      this.session = folder.resolve("session.sh");
       String clusterPort = Integer.toString(RealCluster.freePorts(1));
       this.environment =
           Map.of(
@@ -99,6 +104,12 @@ class HowToIT {
               "127.0.0.1:" + clusterPort,
               "MESH_HOST_DIRECTORY",
               folder.resolve("h").toString(),
+              "MESH_HOST_SPAWN_READY_TIMEOUT",
+              "100s",
+              "MESH_PROC_SPAWN_MAX_IDLE",
+              "100s",
+              SAMPLE_PORT,
+              Integer.toString(RealCluster.freePorts(1)),
               ADMIN_PORT,
               Integer.toString(RealCluster.freePorts(1)));
     }
@@ -117,7 +128,15 @@ class HowToIT {
 
     private Script start(Block block) {
       Path log = folder.resolve("script-" + scripts++ + ".txt");
-      String text = block.text().replace(DEFAULT_ADMIN, "127.0.0.1:" + environment.get(ADMIN_PORT));
+      String typed =
+          block
+              .text()
+              .replace(":8888", ":" + environment.get(SAMPLE_PORT))
+              .replace("~/", folder + "/");
+      String text = "[ ! -f %1$s ] || . %1$s\n%2$s".formatted(session, typed);
+      if (!block.info().equals(STAYS)) {
+        text += "printf 'cd %q; PATH=%q' \"$PWD\" \"$PATH\" > " + session;
+      }
       ProcessBuilder bash = new ProcessBuilder("bash", "-euo", "pipefail", "-c", text);
       bash.environment().putAll(environment);
       try {

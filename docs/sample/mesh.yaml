@@ -1,0 +1,5 @@
+services:
+  hello:
+    jar: target/hello.jar
+    replicas: 2
+    health: /health
