@@ -19,7 +19,7 @@ record MeshMetric(
       gauge(
           "vertx.mesh.ranks",
           "How many ranks of a mesh have this status.",
-          "Of failed or timeout: `mesh describe MESH` tells each cause.",
+          "`mesh describe` has the causes of failures.",
           Label.MESH,
           Label.STATUS);
 
@@ -28,7 +28,7 @@ record MeshMetric(
           "vertx.mesh.ranks.desired",
           "How many ranks of a mesh are to run: all but those that were asked to stop or have done"
               + " their work. A `resident` mesh has no owner.",
-          "If fewer are running, `mesh describe MESH` names the others, with their causes.",
+          "Compare it with those running.",
           Label.MESH,
           Label.RESIDENT);
 
@@ -36,7 +36,7 @@ record MeshMetric(
       gauge(
           "vertx.mesh.ranks.given.up",
           "How many ranks of a mesh have reached their restart limit, and stay down.",
-          "`mesh events MESH` has the first and the last cause; fix it, and run `mesh restart MESH`.",
+          "Fix the cause in `mesh events`, then `mesh restart`.",
           Label.MESH);
 
   static final MeshMetric RANKS_OUT_OF_REACH =
@@ -50,8 +50,7 @@ record MeshMetric(
       counter(
           "vertx.mesh.failures",
           "How many ranks have failed, by how that was detected.",
-          "`mesh events` shows them as they come; process-exit: look for lack of memory or a crash;"
-              + " ping: for blocking code; lease: for a controller that was cut off.",
+          "process-exit: memory or a crash; ping: blocking code; lease: an unreachable controller.",
           Label.MESH,
           Label.CAUSE);
 
@@ -60,14 +59,14 @@ record MeshMetric(
           "vertx.mesh.escapes",
           "How many exceptions escaped from ranks and did not end them (`on-escape` = report); equal"
               + " ones of a rank within a second count once.",
-          "`mesh events` shows them as they come, the logs of the procs each with its stack.",
+          "`mesh logs` has their stacks.",
           Label.MESH);
 
   static final MeshMetric RESTARTS =
       timer(
           "vertx.mesh.restarts",
           "Time from the end of ranks until they ran again; its count is that of the restarts.",
-          "Starts fail or take long: `mesh describe MESH` tells each cause.");
+          "Starts fail or take long.");
 
   static final MeshMetric NOTICE_LATENCY =
       timer(
@@ -79,14 +78,14 @@ record MeshMetric(
       gauge(
           "vertx.mesh.subscribers",
           "How many handlers subscribe to the mesh.",
-          "An application subscribes again and again without cancelling.",
+          "An application leaks subscriptions.",
           Label.MESH);
 
   static final MeshMetric OWNER_ABANDONED =
       counter(
           "vertx.mesh.owner.abandoned",
           "How many notices the owner never acknowledged.",
-          "The owner has missed failures: let it ask for the state of its mesh when it is back.",
+          "The owner has missed failures, and should read the state.",
           Label.MESH);
 
   static final MeshMetric POLL_DURATION =
@@ -114,27 +113,26 @@ record MeshMetric(
           Unit.SECONDS,
           "vertx.mesh.lease.age",
           "Time since the last renewal of the oldest lease.",
-          "At `mesh.orphan-timeout` its agent ends its ranks: check whether the agent answers.",
+          "At `mesh.orphan-timeout` the ranks stop.",
           Label.MESH);
 
   static final MeshMetric RECONCILIATIONS =
       counter(
           "vertx.mesh.registry.reconciliations",
           "How often the agents of this node have checked their entries in the registry.",
-          "It grows steadily (`mesh.registry.reconcile-interval`); if it stops, Hazelcast does"
-              + " not answer.");
+          "If it stops growing, Hazelcast does not answer.");
 
   static final MeshMetric CORRECTIONS =
       counter(
           "vertx.mesh.registry.corrections",
           "How many entries of the registry were missing or wrong, and written again.",
-          "The cluster lost data or was partitioned: look for members that left.");
+          "The cluster lost data or was partitioned.");
 
   static final MeshMetric PROCS =
       gauge(
           "vertx.mesh.host.procs",
           "How many procs this host has, with those that ended recently.",
-          "Of failed: `mesh logs PROC` has what they wrote last.",
+          "`mesh logs` has the output of failed ones.",
           Label.HOST,
           Label.STATUS);
 
@@ -142,7 +140,7 @@ record MeshMetric(
       gauge(
           "vertx.mesh.host.procs.most",
           "How many procs this host takes (`mesh.host.max-procs`).",
-          "Set by you; the procs must fit into the memory of the machine.",
+          "The procs may exceed the memory.",
           Label.HOST);
 
   static final MeshMetric MAJORITY =
@@ -157,8 +155,7 @@ record MeshMetric(
           Unit.BYTES,
           "vertx.mesh.proc.memory",
           "Resident memory of a proc's process.",
-          "Give its JVM options a smaller heap, or the machine fewer procs, before the kernel kills"
-              + " one.",
+          "Use smaller heaps or fewer procs.",
           Label.HOST,
           Label.MESH,
           Label.RANK);
@@ -167,8 +164,7 @@ record MeshMetric(
       gauge(
           "vertx.mesh.proc.waiting",
           "How many messages wait in a proc that no handler has begun.",
-          "`mesh describe MESH` names the actors that are behind; give them more ranks, or"
-              + " `--inbox`.",
+          "`mesh describe` names the slow actors.",
           Label.CLUSTER,
           Label.MESH,
           Label.RANK);
@@ -195,7 +191,7 @@ record MeshMetric(
       counter(
           "vertx.mesh.replica.failures",
           "How many of them it has answered with a 5xx status or a failure.",
-          "`mesh describe SERVICE` shows its exceptions, and `mesh logs SERVICE` its output.",
+          "`mesh describe` shows the exceptions.",
           Label.CLUSTER,
           Label.MESH,
           Label.RANK);
@@ -204,7 +200,7 @@ record MeshMetric(
       counter(
           "vertx.mesh.host.leftovers.ended",
           "How many procs of an earlier run this host ended at its start.",
-          "The host was killed while procs were frozen: find out why.",
+          "It was killed while procs were frozen.",
           Label.HOST);
 
   enum Type {
