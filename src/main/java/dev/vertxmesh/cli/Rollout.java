@@ -171,7 +171,11 @@ record Rollout(Console console, Await await, ClusterSession session) {
         Json.rows(mesh.getJsonObject("desired", new JsonObject()), "waiting").stream()
             .map(ranks -> ranks.getString("reason"));
     Stream<String> roll =
-        Stream.ofNullable(mesh.getJsonObject("roll")).map(found -> found.getString("message"));
+        Stream.ofNullable(mesh.getJsonObject("roll"))
+            // The evidence follows as a table.
+            .map(
+                found ->
+                    found.getString("message").replaceFirst("(new version is worse): .*", "$1"));
     Stream<String> ready =
         Stream.ofNullable(mesh.getJsonObject("desired"))
             .filter(desired -> mesh.containsKey("service-name") && !mesh.containsKey("roll"))

@@ -44,6 +44,8 @@ public record ServiceText(String service) {
       Map.ofEntries(
           Map.entry("its actors are migrating", "switching its traffic"),
           Map.entry("its actors did not move in time", "the new JVM did not take over in time"),
+          Map.entry("its proc stays", "its old JVM stays"),
+          Map.entry("asked to: it is unhealthy", "it is unhealthy"),
           Map.entry("its proc was replaced", "its JVM was replaced"),
           Map.entry("its proc is replaced", "its JVM is replaced"),
           Map.entry("its proc does not run yet", "its JVM does not run yet"),

@@ -33,6 +33,8 @@ final class ServiceTextTest {
           rank 10 on proc shop-procs.10.e1x.2 is unhealthy: 503                                    | replica 10 is unhealthy: 503
           the restart of shop-procs, ranks 0,2, has not completed in time                          | the restart of shop, replicas 0,2, has not completed in time
           the update was rolled back, and no rank has moved: why                                   | the update was rolled back: why
+          its proc stays                                                                           | its old JVM stays
+          asked to: it is unhealthy: 503                                                           | it is unhealthy: 503
           'shop-procs' is being deployed                                                           | 'shop' is being deployed
           """)
   void speaksOfReplicas(String said, String restated) {
