@@ -111,10 +111,12 @@ final class ReportReader {
       if (next.isPresent()
           && next.get().member().equals(member)
           && current.member().equals(member)) {
-        // A host also names a proc that is still starting, if its predecessor has died.
+        // A host also names a proc that is still starting, if its predecessor has died. A warning
+        // names only the instance that it is about.
         List<RankReport> started =
             report.states().stream()
                 .filter(state -> state.state().status() != Status.INITIALIZING)
+                .filter(state -> state.state().event().filter(MeshEvent::isWarning).isEmpty())
                 .toList();
         Ranks replaced = one.ranks().intersect(ranksOf(started, next.get().incarnation()));
         missing(new Placed(replaced, current), report)

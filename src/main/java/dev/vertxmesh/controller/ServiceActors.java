@@ -121,6 +121,7 @@ final class ServiceActors {
     return !rules.inUse().allMatch(rules::isStandalone)
         || mesh.runner.assignments().instances().stream()
             .map(Placed::instance)
+            .filter(proc -> proc.version() > 0)
             .anyMatch(proc -> !rules.isStandalone(proc) && !mesh.lost.contains(proc.member()));
   }
 

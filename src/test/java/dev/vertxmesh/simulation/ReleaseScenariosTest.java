@@ -6,6 +6,18 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Kind;
+import dev.vertxmesh.model.MeshEvent.Subject;
+import dev.vertxmesh.model.RankReport;
+import dev.vertxmesh.model.RankReport.ResourceState;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.MeshState.VersionSummary;
 import dev.vertxmesh.simulation.Deployments.Deployment;
@@ -13,6 +25,7 @@ import dev.vertxmesh.simulation.Version.Defect;
 import dev.vertxmesh.verdict.Verdict.Result;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.time.Instant;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
@@ -94,6 +107,37 @@ class ReleaseScenariosTest extends Scenario {
     assertThat(started(SERVICE, V1)).isEqualTo(replicas);
     assertThat(started(PROCS, FAILING)).isEqualTo(1);
     assertThat(version(2).verdict().orElseThrow().result()).isEqualTo(Result.WORSE);
+  }
+
+  @Test
+  void warningAboutTheNewReplicaDoesNotEndTheOldOne() {
+    create(1);
+    Deployment update = begin(FAILING, new JsonObject());
+    world.await("the trial", () -> running(SERVICE).size() == 2);
+    Instance fresh =
+        running(PROCS).stream().filter(one -> one.version.equals(FAILING)).findAny().orElseThrow();
+    Subject subject = new Subject(Subject.Kind.PROC, "proc " + fresh.proc.id);
+    MeshEvent threw =
+        new MeshEvent(
+            Kind.THREW,
+            subject,
+            Status.RUNNING,
+            Cause.of(DetectedBy.ESCAPE, "boom"),
+            Instant.EPOCH);
+    ResourceState state =
+        new ResourceState(Status.RUNNING, fresh.incarnation, 0, Optional.of(threw));
+    StateReport warning =
+        new StateReport(
+            PROCS, fresh.machine().name, true, List.of(new RankReport(Ranks.of(0), state)));
+    fresh
+        .proc
+        .host
+        .transport(0)
+        .tell(Addresses.controller(PROCS), Action.REPORT, warning, ofSeconds(1));
+    world.await("the update", update::isOver);
+
+    assertThat(update.result()).contains("the new version is worse");
+    assertThat(started(PROCS, V1)).isEqualTo(1);
   }
 
   @Test
