@@ -266,7 +266,13 @@ final class StandaloneReplica {
     questions.put(number, answer);
     process.send(question.apply(number).message()).onFailure(answer::tryFail);
     return Deadlines.within(vertx, limit, "the answer of " + proc.id(), answer.future())
-        .onComplete(done -> questions.remove(number));
+        .onComplete(done -> questions.remove(number))
+        .recover(
+            failure ->
+                Future.failedFuture(
+                    ErrorCode.UNAVAILABLE.because(
+                        "replica %s does not answer: %s"
+                            .formatted(proc.id(), failure.getMessage()))));
   }
 
   private void onAnswer(long question, Note answer) {

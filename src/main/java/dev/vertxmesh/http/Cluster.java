@@ -238,6 +238,16 @@ class Cluster {
         .toList();
   }
 
+  /** Tells a service from an earlier one of the same name; costs no request. */
+  long epochOf(String service) {
+    String procs = ServiceMessages.procMesh(service);
+    return Registry.of(vertx).meshes().cached().stream()
+        .filter(one -> one.name().equals(procs))
+        .mapToLong(MeshRecord::epoch)
+        .findFirst()
+        .orElse(0);
+  }
+
   private String localNode() {
     return Registry.of(vertx).membership().localNode();
   }

@@ -98,6 +98,8 @@ final class TrafficRecorder {
   private Recording recording(String service) {
     long kept = Duration.ofMinutes(TrafficHistory.MINUTES).toMillis();
     recordings.values().removeIf(one -> now() - one.sampledAt > kept);
+    recordings.computeIfPresent(
+        service, (name, known) -> cluster.epochOf(name) > known.epoch ? null : known);
     return recordings.computeIfAbsent(service, Recording::new);
   }
 
@@ -108,12 +110,14 @@ final class TrafficRecorder {
   private final class Recording {
 
     private final String service;
+    private final long epoch;
     private final TrafficHistory history = new TrafficHistory();
     private Future<?> sampling = Future.succeededFuture();
     private long sampledAt = now() - FRESH_MS;
 
     Recording(String service) {
       this.service = service;
+      this.epoch = cluster.epochOf(service);
     }
 
     /** Takes a sample, unless one is being taken or is fresh. */
