@@ -17,10 +17,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Stack;
 import java.util.stream.Stream;
+import picocli.CommandLine.IParameterConsumer;
 import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 
 /** The options that {@code mesh deploy} and {@code mesh run app.jar} share. */
 final class ServiceOptions {
@@ -118,6 +120,7 @@ final class ServiceOptions {
   @Option(
       names = "--before-update",
       paramLabel = "<word>",
+      parameterConsumer = AnyWord.class,
       description =
           "Runs the new jar once with these arguments before each new version starts, as for a migration. Repeat it for each word; none removes it.")
   private final List<String> beforeUpdate = new ArrayList<>();
@@ -145,6 +148,18 @@ final class ServiceOptions {
             Optional.of(given);
       }
       return false;
+    }
+  }
+
+  /** Takes a word of before-update as it is, also one that is an option of this command. */
+  static final class AnyWord implements IParameterConsumer {
+    @Override
+    public void consumeParameters(Stack<String> words, ArgSpec option, CommandSpec command) {
+      if (words.isEmpty()) {
+        throw new ParameterException(
+            command.commandLine(), "--before-update needs a word, such as migrate");
+      }
+      option.<List<String>>getValue().add(words.pop());
     }
   }
 

@@ -158,9 +158,9 @@ class DeployCommandTest {
             {"run": "shop-before-update.0.e1", "host": "alpha", "running": true,
              "out": {"text": "one\\ntwo", "next": 7}, "err": {"text": "", "next": 0}}
             """);
-    assertThat(api.run("deploy", jar, "--before-update=migrate", "--before-update=up"))
+    assertThat(api.run("deploy", jar, "--before-update=migrate", "--before-update=--file"))
         .isEqualTo(1);
-    assertThat(lastDeployment().getJsonArray("before-update")).containsExactly("migrate", "up");
+    assertThat(lastDeployment().getJsonArray("before-update")).containsExactly("migrate", "--file");
     assertThat(api.stderr())
         .containsSubsequence(
             "before-update on host alpha", "  one", "  two", "does not undo it", "it crashed");
