@@ -167,7 +167,7 @@ public final class ProcMessages {
    *
    * @param evidence whether {@link ProcState.Traffic#evidence} is wanted
    * @param shed the share, from 0 to 1 and rounded up, of the open HTTP connections that are asked
-   *     to close with their next response; it replaces what is left of an earlier share
+   *     to close with their next response; above 0, it replaces what is left of an earlier share
    */
   public record DescribeProc(
       boolean metrics,

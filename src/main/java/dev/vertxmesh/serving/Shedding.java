@@ -16,10 +16,15 @@ public final class Shedding {
   private final AtomicInteger left = new AtomicInteger();
   private volatile long askedAt;
 
-  /** Sheds that share of the connections that are open now, in place of any earlier share. */
+  /**
+   * Sheds that share of the connections that are open now, in place of any earlier share. Others
+   * ask for a replica's state too, so 0 changes nothing.
+   */
   public void shed(double share) {
-    askedAt = System.nanoTime();
-    left.set((int) Math.ceil(share * open.get()));
+    if (share > 0) {
+      askedAt = System.nanoTime();
+      left.set((int) Math.ceil(share * open.get()));
+    }
   }
 
   /** A connection has got its first request. */
