@@ -3,12 +3,15 @@ package dev.vertxmesh.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vertx.core.VerticleBase;
+import io.vertx.ext.web.Router;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
@@ -56,7 +59,9 @@ final class UserJar {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
       String vertx =
-          VerticleBase.class.getProtectionDomain().getCodeSource().getLocation().getPath();
+          Stream.of(VerticleBase.class, Router.class)
+              .map(type -> type.getProtectionDomain().getCodeSource().getLocation().getPath())
+              .collect(Collectors.joining(File.pathSeparator));
       List<String> options = List.of("-d", classes.toString(), "-proc:none", "-cp", vertx);
       assertThat(
               compiler
