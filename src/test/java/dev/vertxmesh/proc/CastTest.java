@@ -20,6 +20,7 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -111,10 +112,12 @@ class CastTest {
   @DisplayName("A pending ask of an actor that fails ends at once with its failure")
   void pending() throws Exception {
     bench.running(ProcBench.spawn(Obedient.class, 2));
+    Obedient.KEPT.set(0);
     CompletableFuture<AskReply> pending =
-        CompletableFuture.supplyAsync(() -> ask(Ranks.range(2, 4), "silent"));
+        CompletableFuture.supplyAsync(() -> ask(Ranks.range(2, 4), "keep"));
     CompletableFuture<AskReply> other =
-        CompletableFuture.supplyAsync(() -> ask(Ranks.of(2), "silent"));
+        CompletableFuture.supplyAsync(() -> ask(Ranks.of(2), "keep"));
+    Awaitility.await("both asks have arrived").until(() -> Obedient.KEPT.get() == 3);
     assertThat(ask(Ranks.of(3), "throw").ended().get(0).cause().message())
         .contains("thrown by a consumer");
     cast(Ranks.of(2), "throw");

@@ -13,6 +13,7 @@ import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.json.JsonObject;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Verticles of users. */
 public final class TestActors {
@@ -21,6 +22,7 @@ public final class TestActors {
 
   /** Does what it is told, one word a message. */
   public static class Obedient extends VerticleBase {
+    static final AtomicInteger KEPT = new AtomicInteger();
 
     @Override
     public Future<?> start() {
@@ -50,6 +52,7 @@ public final class TestActors {
         case "close" -> vertx.close();
         case "close all" -> context.owner().close();
         case "silent" -> {}
+        case "keep" -> KEPT.incrementAndGet();
         case "refuse" -> message.fail(77, "I would rather not");
         case "odd" -> message.reply('c');
         default ->
