@@ -241,6 +241,11 @@ final class FakeCluster extends Cluster {
   }
 
   @Override
+  long epochOf(String service) {
+    return 1;
+  }
+
+  @Override
   List<String> ownServices() {
     return ownServices;
   }

@@ -59,7 +59,13 @@ class RecorderTest {
     quick.dropped();
     now = 2000 * MILLI;
     impatient.dropped();
-    assertThat(routes()).hasSize(2);
+    assertThat(routes())
+        .extracting(Route::name, Route::requests, Route::overdue)
+        .containsExactly(
+            tuple("GET /impatient", 1L, 0L),
+            tuple("GET /late", 0L, 1L),
+            tuple("GET /quick", 1L, 0L),
+            tuple("address never", 0L, 1L));
     now = 11_000 * MILLI;
     late.responded(200);
 
