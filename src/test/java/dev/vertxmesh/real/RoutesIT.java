@@ -6,17 +6,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vertxmesh.ActorSpec;
 import dev.vertxmesh.ProcMesh;
 import dev.vertxmesh.ProcSpec;
+import dev.vertxmesh.ServiceSpec;
 import dev.vertxmesh.docs.MarkdownPage;
 import dev.vertxmesh.docs.MarkdownPage.Block;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.real.RealActors.Obedient;
 import dev.vertxmesh.real.WatchedHost.Answer;
+import io.vertx.core.VerticleBase;
 import io.vertx.core.json.JsonObject;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
@@ -27,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class RoutesIT {
 
   private static final String DOCUMENTED_ADDRESS = "127.0.0.1:7080";
+  private static final String SERVICE = "idle";
   private static final String DOCUMENTED_PROC = "workers.0.e1";
   private static final String DOCUMENTED_CLASS = "com.example.Reader";
 
@@ -58,8 +65,10 @@ final class RoutesIT {
 
   @Test
   @DisplayName("every operation of the contract is answered by a real host")
-  void everyOperation() {
+  void everyOperation() throws IOException {
     spawn("routes");
+    await(
+        host.mesh().deploy(ServiceSpec.of(idleJar()).name(SERVICE).verticle(Idle.class.getName())));
     JsonObject paths = host.get("/openapi.json").json().getJsonObject("paths");
     for (String path : paths.fieldNames()) {
       for (String method : paths.getJsonObject(path).fieldNames()) {
@@ -70,11 +79,27 @@ final class RoutesIT {
     }
     ask("post", "/api/v1/meshes/{mesh}/stop");
     assertThat(host.get("/").body()).contains("<title>");
+    await(host.mesh().undeploy(SERVICE, "its routes were asked"));
+  }
+
+  /** A service that does nothing. */
+  public static final class Idle extends VerticleBase {}
+
+  private static Path idleJar() throws IOException {
+    String entry = Idle.class.getName().replace('.', '/') + ".class";
+    Path jar = folder.resolve("idle.jar");
+    try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar));
+        InputStream in = Idle.class.getResourceAsStream("/" + entry)) {
+      out.putNextEntry(new JarEntry(entry));
+      in.transferTo(out);
+    }
+    return jar;
   }
 
   private static void ask(String method, String path) {
     String concrete =
-        path.replace("{mesh}", "routes")
+        path.replace("{mesh}", path.matches(".*/(traffic|before-update)") ? SERVICE : "routes")
+            .replace("{service}", SERVICE)
             .replace("{rank}", "0")
             .replace("{host}", "alpha")
             .replace("{proc}", proc);
