@@ -1,11 +1,11 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.model.RankReport.ResourceState;
-import dev.vertxmesh.model.Exit;
 import dev.vertxmesh.agent.PeriodicTask;
 import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.host.LaunchPlanner.ProcPlan;
+import dev.vertxmesh.model.Exit;
 import dev.vertxmesh.model.LogText;
+import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.process.LaunchedProcess;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.Exits;

@@ -1,6 +1,5 @@
 package dev.vertxmesh.javaagent;
 
-import java.util.concurrent.CompletableFuture;
 import dev.vertxmesh.agent.Fence;
 import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.javaagent.Readiness.Observation;
@@ -42,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
