@@ -4,15 +4,20 @@ import dev.vertxmesh.verdict.Evidence.Route;
 import dev.vertxmesh.verdict.Verdict.Finding;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds the ports and addresses on which the old version listens, and the new one does not. */
+/** Finds the ports and addresses on which the new version should listen, and does not. */
 final class Listeners {
 
   /** An address with such a part belongs to one instance or one client. */
   private static final Pattern GENERATED = Pattern.compile("\\d{3}|(?=[a-f]*\\d)[0-9a-f]{6}");
+
+  /** As in "cannot bind TCP port 81" and "Address already in use: 127.0.0.1:81". */
+  private static final Pattern PORT = Pattern.compile("(?:port |:)(\\d++)(?![.:]\\d)");
 
   private Listeners() {}
 
@@ -26,15 +31,19 @@ final class Listeners {
     if (old.isEmpty() || fresh.isEmpty()) {
       return findings;
     }
+    Optional<String> refusal = bindFailure(fresh);
+    String notOpen = "not open" + refusal.map(why -> ": " + why).orElse("");
     if (unreached || fewest(fresh) < fewest(old)) {
-      String why =
-          Periods.totals(fresh).exceptions().stream()
-              .filter(thrown -> thrown.type().endsWith("BindException"))
-              .map(thrown -> ": " + thrown.message())
-              .findFirst()
-              .orElse("");
       lost(old, fresh, Sample::ports)
-          .forEach(port -> findings.add(new Finding("port " + port, "open", "not open" + why)));
+          .forEach(port -> findings.add(new Finding("port " + port, "open", notOpen)));
+    }
+    // An application that has tried another port instead has one more than before.
+    if (refusal.isPresent()
+        && findings.isEmpty()
+        && bindFailure(old).isEmpty()
+        && fewest(fresh) <= fewest(old)) {
+      Matcher port = PORT.matcher(refusal.get());
+      findings.add(new Finding(port.find() ? "port " + port.group(1) : "ports", "-", notOpen));
     }
     List<String> used = Periods.totals(old).routes().stream().map(Route::name).toList();
     lost(old, fresh, Sample::addresses)
@@ -43,6 +52,13 @@ final class Listeners {
         .filter(used::contains)
         .forEach(address -> findings.add(new Finding(address, "consumed", "not consumed")));
     return findings;
+  }
+
+  private static Optional<String> bindFailure(List<Sample> samples) {
+    return Periods.totals(samples).exceptions().stream()
+        .filter(thrown -> thrown.type().endsWith("BindException"))
+        .map(Evidence.Thrown::message)
+        .findFirst();
   }
 
   private static int fewest(List<Sample> samples) {

@@ -159,6 +159,26 @@ class TrialTest {
   }
 
   @Test
+  void findsANewServerThatCannotBindUnlessItTakesAnotherPort() {
+    Thrown taken = new Thrown("java.net.BindException", "", "port 81 is in use", "", 1);
+    Evidence refused = new Evidence(0, List.of(), List.of(taken), List.of());
+    Sample old = sample("old", List.of(80), List.of(), Evidence.NONE);
+    Sample fresh = sample("new", List.of(80), List.of(), refused);
+
+    assertThat(judge(Accepted.NOTHING, old, fresh).findings())
+        .containsExactly(new Finding("port 81", "-", "not open: port 81 is in use"));
+    assertThat(judge(new Accepted(List.of("81")), old, fresh).findings()).isEmpty();
+    assertThat(
+            judge(Accepted.NOTHING, old, sample("new", List.of(80, 82), List.of(), refused))
+                .findings())
+        .isEmpty();
+    assertThat(
+            judge(Accepted.NOTHING, sample("old", List.of(80), List.of(), refused), fresh)
+                .findings())
+        .isEmpty();
+  }
+
+  @Test
   void allowsAnotherEphemeralPort() {
     Sample old = sample("old", List.of(40_001), List.of(), Evidence.NONE);
     Sample fresh = sample("new", List.of(40_002), List.of(), Evidence.NONE);
