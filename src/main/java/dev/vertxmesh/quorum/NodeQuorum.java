@@ -25,10 +25,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -136,7 +138,7 @@ public final class NodeQuorum implements Quorum, Shareable {
   }
 
   private Optional<Vote> vote() {
-    return vote.filter(own -> !own.hasExpired());
+    return vote.isPresent() && vote.get().hasExpired() ? Optional.empty() : vote;
   }
 
   /** Gives up the vote. The procs of this host must have exited. */
@@ -191,11 +193,12 @@ public final class NodeQuorum implements Quorum, Shareable {
   }
 
   Optional<VotingQuorum> voting() {
-    return vote().filter(any -> !majority.verdict().hasOlderHosts()).map(own -> own.voting);
+    return rule() instanceof VotingQuorum voting ? Optional.of(voting) : Optional.empty();
   }
 
   private Quorum rule() {
-    return voting().<Quorum>map(voting -> voting).orElse(majority);
+    Optional<Vote> own = vote();
+    return own.isEmpty() || majority.verdict().hasOlderHosts() ? majority : own.get().voting;
   }
 
   @Override
@@ -343,7 +346,7 @@ public final class NodeQuorum implements Quorum, Shareable {
     }
 
     boolean hasExpired() {
-      return expiresAt.filter(time -> scheduler.now().compareTo(time) >= 0).isPresent();
+      return expiresAt.isPresent() && scheduler.now().compareTo(expiresAt.get()) >= 0;
     }
 
     private void onExtended() {
@@ -363,10 +366,10 @@ public final class NodeQuorum implements Quorum, Shareable {
 
     private void onTick() {
       Verdict known = majority.verdict();
-      List<String> present = known.present().stream().map(Majority.Voter::node).sorted().toList();
+      Set<String> present = new HashSet<>();
+      known.present().forEach(host -> present.add(host.node()));
       boolean isCurrent =
-          known.silent().isEmpty()
-              && present.equals(ports.hosts().get().stream().sorted().toList());
+          known.silent().isEmpty() && present.equals(new HashSet<>(ports.hosts().get()));
       if (looking.isComplete() && (known.hasOlderHosts() || !isCurrent)) {
         looking = look();
       }

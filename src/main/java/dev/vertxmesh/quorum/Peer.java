@@ -60,6 +60,12 @@ final class Peer {
 
   /** The host, if it has answered a request that was sent at {@code time} or later. */
   Optional<Voter> answeredSince(Duration time) {
-    return reply.filter(any -> askedAt.compareTo(time) >= 0).map(Heartbeat::from);
+    return reply.isPresent() && askedAt.compareTo(time) >= 0
+        ? Optional.of(reply.get().from())
+        : Optional.empty();
+  }
+
+  boolean hasAnsweredWith(String roster) {
+    return reply.isPresent() && reply.get().digest().equals(roster);
   }
 }

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -34,6 +36,7 @@ import java.util.stream.Stream;
 final class QuorumState {
 
   private static final Duration PEER_RETENTION = Duration.ofDays(1);
+  private static final Duration NEVER = Duration.ofSeconds(Long.MIN_VALUE);
 
   /** A host that is lost after so many timeouts in the list does not count as flapping. */
   private static final int STABLE_TIMEOUTS = 20;
@@ -43,6 +46,11 @@ final class QuorumState {
 
   private final Voter self;
   private final Duration timeout;
+
+  /** For how long an answer counts as recent. */
+  private final Duration recent;
+
+  private final Duration fencedAfter;
   private final int initialHosts;
   private final Duration exitGrace;
   private final Map<String, Peer> peers = new LinkedHashMap<>();
@@ -54,7 +62,14 @@ final class QuorumState {
 
   private Optional<Roster> roster = Optional.empty();
   private String digest = "";
+  private List<Voter> listed = List.of();
+
+  /** The nodes in the newest list. */
+  private Set<String> voters = Set.of();
+
+  private List<String> view = List.of();
   private Set<String> members = Set.of();
+  private List<String> otherMembers = List.of();
   private Duration now;
   private Duration deadline;
   private boolean leaving;
@@ -73,6 +88,8 @@ final class QuorumState {
   QuorumState(Voter self, int initialHosts, Duration exitGrace, Duration now) {
     this.self = self;
     this.timeout = self.timeout();
+    this.recent = timeout.dividedBy(3);
+    this.fencedAfter = Voter.fencedAfter(timeout);
     this.initialHosts = initialHosts;
     this.exitGrace = exitGrace;
     this.now = now;
@@ -82,11 +99,13 @@ final class QuorumState {
   // Inputs
 
   /** Sets the time, and the hosts that share a registry with this one. */
-  QuorumState at(Duration time, Collection<String> hosts) {
+  QuorumState at(Duration time, List<String> hosts) {
     now = time;
-    if (hosts.size() != members.size() || !members.containsAll(hosts)) {
+    if (!view.equals(hosts)) {
       hosts.stream().filter(node -> !isMember(node)).map(this::peer).forEach(this::onJoined);
-      members = Set.copyOf(hosts);
+      view = List.copyOf(hosts);
+      members = new HashSet<>(hosts);
+      otherMembers = hosts.stream().filter(node -> !isSelf(node)).sorted().toList();
     }
     return this;
   }
@@ -103,7 +122,9 @@ final class QuorumState {
 
   void onRequest(Heartbeat request) {
     peer(request.from().node()).digest = request.digest();
-    request.roster().ifPresent(theirs -> learn(theirs, request.quorum()));
+    if (request.roster().isPresent() && !request.digest().equals(digest)) {
+      learn(request.roster().get(), request.quorum());
+    }
   }
 
   void onReply(Heartbeat reply, Duration askedAt) {
@@ -112,7 +133,7 @@ final class QuorumState {
     if (askedAt.compareTo(peer.askedAt) >= 0) {
       peer.reply = Optional.of(reply);
       peer.askedAt = askedAt;
-      if (peer.isUnseenFor(timeout.dividedBy(3), now)) {
+      if (peer.isUnseenFor(recent, now)) {
         peer.steadySince = now;
       }
       peer.seenAt = now;
@@ -213,6 +234,8 @@ final class QuorumState {
                     && hasPassed(peers.get(node).fencedAt.plus(PEER_RETENTION)));
     roster = Optional.of(next);
     digest = next.digest();
+    listed = next.listed();
+    voters = next.newest().voters().stream().map(Voter::node).collect(Collectors.toSet());
   }
 
   private Roster withAbsorbed(Roster next) {
@@ -261,14 +284,15 @@ final class QuorumState {
   // Steps; the roster must be on disk before each of them
 
   Heartbeat request(String node) {
-    Optional<Roster> news = roster.filter(any -> !peer(node).digest.equals(digest));
+    Optional<Roster> news =
+        roster.isEmpty() || peer(node).digest.equals(digest) ? Optional.empty() : roster;
     return new Heartbeat(
         self,
         digest,
         news,
         news.isPresent() && holds(),
-        roster.filter(this::settles).isPresent(),
-        isVoter(self.node()) ? List.of() : unanswering(),
+        roster.isPresent() && settles(roster.get()),
+        isVoter(self.node()) ? List.of() : nodes(other -> isVoter(other) && !answers(other)),
         unsynced(),
         Optional.of(isBehind()),
         Optional.of(diskFails));
@@ -279,10 +303,6 @@ final class QuorumState {
         && isVoter(self.node())
         && roster.orElseThrow().lists().size() > 1
         && !caughtUp.equals(digest);
-  }
-
-  private List<String> unanswering() {
-    return listed(node -> isVoter(node) && !answers(node)).stream().map(Voter::node).toList();
   }
 
   private boolean answers(String node) {
@@ -302,7 +322,7 @@ final class QuorumState {
   }
 
   private void found() {
-    List<Peer> others = otherMembers().stream().map(this::peer).filter(p -> !p.abstains).toList();
+    List<Peer> others = otherMembers.stream().map(this::peer).filter(p -> !p.abstains).toList();
     List<Voter> founders = new ArrayList<>(List.of(self));
     others.stream()
         .filter(peer -> peer.digest.isEmpty())
@@ -315,9 +335,16 @@ final class QuorumState {
     }
   }
 
-  /** Only counts the votes; returns since when a majority has voted. */
-  Optional<Duration> confirm() {
-    Optional<Duration> confirmed = roster.flatMap(this::confirmedAt);
+  /** Only counts the votes, after a reply that {@link #isRoutine}. */
+  void recount() {
+    if (roster.orElseThrow().isMajority(hostsOf(agreeingAfter(deadline.minus(timeout))))) {
+      confirm(roster.get());
+    }
+  }
+
+  /** Returns since when a majority has voted. */
+  private Optional<Duration> confirm(Roster current) {
+    Optional<Duration> confirmed = confirmedAt(current);
     if (isFenced()) {
       abandoned.clear();
     }
@@ -328,30 +355,36 @@ final class QuorumState {
   }
 
   private void advance(Roster current) {
-    Optional<Duration> confirmed = confirm();
+    Optional<Duration> confirmed = confirm(current);
     if (current.lists().size() > 1
-        && current.isMajority(settlers(current))
+        && current.isMajority(votes(settles(current), Heartbeat::settles))
         && current.newest().isMajority(upToDate(), current::isExcused)) {
       adopt(current.settle());
-    } else if (!leaving && confirmed.filter(time -> time.compareTo(recently()) >= 0).isPresent()) {
-      nextVoters(current).ifPresent(voters -> adopt(current.propose(self.node(), voters)));
+    } else if (!leaving
+        && !isComplete(current)
+        && confirmed.filter(time -> time.compareTo(recently()) >= 0).isPresent()) {
+      nextVoters(current).ifPresent(next -> adopt(current.propose(self.node(), next)));
     }
   }
 
   /** The latest time since which a majority has voted for this host. */
   private Optional<Duration> confirmedAt(Roster current) {
-    List<Voter> votes = new ArrayList<>(List.of(self));
-    if (current.isMajority(votes)) {
-      return Optional.of(now);
-    }
-    Comparator<Peer> oldestFirst = Comparator.comparing(peer -> peer.askedAt);
-    for (Peer peer : agreeing().sorted(oldestFirst.reversed()).toList()) {
-      votes.add(peer.reply.orElseThrow().from());
-      if (current.isMajority(votes)) {
-        return Optional.of(peer.askedAt);
+    List<Peer> agreeing = agreeingAfter(NEVER);
+    agreeing.sort((one, other) -> other.askedAt.compareTo(one.askedAt));
+    List<Voter> votes = hostsOf(agreeing);
+    // Bisects for the fewest peers that make a majority.
+    int fewest = 0;
+    for (int enough = votes.size(); fewest < enough; ) {
+      int middle = (fewest + enough) / 2;
+      if (current.isMajority(votes.subList(0, middle + 1))) {
+        enough = middle;
+      } else {
+        fewest = middle + 1;
       }
     }
-    return Optional.empty();
+    return fewest == votes.size()
+        ? Optional.empty()
+        : Optional.of(fewest == 0 ? now : agreeing.get(fewest - 1).askedAt);
   }
 
   private void extend(Duration confirmed) {
@@ -376,38 +409,53 @@ final class QuorumState {
     return List.copyOf(unsynced);
   }
 
-  private Stream<Peer> agreeing() {
-    return peers.values().stream()
-        .filter(peer -> peer.reply.isPresent() && peer.reply.get().digest().equals(digest));
+  /** The peers that have answered, with the current roster, a request sent after {@code time}. */
+  private List<Peer> agreeingAfter(Duration time) {
+    List<Peer> agreeing = new ArrayList<>();
+    for (Peer peer : peers.values()) {
+      if (peer.askedAt.compareTo(time) > 0 && peer.hasAnsweredWith(digest)) {
+        agreeing.add(peer);
+      }
+    }
+    return agreeing;
   }
 
-  private List<Voter> settlers(Roster current) {
-    return Stream.concat(
-            Stream.of(self).filter(own -> settles(current)),
-            agreeing()
-                .flatMap(peer -> peer.reply.stream())
-                .filter(Heartbeat::settles)
-                .map(Heartbeat::from))
-        .toList();
+  /** This host, and then those of {@code agreeing}. */
+  private List<Voter> hostsOf(List<Peer> agreeing) {
+    List<Voter> hosts = new ArrayList<>(List.of(self));
+    agreeing.forEach(peer -> hosts.add(peer.reply.orElseThrow().from()));
+    return hosts;
+  }
+
+  /** The hosts whose vote passes {@code test}, with this one if {@code own}. */
+  private List<Voter> votes(boolean own, Predicate<Heartbeat> test) {
+    List<Peer> agreeing = agreeingAfter(NEVER);
+    agreeing.removeIf(peer -> !test.test(peer.reply.orElseThrow()));
+    return hostsOf(agreeing).subList(own ? 0 : 1, agreeing.size() + 1);
   }
 
   private List<Voter> upToDate() {
-    return Stream.concat(
-            Stream.of(self).filter(own -> isVoter(own.node()) && !isBehind()),
-            agreeing()
-                .flatMap(peer -> peer.reply.stream())
-                .filter(reply -> isVoter(reply.from().node()) && !reply.behind().orElse(false))
-                .map(Heartbeat::from))
-        .toList();
+    return votes(
+        isVoter(self.node()) && !isBehind(),
+        reply -> isVoter(reply.from().node()) && !reply.behind().orElse(false));
   }
 
   private boolean settles(Roster current) {
     return current.lists().size() == 1
-        || current.listed().stream()
-            .filter(voter -> !isVoter(voter.node()) && !current.isDead(voter.node()))
+        || listed(node -> !isVoter(node) && !current.isDead(node)).stream()
             .allMatch(
                 voter ->
                     hasPassed(peer(voter.node()).votedAt.plus(Voter.fencedAfter(voter.timeout()))));
+  }
+
+  /** Whether there is no host to add to the newest list, and none to remove. */
+  private boolean isComplete(Roster current) {
+    for (Voter voter : current.newest().voters()) {
+      if (current.isDead(voter.node()) || isLost(voter)) {
+        return false;
+      }
+    }
+    return isVoter(self.node()) && voters.containsAll(otherMembers);
   }
 
   /** The list that this host should propose, if any. */
@@ -417,22 +465,22 @@ final class QuorumState {
         .filter(this::isEligible)
         .forEach(voter -> reachable.put(voter.seat(), voter));
     reachable.put(self.seat(), self);
-    List<Voter> voters = current.newest().voters();
-    List<String> seats = voters.stream().map(Voter::seat).filter(reachable::containsKey).toList();
+    List<Voter> newest = current.newest().voters();
+    List<String> seats = newest.stream().map(Voter::seat).filter(reachable::containsKey).toList();
     if (!seats.isEmpty() && !seats.get(0).equals(self.seat())) {
       return Optional.empty();
     }
     // Hosts that were lost together are removed together: each change restarts the wait.
-    boolean removes = voters.stream().anyMatch(this::isLost);
+    boolean removes = newest.stream().anyMatch(this::isLost);
     Stream<Voter> awaited =
-        voters.stream()
-            .filter(voter -> !seats.contains(voter.seat()) && !current.isDead(voter.node()))
+        newest.stream()
+            .filter(voter -> !reachable.containsKey(voter.seat()) && !current.isDead(voter.node()))
             .filter(voter -> !(removes && peer(voter.node()).isUnseenFor(voter.timeout(), now)));
     Stream<Voter> present =
         Stream.concat(seats.stream().map(reachable::get), reachable.values().stream())
             .sorted(Comparator.comparing(this::hasFailingDisk));
     List<Voter> next = Stream.concat(present, awaited).distinct().toList();
-    boolean isSame = next.size() == voters.size() && next.stream().allMatch(v -> isVoter(v.node()));
+    boolean isSame = next.size() == newest.size() && next.stream().allMatch(v -> isVoter(v.node()));
     return isSame ? Optional.empty() : Optional.of(next);
   }
 
@@ -461,17 +509,21 @@ final class QuorumState {
   }
 
   private List<Voter> reachablePeers(Roster current) {
-    return peers.values().stream()
-        .filter(peer -> peer.hasVoted)
-        .flatMap(peer -> peer.answeredSince(recently()).stream())
-        .filter(voter -> isMember(voter.node()) && !current.isDead(voter.node()))
-        .toList();
+    List<Voter> reachable = new ArrayList<>();
+    peers.forEach(
+        (node, peer) -> {
+          if (peer.hasVoted && isMember(node) && !current.isDead(node)) {
+            peer.answeredSince(recently()).ifPresent(reachable::add);
+          }
+        });
+    return reachable;
   }
 
   /** For a member, Hazelcast gets the time to resolve a partial partition first. */
   private boolean isLost(Voter voter) {
-    Duration wait = Voter.fencedAfter(voter.timeout()).multipliedBy(isMember(voter.node()) ? 2 : 1);
-    return !isSelf(voter.node()) && peer(voter.node()).isUnseenFor(wait, now);
+    Duration wait = Voter.fencedAfter(voter.timeout());
+    return !isSelf(voter.node())
+        && peer(voter.node()).isUnseenFor(isMember(voter.node()) ? wait.plus(wait) : wait, now);
   }
 
   // Answers
@@ -494,16 +546,19 @@ final class QuorumState {
     if (hasPassed(deadline) || !(leaving || isVoter(self.node()))) {
       return false;
     }
-    List<Voter> present = new ArrayList<>(List.of(self));
-    roster.orElseThrow().lists().forEach(list -> present.addAll(list.voters()));
+    List<Voter> present = listed(this::isMember);
+    if (present.size() == listed.size() && roster.isPresent()) {
+      return true;
+    }
+    present.add(self);
     peers.values().forEach(peer -> peer.reply.map(Heartbeat::from).ifPresent(present::add));
     present.removeIf(voter -> !isMember(voter.node()));
-    return roster.get().isMajority(present);
+    return roster.orElseThrow().isMajority(present);
   }
 
   /** Whether the hosts on these nodes are a majority. One that has restarted keeps its seat. */
   boolean isMajority(Collection<String> nodes) {
-    List<Voter> hosts = new ArrayList<>(listed(nodes::contains));
+    List<Voter> hosts = listed(new HashSet<>(nodes)::contains);
     for (String node : nodes) {
       if (isSelf(node)) {
         hosts.add(self);
@@ -511,31 +566,34 @@ final class QuorumState {
         peer(node).reply.map(Heartbeat::from).ifPresent(hosts::add);
       }
     }
-    return roster.filter(current -> current.isMajority(hosts)).isPresent();
+    return roster.isPresent() && roster.get().isMajority(hosts);
   }
 
   /** The reachable hosts of this cluster, including those that are joining or leaving the list. */
   List<String> replicas() {
-    return otherMembers().stream()
-        .filter(node -> peer(node).hasVoted || roster.filter(r -> r.isListed(node)).isPresent())
-        .filter(this::isReachable)
-        .toList();
+    List<String> replicas = new ArrayList<>(otherMembers.size());
+    for (String node : otherMembers) {
+      if ((peer(node).hasVoted || isListed(node)) && isReachable(node)) {
+        replicas.add(node);
+      }
+    }
+    return replicas;
   }
 
   /** Whether the other hosts no longer need the vote of this one. */
   boolean hasLeft() {
     List<Voter> remaining = roster.map(this::reachablePeers).orElse(List.of());
     return remaining.isEmpty()
-        || (!roster.get().isListed(self.node())
+        || (!isListed(self.node())
             && remaining.stream().allMatch(voter -> peer(voter.node()).digest.equals(digest)));
   }
 
   List<String> otherMembers() {
-    return members.stream().filter(node -> !isSelf(node)).sorted().toList();
+    return otherMembers;
   }
 
-  List<Voter> reachableVoters() {
-    return listed(node -> isVoter(node) && isReachable(node) && !roster.get().isDead(node));
+  List<String> reachableVoters() {
+    return nodes(node -> isVoter(node) && isReachable(node) && !roster.get().isDead(node));
   }
 
   /** The listed hosts whose vote is missing. */
@@ -551,9 +609,19 @@ final class QuorumState {
   }
 
   private List<Voter> listed(Predicate<String> filter) {
-    return roster.map(Roster::listed).orElse(List.of()).stream()
-        .filter(voter -> filter.test(voter.node()))
-        .toList();
+    List<Voter> found = new ArrayList<>();
+    for (Voter voter : listed) {
+      if (filter.test(voter.node())) {
+        found.add(voter);
+      }
+    }
+    return found;
+  }
+
+  private List<String> nodes(Predicate<String> filter) {
+    List<String> nodes = new ArrayList<>();
+    listed(filter).forEach(voter -> nodes.add(voter.node()));
+    return nodes;
   }
 
   boolean isMember(String node) {
@@ -566,14 +634,16 @@ final class QuorumState {
 
   /** The voters, and former ones, that have missed their last heartbeats. */
   List<String> suspects() {
-    return peers.keySet().stream().filter(this::isSuspected).toList();
-  }
-
-  private boolean isSuspected(String node) {
     Duration missed = Voter.heartbeatInterval(timeout).multipliedBy(2);
-    return !isSelf(node)
-        && wasListed(node)
-        && (!isMember(node) || (!hasExited(node) && peer(node).isUnseenFor(missed, now)));
+    List<String> suspects = new ArrayList<>();
+    peers.forEach(
+        (node, peer) -> {
+          boolean isSilent = peer.deadAt.isEmpty() && peer.isUnseenFor(missed, now);
+          if (!isSelf(node) && peer.wasListed && (!isMember(node) || isSilent)) {
+            suspects.add(node);
+          }
+        });
+    return suspects;
   }
 
   /** Whether {@code reply} only repeats a recent vote, so that it can only extend the quorum. */
@@ -588,7 +658,7 @@ final class QuorumState {
 
   /** Whether {@code node} has answered with the current roster. */
   boolean hasVote(String node) {
-    return peer(node).reply.filter(reply -> reply.digest().equals(digest)).isPresent();
+    return peer(node).hasAnsweredWith(digest);
   }
 
   boolean wasListed(String node) {
@@ -610,7 +680,7 @@ final class QuorumState {
       return peer(node).deadAt.filter(any -> isDead(node)).map(now::minus);
     }
     boolean isPresent = wasListed(node) ? isReachable(node) : isMember(node);
-    if (isPresent || roster.filter(known -> known.isListed(node)).isPresent() || !holds()) {
+    if (isPresent || isListed(node) || !holds()) {
       return Optional.empty();
     }
     return Optional.of(deadline.minus(timeout).minus(peer(node).fencedAt))
@@ -619,11 +689,17 @@ final class QuorumState {
 
   /** The nodes that are dead or fenced. */
   List<String> fencedNodes() {
-    return List.copyOf(peers.keySet()).stream().filter(n -> fencedFor(n).isPresent()).toList();
+    List<String> fenced = new ArrayList<>(peers.keySet());
+    fenced.removeIf(node -> fencedFor(node).isEmpty());
+    return fenced;
   }
 
   private boolean isVoter(String node) {
-    return roster.isPresent() && roster.get().newest().contains(node);
+    return voters.contains(node);
+  }
+
+  private boolean isListed(String node) {
+    return isVoter(node) || (roster.isPresent() && roster.get().isListed(node));
   }
 
   private boolean isSelf(String node) {
@@ -631,11 +707,11 @@ final class QuorumState {
   }
 
   private Peer peer(String node) {
-    return peers.computeIfAbsent(node, unknown -> new Peer(now, Voter.fencedAfter(timeout)));
+    return peers.computeIfAbsent(node, unknown -> new Peer(now, fencedAfter));
   }
 
   private Duration recently() {
-    return now.minus(timeout.dividedBy(3));
+    return now.minus(recent);
   }
 
   private boolean hasPassed(Duration time) {

@@ -40,11 +40,11 @@ public record Voter(
 
   /** The time between two heartbeats of a host with this quorum timeout. */
   public static Duration heartbeatInterval(Duration timeout) {
-    return timeout.dividedBy(15);
+    return Duration.ofNanos(timeout.toNanos() / 15);
   }
 
   /** The quorum timeout, and a margin for clock drift and for procs to exit. */
   public static Duration fencedAfter(Duration timeout) {
-    return timeout.plus(timeout.dividedBy(5));
+    return timeout.plusNanos(timeout.toNanos() / 5);
   }
 }

@@ -1,6 +1,5 @@
 package dev.vertxmesh.quorum;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -47,12 +46,19 @@ record VoterList(long version, String author, List<Voter> voters) {
    */
   boolean isMajority(Collection<Voter> votes, Predicate<String> isExcused) {
     Set<String> seats = new HashSet<>();
-    votes.forEach(vote -> seats.add(vote.seat()));
-    List<Voter> missing = new ArrayList<>(voters);
-    missing.removeIf(voter -> seats.contains(voter.seat()));
-    int lead = voters.size() - 2 * missing.size();
-    return lead > 0
-        || (lead == 0 && votes.stream().map(Voter::node).anyMatch(voters.get(0).node()::equals))
-        || missing.stream().map(Voter::node).allMatch(isExcused);
+    boolean hasFirst = false;
+    for (Voter vote : votes) {
+      seats.add(vote.seat());
+      hasFirst |= vote.node().equals(voters.get(0).node());
+    }
+    int lead = voters.size();
+    boolean areExcused = true;
+    for (Voter voter : voters) {
+      if (!seats.contains(voter.seat())) {
+        lead -= 2;
+        areExcused = areExcused && isExcused.test(voter.node());
+      }
+    }
+    return lead > 0 || (lead == 0 && hasFirst) || areExcused;
   }
 }

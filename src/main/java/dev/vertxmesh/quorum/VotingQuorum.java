@@ -177,7 +177,7 @@ public final class VotingQuorum implements Quorum {
     state().onCaughtUp(roster);
     advance();
     if (ticks.isRunning() && isStored()) {
-      state.otherMembers().forEach(this::ask);
+      askAll();
     }
   }
 
@@ -258,7 +258,7 @@ public final class VotingQuorum implements Quorum {
       if (diskFailed && !saving) {
         save();
       }
-      state.otherMembers().forEach(this::ask);
+      askAll();
     }
     advance();
   }
@@ -282,8 +282,13 @@ public final class VotingQuorum implements Quorum {
     }
   }
 
-  private void ask(String node) {
-    Duration askedAt = scheduler.now();
+  /** The requests share one time, so that their replies extend the quorum, and each lease, once. */
+  private void askAll() {
+    Duration now = scheduler.now();
+    state.otherMembers().forEach(node -> ask(node, now));
+  }
+
+  private void ask(String node, Duration askedAt) {
     Heartbeat request = state.request(node).asRequest();
     transport
         .ask(Addresses.quorum(node), Action.CONFIRM_QUORUM, request, Heartbeat.class, patience)
@@ -294,7 +299,7 @@ public final class VotingQuorum implements Quorum {
     boolean isRoutine = state().isRoutine(reply) && isStored();
     state.onReply(reply, askedAt);
     if (isRoutine) {
-      count(state::confirm);
+      count(state::recount);
     } else {
       advance();
     }
@@ -318,7 +323,7 @@ public final class VotingQuorum implements Quorum {
     if (!isStored()) {
       advance();
     } else if (!state.hasVote(node) && greeted.add(node + request.digest())) {
-      ask(node);
+      ask(node, scheduler.now());
     }
     return whenStored(() -> state.reply(node));
   }
@@ -356,8 +361,8 @@ public final class VotingQuorum implements Quorum {
   }
 
   private void publish() {
-    List<String> voters = state.reachableVoters().stream().map(Voter::node).toList();
-    Answers answers = new Answers(state.holds(), state.digest(), voters, state.fencedNodes());
+    Answers answers =
+        new Answers(state.holds(), state.digest(), state.reachableVoters(), state.fencedNodes());
     if (!answers.holds()) {
       state.noteOutage();
     }
@@ -411,13 +416,14 @@ public final class VotingQuorum implements Quorum {
     boolean isNew = !storedDigest.equals(roster.digest());
     storedDigest = roster.digest();
     roster.listed().forEach(voter -> lastNodes.put(voter.name(), voter.node()));
-    List<String> others = state().otherMembers();
-    if (isNew && isStored()) {
+    if (storedDigest.equals(state().digest()) && isNew) {
       log(roster);
       List<Runnable> waiting = List.copyOf(awaitingDisk);
       awaitingDisk.clear();
       waiting.forEach(Runnable::run);
-      others.stream().filter(any -> ticks.isRunning() && isStored()).forEach(this::ask);
+      if (ticks.isRunning() && isStored()) {
+        askAll();
+      }
     }
     advance();
   }
@@ -510,12 +516,12 @@ public final class VotingQuorum implements Quorum {
   }
 
   private static List<String> names(List<Voter> voters) {
-    return voters.stream().map(Voter::name).distinct().toList();
+    return voters.isEmpty() ? List.of() : voters.stream().map(Voter::name).distinct().toList();
   }
 
   @Override
   public synchronized List<String> voters() {
-    return state().reachableVoters().stream().map(Voter::node).toList();
+    return state().reachableVoters();
   }
 
   @Override

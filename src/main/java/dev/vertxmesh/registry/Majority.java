@@ -34,7 +34,7 @@ public final class Majority implements Quorum, Shareable {
 
   private final Members members;
   private final Listing listing;
-  private volatile Verdict verdict = new Verdict(true, List.of(), List.of());
+  private volatile Verdict verdict = new Verdict(true, List.of(), List.of(), false);
 
   /**
    * A host that counts: until it says goodbye, or is known to be dead.
@@ -62,16 +62,13 @@ public final class Majority implements Quorum, Shareable {
    * What a host knows of the others.
    *
    * @param silent the hosts that left without a goodbye, and may live on
+   * @param hasOlderHosts whether a host that knows only this rule may be running
    */
-  public record Verdict(boolean holds, List<Voter> present, List<Voter> silent) {
+  public record Verdict(
+      boolean holds, List<Voter> present, List<Voter> silent, boolean hasOlderHosts) {
 
     public Stream<Voter> all() {
       return Stream.concat(present.stream(), silent.stream());
-    }
-
-    /** Whether a host that knows only this rule may be running. */
-    public boolean hasOlderHosts() {
-      return all().anyMatch(Voter::isOlder);
     }
 
     /** For people; "" if no host is silent. */
@@ -124,7 +121,8 @@ public final class Majority implements Quorum, Shareable {
             .filter(voter -> isPresent.test(voter.node()))
             .isPresent();
     boolean holds = more > 0 || (more == 0 && (oldest || voters.isEmpty()));
-    return new Verdict(holds, sides.get(true), sides.get(false));
+    boolean hasOlderHosts = voters.stream().anyMatch(Voter::isOlder);
+    return new Verdict(holds, sides.get(true), sides.get(false), hasOlderHosts);
   }
 
   /** As it was at the last {@link #review}. */

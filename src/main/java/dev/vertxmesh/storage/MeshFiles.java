@@ -91,14 +91,17 @@ final class MeshFiles {
   }
 
   private static StoredMesh decode(String name, String text) throws IOException {
-    if (new JsonObject(text).getValue("format") instanceof Number format
+    Matcher parts = LAYOUT.matcher(text);
+    boolean isKnown = parts.matches();
+    if (!isKnown
+        && new JsonObject(text).getValue("format") instanceof Number format
         && format.longValue() > FORMAT) {
       throw new IOException(
           "it has format %s, and this version reads format %s; upgrade this host"
               .formatted(format, FORMAT));
     }
-    Matcher parts = LAYOUT.matcher(text);
-    if (!parts.matches() || !parts.group(1).equals(checksum(parts.group(2)))) {
+    if (!isKnown
+        || !parts.group(1).equals(checksum(parts.group(2).getBytes(StandardCharsets.UTF_8)))) {
       throw new DecodeException("wrong checksum");
     }
     StoredMesh mesh = Json.readNews(StoredMesh.class, parts.group(2));
@@ -110,15 +113,18 @@ final class MeshFiles {
   }
 
   private static byte[] encode(StoredMesh mesh) {
-    String json = Json.toBuffer(mesh).toString();
-    return ("{\"format\":%s,\"crc32c\":\"%s\",\"mesh\":%s}".formatted(FORMAT, checksum(json), json)
-            + "\n")
-        .getBytes(StandardCharsets.UTF_8);
+    byte[] json = Json.toBuffer(mesh).getBytes();
+    String head = "{\"format\":" + FORMAT + ",\"crc32c\":\"" + checksum(json) + "\",\"mesh\":";
+    return Buffer.buffer(head.length() + json.length + 2)
+        .appendString(head)
+        .appendBytes(json)
+        .appendString("}\n")
+        .getBytes();
   }
 
-  private static String checksum(String text) {
+  private static String checksum(byte[] json) {
     CRC32C crc = new CRC32C();
-    crc.update(text.getBytes(StandardCharsets.UTF_8));
+    crc.update(json);
     return HexFormat.of().toHexDigits((int) crc.getValue());
   }
 

@@ -8,17 +8,19 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * One request to all replicas, repeated until a majority has answered it. An answer counts only if
@@ -42,6 +44,7 @@ final class Round {
   private final Promise<Optional<String>> result = Promise.promise();
   private Duration pause = FIRST_PAUSE;
   private long timer = Scheduler.NO_TIMER;
+  private boolean hasFailures;
 
   /** What the rounds of one host share; {@code isStopping} ends all repetition. */
   record Hosts(Scheduler scheduler, Quorum quorum, String localNode, BooleanSupplier isStopping) {}
@@ -85,18 +88,21 @@ final class Round {
 
   private void tick() {
     timer = hosts.scheduler().after(pause, this::tick);
-    pause = Collections.min(List.of(pause.multipliedBy(2), LONGEST_PAUSE));
+    pause = Collections.min(List.of(pause.plus(pause), LONGEST_PAUSE));
     Duration now = hosts.scheduler().now();
-    List<String> due = replicas().stream().filter(this::isDue).toList();
+    List<String> due = replicas();
+    due.removeIf(node -> !isDue(node));
     due.forEach(node -> pending.put(node, now));
     due.forEach(node -> request.ask().apply(node).onComplete(answer -> onAnswer(node, answer)));
     evaluate();
   }
 
   private List<String> replicas() {
-    return Stream.concat(quorum.replicas().stream(), Stream.of(hosts.localNode()))
-        .distinct()
-        .toList();
+    List<String> replicas = new ArrayList<>(quorum.replicas());
+    if (!replicas.contains(hosts.localNode())) {
+      replicas.add(hosts.localNode());
+    }
+    return replicas;
   }
 
   private boolean isDue(String node) {
@@ -109,6 +115,7 @@ final class Round {
     pending.remove(node);
     if (answer.succeeded() || !agrees(node)) {
       answers.put(node, answer);
+      hasFailures |= answer.failed();
     }
     evaluate();
   }
@@ -136,34 +143,47 @@ final class Round {
       return;
     }
     List<String> replicas = replicas();
-    List<String> agreed = answers.keySet().stream().filter(this::agrees).toList();
+    boolean isAnswered = answers.keySet().containsAll(replicas);
+    boolean waits = !isAnswered && !hasPassed(startedAt, request.grace());
+    if (waits && !hasFailures) {
+      return;
+    }
+    Set<String> agreed = new LinkedHashSet<>(answers.keySet());
+    agreed.removeIf(node -> !agrees(node));
     if (isMajority(agreed)) {
-      if (answers.keySet().containsAll(replicas) || hasPassed(startedAt, request.grace())) {
+      if (!waits) {
         result.complete(quorum.roster());
       }
       return;
     }
     Optional<Throwable> outdated =
-        answers.keySet().stream().filter(this::hasLaterState).findFirst().flatMap(this::failure);
+        hasFailures
+            ? answers.keySet().stream()
+                .filter(this::hasLaterState)
+                .findFirst()
+                .flatMap(this::failure)
+            : Optional.empty();
     if (outdated.isPresent()) {
       result.fail(outdated.get());
-    } else if (hasPassed(startedAt, request.timeout()) || isHopeless(replicas)) {
+    } else if (hasPassed(startedAt, request.timeout()) || (isAnswered && isHopeless(replicas))) {
       result.fail(noMajority(agreed));
     }
   }
 
   /** Half of the voters can have quorum, but they do only once the others are unreachable. */
-  private boolean isMajority(List<String> agreed) {
+  private boolean isMajority(Set<String> agreed) {
     if (agreed.isEmpty() || !quorum.holds() || !quorum.isMajority(agreed)) {
       return false;
     }
-    List<String> voters = quorum.voters();
-    return voters.stream().filter(agreed::contains).count() >= required()
-        || voters.stream().allMatch(node -> agreed.contains(node) || hasNoStore(node));
+    List<String> missing = new ArrayList<>(quorum.voters());
+    int voters = missing.size();
+    missing.removeAll(agreed);
+    return voters - missing.size() >= required(voters)
+        || missing.stream().allMatch(this::hasNoStore);
   }
 
-  private int required() {
-    return (quorum.voters().size() + quorum.unreachableHosts().size()) / 2 + 1;
+  private int required(int voters) {
+    return (voters + quorum.unreachableHosts().size()) / 2 + 1;
   }
 
   private boolean hasNoStore(String node) {
@@ -179,12 +199,11 @@ final class Round {
   private boolean isHopeless(List<String> replicas) {
     boolean repeats =
         quorum.holds() && quorum.roster().isPresent() && !hosts.isStopping().getAsBoolean();
-    return repeats
-        ? replicas.stream().allMatch(node -> agrees(node) || refusal(node).isPresent())
-        : answers.keySet().containsAll(replicas);
+    return !repeats
+        || replicas.stream().allMatch(node -> agrees(node) || refusal(node).isPresent());
   }
 
-  private RuntimeException noMajority(List<String> agreed) {
+  private RuntimeException noMajority(Set<String> agreed) {
     if (!quorum.holds()) {
       return ErrorCode.UNAVAILABLE.because(request.failure() + ": no quorum, " + quorum.reason());
     }
@@ -201,7 +220,7 @@ final class Round {
                 .formatted(
                     request.failure(),
                     agreed.size(),
-                    Math.max(required(), agreed.size() + 1),
+                    Math.max(required(quorum.voters().size()), agreed.size() + 1),
                     causes.isEmpty() ? quorum.reason() : causes));
   }
 

@@ -90,7 +90,9 @@ record StoredMesh(
 
   /** A tombstone is the last revision of its epoch. */
   Revision revision() {
-    return controller.map(Revision::of).orElse(new Revision(epoch, Long.MAX_VALUE, Long.MAX_VALUE));
+    return isTombstone()
+        ? new Revision(epoch, Long.MAX_VALUE, Long.MAX_VALUE)
+        : Revision.of(controller.get());
   }
 
   /** The highest number of takeovers that was written or claimed. */
@@ -105,6 +107,9 @@ record StoredMesh(
   /** The later revision, else {@code other}, with the later claim that is still open, else ours. */
   StoredMesh merge(StoredMesh other) {
     StoredMesh latest = revision().isAfter(other.revision()) ? this : other;
+    if (claim.isEmpty() && other.claim.isEmpty()) {
+      return latest;
+    }
     return latest.with(
         Stream.of(this, other)
             .filter(mesh -> mesh.epoch == latest.epoch)

@@ -42,7 +42,7 @@ final class Side {
   void add(Member member) {
     members.add(member);
     member.side = this;
-    nodes = members.stream().map(Member::localNode).toList();
+    nodes = List.copyOf(members.stream().map(Member::localNode).toList());
   }
 
   long nextEpoch(long now) {

@@ -13,6 +13,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -168,13 +170,13 @@ final class SimulatedDisk {
       int before = unsynced.size();
       try {
         T value = task.call();
-        List<Runnable> own = unsynced.stream().limit((long) unsynced.size() - before).toList();
+        List<Runnable> own = new ArrayList<>(unsynced).subList(0, unsynced.size() - before);
         timeline.schedule(
             caller,
             own.isEmpty() ? 0 : latency(maySlow),
             () -> {
               // A sync also covers the earlier changes.
-              while (own.stream().anyMatch(unsynced::contains)) {
+              while (!Collections.disjoint(own, unsynced)) {
                 unsynced.removeLast();
               }
               result.complete(value);
