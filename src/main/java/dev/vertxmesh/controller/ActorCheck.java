@@ -1,6 +1,7 @@
 package dev.vertxmesh.controller;
 
 import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.compat.OlderActorControllers;
 import dev.vertxmesh.controller.ControlledMesh.Phase;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
@@ -51,7 +52,7 @@ final class ActorCheck {
     this.mesh = mesh;
     this.scope = mesh.scope;
     this.publisher = publisher;
-    this.older = new OlderActorControllers(mesh);
+    this.older = new OlderActorControllers(scope.client(), scope.stateTimeout());
   }
 
   /** The actor meshes on these procs. */
@@ -172,7 +173,7 @@ final class ActorCheck {
         .recover(
             failure -> {
               if (EventBusClient.isOlder(failure)) {
-                return older.follow(actors.name(), publisher.listing());
+                return older.follow(actors.name(), publisher.listing(), mesh.runner.assignments());
               }
               boolean returns = actors.takeovers().isPresent() && actors.isRunning();
               boolean starts = actors.status().equals(Phase.STARTING.text());

@@ -1,6 +1,7 @@
 package dev.vertxmesh.controller;
 
 import dev.vertxmesh.controller.Poller.PollRequest;
+import dev.vertxmesh.controller.stored.SavedMesh;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.Extent;
@@ -83,12 +84,12 @@ final class ActorStrategy extends MeshStrategy {
   }
 
   @Override
-  Saved save() {
-    return new Saved(List.of(), procs.listed(), procs.epoch());
+  SavedMesh.Members save() {
+    return new SavedMesh.Members(List.of(), procs.listed(), procs.epoch());
   }
 
   @Override
-  void restore(Saved saved) {
+  void restore(SavedMesh.Members saved) {
     procs.begin(saved.procEpoch(), saved.targets());
   }
 

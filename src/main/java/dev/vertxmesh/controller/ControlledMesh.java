@@ -4,6 +4,7 @@ import dev.vertxmesh.agent.LocalHealth;
 import dev.vertxmesh.agent.LocalHealthMonitor;
 import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.controller.Poller.PollRequest;
+import dev.vertxmesh.controller.stored.SavedMesh;
 import dev.vertxmesh.model.MeshEvent.Kind;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Notice;

@@ -2,7 +2,8 @@ package dev.vertxmesh.controller;
 
 import dev.vertxmesh.agent.RegistrationKeeper;
 import dev.vertxmesh.controller.ControlledMesh.Phase;
-import dev.vertxmesh.controller.Subscribers.Subscriber;
+import dev.vertxmesh.controller.stored.SavedMesh;
+import dev.vertxmesh.controller.stored.SavedMesh.Subscriber;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
@@ -149,7 +150,7 @@ final class Controller {
     MeshRegistration claim = new MeshRegistration(scope, strategy, shape, Instant.now());
     SavedMesh.State state =
         new SavedMesh.State(
-            0, PlanRunner.Saved.of(order.spec(), shape), strategy.save(), List.of(), false);
+            0, PlanRunner.first(order.spec(), shape), strategy.save(), List.of(), false);
     return claim.claim().map(ours -> begin(scope, strategy, claim, state, Phase.STARTING));
   }
 

@@ -1,5 +1,6 @@
 package dev.vertxmesh.controller;
 
+import dev.vertxmesh.controller.stored.SavedLog;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Kind;
 import dev.vertxmesh.model.Notice;
@@ -60,15 +61,6 @@ public final class EventLog {
    * @param retention how long that is kept; zero without limit
    */
   public record Limits(int notices, int past, Duration retention) {}
-
-  /**
-   * What a successor goes on with.
-   *
-   * @param ends of ranks that do not run
-   * @param past in brief
-   * @param sequence the number of the last notice
-   */
-  record Saved(List<MeshEvent> ends, List<MeshEvent> past, long sequence) {}
 
   private record Entry(long number, Ranks ranks, Duration since) {}
 
@@ -208,14 +200,14 @@ public final class EventLog {
     return ends;
   }
 
-  Saved save(int mostPast, Duration now) {
+  SavedLog save(int mostPast, Duration now) {
     List<MeshEvent> latest =
         page(Long.MAX_VALUE, mostPast, now).events().stream().map(MeshEvent::brief).toList();
-    return new Saved(history.events(), latest, sequence);
+    return new SavedLog(history.events(), latest, sequence);
   }
 
   /** Goes on after what was saved, and at most {@code unsaved} notices more. */
-  void restore(Saved saved, long unsaved, Duration now) {
+  void restore(SavedLog saved, long unsaved, Duration now) {
     saved.ends().forEach(history::add);
     saved.past().forEach(event -> remember(event, now));
     sequence = saved.sequence() + unsaved;

@@ -2,7 +2,8 @@ package dev.vertxmesh.controller;
 
 import dev.vertxmesh.agent.LocalHealthMonitor;
 import dev.vertxmesh.agent.LocalHub;
-import dev.vertxmesh.controller.Subscribers.Subscriber;
+import dev.vertxmesh.controller.stored.SavedLog;
+import dev.vertxmesh.controller.stored.SavedMesh.Subscriber;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
@@ -76,7 +77,7 @@ final class EventPublisher {
     return subscribers;
   }
 
-  void restore(List<Subscriber> known, EventLog.Saved events, long unsaved) {
+  void restore(List<Subscriber> known, SavedLog events, long unsaved) {
     known.forEach(subscribers::add);
     log.restore(events, unsaved, scope.now());
     scope.meters().subscribers(subscribers.count());

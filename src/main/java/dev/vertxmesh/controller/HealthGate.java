@@ -1,5 +1,6 @@
 package dev.vertxmesh.controller;
 
+import dev.vertxmesh.controller.stored.SavedMesh.Baseline;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
@@ -52,14 +53,6 @@ final class HealthGate {
       return new Rules(
           spec.minHealthy().or(() -> longest).orElse(gated ? DEFAULT_MIN_HEALTHY : Duration.ZERO),
           gated);
-    }
-  }
-
-  /** What the old version of an actor mesh had served when the update began. */
-  record Baseline(String mesh, long requests, long failures) {
-
-    double share() {
-      return requests == 0 ? 0 : (double) failures / requests;
     }
   }
 

@@ -3,6 +3,7 @@ package dev.vertxmesh.controller;
 import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.controller.ControlledMesh.Phase;
 import dev.vertxmesh.controller.PlanRunner.Intent;
+import dev.vertxmesh.controller.stored.Versions;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;

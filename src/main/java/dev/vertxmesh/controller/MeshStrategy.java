@@ -3,6 +3,7 @@ package dev.vertxmesh.controller;
 import dev.vertxmesh.agent.AgentMetrics.ControllerMetrics;
 import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.controller.Poller.PollRequest;
+import dev.vertxmesh.controller.stored.SavedMesh;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Restart;
@@ -88,18 +89,9 @@ abstract class MeshStrategy {
     };
   }
 
-  /**
-   * What a successor needs beside the state of the reconciler.
-   *
-   * @param hosts the only hosts that procs may use; empty for all
-   * @param targets where the blocks of ranks belong, unless they are procs that are started
-   * @param procEpoch of the proc mesh under actors
-   */
-  record Saved(List<String> hosts, List<Target> targets, long procEpoch) {}
+  abstract SavedMesh.Members save();
 
-  abstract Saved save();
-
-  abstract void restore(Saved saved);
+  abstract void restore(SavedMesh.Members saved);
 
   void attach(ControlledMesh controlled) {
     mesh = controlled;

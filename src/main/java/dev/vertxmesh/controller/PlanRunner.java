@@ -2,6 +2,8 @@ package dev.vertxmesh.controller;
 
 import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.controller.ControlledMesh.Phase;
+import dev.vertxmesh.controller.stored.SavedMesh;
+import dev.vertxmesh.controller.stored.Versions;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
@@ -76,24 +78,15 @@ final class PlanRunner {
   /** What a request changes. */
   record Intent(Desired desired, Versions versions) {}
 
-  /** What a successor needs; {@code clock} is the time of the mesh when it was saved. */
-  record Saved(
-      Versions versions, Desired desired, Assignments assignments, long reserved, long clock) {
-
-    static Saved of(SpawnMesh spec, Shape shape) {
-      Desired desired =
-          spec.serviceName().isPresent()
-              ? DeploymentCommands.first(spec, shape)
-              : Desired.of(shape);
-      return new Saved(Versions.of(spec), desired, Assignments.of(desired.shape()), BLOCK, 0);
-    }
-
-    SpawnMesh spec() {
-      return versions.spec(desired);
-    }
+  /** The state of a new mesh. */
+  static SavedMesh.Plan first(SpawnMesh spec, Shape shape) {
+    Desired desired =
+        spec.serviceName().isPresent() ? DeploymentCommands.first(spec, shape) : Desired.of(shape);
+    return new SavedMesh.Plan(
+        Versions.of(spec), desired, Assignments.of(desired.shape()), BLOCK, 0);
   }
 
-  PlanRunner(ControlledMesh mesh, Saved saved) {
+  PlanRunner(ControlledMesh mesh, SavedMesh.Plan saved) {
     this.mesh = mesh;
     this.scope = mesh.scope;
     this.policy = mesh.strategy.policy();
@@ -183,17 +176,17 @@ final class PlanRunner {
     return drains;
   }
 
-  Saved save() {
+  SavedMesh.Plan save() {
     return save(new Intent(desired, versions));
   }
 
   /** The state with which every successor stops the mesh. */
-  Saved save(Stop stop, boolean byOwner) {
+  SavedMesh.Plan save(Stop stop, boolean byOwner) {
     return save(new Intent(desired.terminate(stop, byOwner), versions));
   }
 
-  private Saved save(Intent intent) {
-    return new Saved(intent.versions(), intent.desired(), assignments, reserved, now());
+  private SavedMesh.Plan save(Intent intent) {
+    return new SavedMesh.Plan(intent.versions(), intent.desired(), assignments, reserved, now());
   }
 
   // Input

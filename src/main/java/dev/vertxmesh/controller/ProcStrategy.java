@@ -3,6 +3,7 @@ package dev.vertxmesh.controller;
 import dev.vertxmesh.agent.AgentMetrics.ControllerMetrics;
 import dev.vertxmesh.controller.ControlledMesh.Phase;
 import dev.vertxmesh.controller.Poller.PollRequest;
+import dev.vertxmesh.controller.stored.SavedMesh;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.MeshKind;
@@ -81,12 +82,12 @@ final class ProcStrategy extends MeshStrategy {
   }
 
   @Override
-  Saved save() {
-    return new Saved(allowed, List.of(), 0);
+  SavedMesh.Members save() {
+    return new SavedMesh.Members(allowed, List.of(), 0);
   }
 
   @Override
-  void restore(Saved saved) {
+  void restore(SavedMesh.Members saved) {
     allowed = saved.hosts();
   }
 

@@ -1,6 +1,7 @@
 package dev.vertxmesh.controller;
 
 import dev.vertxmesh.agent.Deadlines;
+import dev.vertxmesh.controller.stored.Versions;
 import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.reconciler.Instance;
 import dev.vertxmesh.reconciler.Policy;

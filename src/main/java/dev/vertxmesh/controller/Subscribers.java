@@ -1,7 +1,6 @@
 package dev.vertxmesh.controller;
 
-import dev.vertxmesh.model.Ranks;
-import dev.vertxmesh.protocol.ControllerMessages.Form;
+import dev.vertxmesh.controller.stored.SavedMesh.Subscriber;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -14,8 +13,6 @@ import java.util.Optional;
  * several times in a row, or if its node has ended.
  */
 public final class Subscribers {
-
-  public record Subscriber(String address, String node, Form form, Ranks ranks, int handlers) {}
 
   /** Misses in a row, and when the last one was known. */
   private record Misses(int count, Duration last) {

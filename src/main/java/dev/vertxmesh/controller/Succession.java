@@ -1,6 +1,7 @@
 package dev.vertxmesh.controller;
 
 import dev.vertxmesh.controller.ControlledMesh.Phase;
+import dev.vertxmesh.controller.stored.SavedMesh;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
@@ -72,7 +73,7 @@ final class Succession {
     this.revision = revision;
   }
 
-  private ControllerRecord nextRecord(PlanRunner.Saved plan) {
+  private ControllerRecord nextRecord(SavedMesh.Plan plan) {
     return new SavedMesh(
             new SavedMesh.State(
                 ++revision, plan, mesh.strategy.save(), mesh.gate.baselines(), mesh.isExhausted()),
@@ -133,7 +134,7 @@ final class Succession {
   }
 
   /** If the disks of a persistent mesh fail, memory has to do: ranks must still be restarted. */
-  private Future<Void> putAnyhow(Supplier<PlanRunner.Saved> state) {
+  private Future<Void> putAnyhow(Supplier<SavedMesh.Plan> state) {
     return put(state.get(), Durability.DISK)
         .recover(
             failure -> {
@@ -149,7 +150,7 @@ final class Succession {
    * Writes a state durably, and runs {@code apply} before anything else is written. If that fails,
    * the change is withdrawn.
    */
-  Future<Void> commit(Supplier<PlanRunner.Saved> state, Runnable apply) {
+  Future<Void> commit(Supplier<SavedMesh.Plan> state, Runnable apply) {
     return inTurn(
         () -> {
           mesh.requireNotHandedOver();
@@ -162,7 +163,7 @@ final class Succession {
         });
   }
 
-  private Future<Void> propose(PlanRunner.Saved state) {
+  private Future<Void> propose(SavedMesh.Plan state) {
     return scope
         .quorum()
         .require()
@@ -244,7 +245,7 @@ final class Succession {
     return done.future();
   }
 
-  private Future<Void> put(PlanRunner.Saved plan, Durability durability) {
+  private Future<Void> put(SavedMesh.Plan plan, Durability durability) {
     if (scope.quorum().isForeign()) {
       return scope.quorum().require();
     }
@@ -269,7 +270,7 @@ final class Succession {
             });
   }
 
-  private void onDurable(PlanRunner.Saved plan) {
+  private void onDurable(SavedMesh.Plan plan) {
     if (unsettled) {
       LOG.info("mesh {}: the refused change is withdrawn for good", scope.mesh());
     }
@@ -354,7 +355,7 @@ final class Succession {
   /** A tombstone outranks every term, so it may only follow a stop that a majority has stored. */
   private Future<Void> delete() {
     Stop stop = new Stop("it has ended", mesh.strategy.stopDeadline().toMillis(), false, false);
-    Supplier<PlanRunner.Saved> last = () -> mesh.runner.save(stop, true);
+    Supplier<SavedMesh.Plan> last = () -> mesh.runner.save(stop, true);
     return (stopStored ? Future.<Void>succeededFuture() : putAnyhow(last))
         .compose(
             written ->

@@ -1,5 +1,6 @@
 package dev.vertxmesh.controller;
 
+import dev.vertxmesh.controller.stored.SavedMesh;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.reconciler.Assignments;
 import dev.vertxmesh.reconciler.Assignments.Placed;
@@ -27,12 +28,12 @@ abstract class WatchingStrategy extends MeshStrategy {
   }
 
   @Override
-  final Saved save() {
-    return new Saved(List.of(), targets, 0);
+  final SavedMesh.Members save() {
+    return new SavedMesh.Members(List.of(), targets, 0);
   }
 
   @Override
-  final void restore(Saved saved) {
+  final void restore(SavedMesh.Members saved) {
     targets = saved.targets();
   }
 

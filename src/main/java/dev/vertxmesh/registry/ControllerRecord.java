@@ -1,9 +1,13 @@
 package dev.vertxmesh.registry;
 
+import dev.vertxmesh.compat.UnlistedJars;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.Term;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -17,6 +21,9 @@ import java.util.Objects;
 public record ControllerRecord(
     String mesh, long epoch, long takeovers, SpawnMesh order, JsonObject state, Long generation) {
 
+  private static final String JARS = "jars";
+  private static final Integer JARS_VERSION = 1;
+
   public ControllerRecord {
     NameRules.require("mesh", mesh);
     RecordMap.require("order", order);
@@ -28,6 +35,20 @@ public record ControllerRecord(
   public ControllerRecord(
       String mesh, long epoch, long takeovers, SpawnMesh order, JsonObject state) {
     this(mesh, epoch, takeovers, order, state, 0L);
+  }
+
+  /** The list is a part of the state, because hosts of every release pass that on whole. */
+  public static void listJars(JsonObject state, List<String> jars) {
+    state.put(JARS, JsonObject.of("version", JARS_VERSION, "names", new JsonArray(jars)));
+  }
+
+  /** The uploaded jars that the mesh needs, also for a rollback. */
+  public List<String> jars() {
+    return state.getValue(JARS) instanceof JsonObject list
+            && JARS_VERSION.equals(list.getValue("version"))
+            && list.getValue("names") instanceof JsonArray names
+        ? names.stream().map(String::valueOf).filter(InternalNames::isUploadedJar).toList()
+        : UnlistedJars.of(order.kind(), state);
   }
 
   public boolean isPersistent() {

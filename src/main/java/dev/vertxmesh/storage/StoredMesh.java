@@ -1,19 +1,14 @@
 package dev.vertxmesh.storage;
 
-import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.MeshRecord;
-import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -32,8 +27,6 @@ record StoredMesh(
     Optional<MeshRecord> listing,
     Optional<ControllerRecord> controller,
     Optional<Claim> claim) {
-
-  private static final Pattern WORD = Pattern.compile("[\\w.@-]+");
 
   /** Orders everything that is stored under one name. */
   record Revision(long epoch, long takeovers, long generation) {
@@ -132,28 +125,9 @@ record StoredMesh(
         .toList();
   }
 
-  /** Includes the jars for a rollback, wherever the opaque state of the controller names them. */
+  /** Includes the jars for a rollback. */
   Set<String> jars() {
-    Stream<String> inState =
-        controller.stream()
-            .filter(record -> record.order().kind() == MeshKind.PROCS)
-            .flatMap(record -> texts(record.state(), Stream.builder()).build())
-            .flatMap(text -> WORD.matcher(text).results())
-            .map(MatchResult::group)
-            .filter(InternalNames::isUploadedJar);
-    return Stream.concat(targetJars().stream(), inState).collect(Collectors.toSet());
-  }
-
-  private static Stream.Builder<String> texts(Object json, Stream.Builder<String> found) {
-    if (json instanceof String text && text.indexOf('@') >= 0) {
-      found.add(text);
-    } else if (json instanceof JsonObject object) {
-      texts(object.getMap(), found);
-    } else if (json instanceof Map<?, ?> fields) {
-      texts(fields.values(), found);
-    } else if (json instanceof Iterable<?> values) {
-      values.forEach(value -> texts(value, found));
-    }
-    return found;
+    Stream<String> listed = controller.stream().flatMap(record -> record.jars().stream());
+    return Stream.concat(targetJars().stream(), listed).collect(Collectors.toSet());
   }
 }

@@ -2,6 +2,7 @@ package dev.vertxmesh.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.controller.stored.SavedMesh;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Kind;
 import dev.vertxmesh.model.Ranks;
@@ -9,7 +10,6 @@ import dev.vertxmesh.model.Status;
 import dev.vertxmesh.node.TestCluster;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
-import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.registry.ControllerRecord;
@@ -60,7 +60,7 @@ class LostControllerTest {
 
   private void awaitSaved(Predicate<SavedMesh> wanted) {
     ControllerTestSupport.await("what a successor needs")
-        .until(() -> wanted.test(Json.readNews(SavedMesh.class, left().state())));
+        .until(() -> wanted.test(SavedMesh.of(left())));
   }
 
   private void goOn(Vertx node, Vertx successor) {

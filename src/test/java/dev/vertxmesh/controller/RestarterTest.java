@@ -2,6 +2,7 @@ package dev.vertxmesh.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.controller.stored.SavedMesh;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Kind;
 import dev.vertxmesh.model.Ranks;
@@ -11,7 +12,6 @@ import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.LeaveHost;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.reconciler.Assignments;
 import io.vertx.core.Handler;
@@ -357,7 +357,7 @@ class RestarterTest {
             mesh.registry()
                 .controllers()
                 .get("crew")
-                .map(left -> Json.readNews(SavedMesh.class, left.orElseThrow().state()))
+                .map(left -> SavedMesh.of(left.orElseThrow()))
                 .onSuccess(saved -> savedOnAlpha.add(ranksOn("alpha", saved)))
                 .onComplete(read -> delivery.next());
           } else {

@@ -2,7 +2,7 @@ package dev.vertxmesh.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vertxmesh.controller.Subscribers.Subscriber;
+import dev.vertxmesh.controller.stored.SavedMesh.Subscriber;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.ControllerMessages.Form;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package dev.vertxmesh.controller;
+package dev.vertxmesh.controller.stored;
 
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshKind;
@@ -9,18 +9,19 @@ import dev.vertxmesh.verdict.Verdict;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** The specifications of a mesh by version number: the recent ones, and all that are in use. */
-record Versions(List<Version> all) {
+public record Versions(List<Version> all) {
 
   private static final int RECENT = 5;
 
   /** One version; {@code failure} is why its rolling update failed, or empty. */
-  record Version(
+  public record Version(
       int number, SpawnMesh spec, Instant createdAt, String failure, Optional<Verdict> verdict) {
 
     Version(int number, SpawnMesh spec, Instant createdAt, String failure) {
@@ -28,7 +29,7 @@ record Versions(List<Version> all) {
     }
 
     /** Names the class path or the verticle, and never a configuration value. */
-    String describe() {
+    public String describe() {
       if (spec.kind() == MeshKind.ACTORS) {
         return spec.type();
       }
@@ -46,24 +47,32 @@ record Versions(List<Version> all) {
     }
   }
 
-  static Versions of(SpawnMesh spec) {
-    return new Versions(List.of(new Version(1, spec, Instant.now(), "")));
+  public static Versions of(SpawnMesh spec) {
+    return of(Map.of(1, spec));
   }
 
-  Version get(int number) {
+  static Versions of(Map<Integer, SpawnMesh> specs) {
+    return new Versions(
+        specs.keySet().stream()
+            .sorted()
+            .map(number -> new Version(number, specs.get(number), Instant.now(), ""))
+            .toList());
+  }
+
+  public Version get(int number) {
     return all.stream().filter(version -> version.number() == number).findFirst().orElseThrow();
   }
 
-  int latest() {
+  public int latest() {
     return all.get(all.size() - 1).number();
   }
 
   /** The specification that would spawn the mesh as it should be now. */
-  SpawnMesh spec(Desired desired) {
+  public SpawnMesh spec(Desired desired) {
     return spec(desired.rollout().target(), desired.shape());
   }
 
-  SpawnMesh spec(int number, Shape shape) {
+  public SpawnMesh spec(int number, Shape shape) {
     SpawnMesh spec = get(number).spec();
     if (shape.dimension().isEmpty()) {
       return spec;
@@ -83,7 +92,7 @@ record Versions(List<Version> all) {
   }
 
   /** Adds the next version, and forgets old ones that are not in {@code used}. */
-  Versions add(SpawnMesh spec, Set<Integer> used) {
+  public Versions add(SpawnMesh spec, Set<Integer> used) {
     int next = latest() + 1;
     Stream<Version> kept =
         all.stream().filter(old -> old.number() > next - RECENT || used.contains(old.number()));
@@ -91,11 +100,11 @@ record Versions(List<Version> all) {
         Stream.concat(kept, Stream.of(new Version(next, spec, Instant.now(), ""))).toList());
   }
 
-  Versions failed(int number, String cause) {
+  public Versions failed(int number, String cause) {
     return revised(number, old -> new Version(number, old.spec, old.createdAt, cause, old.verdict));
   }
 
-  Versions judged(int number, Verdict verdict) {
+  public Versions judged(int number, Verdict verdict) {
     return revised(
         number,
         old -> new Version(number, old.spec, old.createdAt, old.failure, Optional.of(verdict)));

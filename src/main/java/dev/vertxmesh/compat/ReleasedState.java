@@ -1,4 +1,4 @@
-package dev.vertxmesh.controller;
+package dev.vertxmesh.compat;
 
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshKind;
@@ -19,10 +19,8 @@ import dev.vertxmesh.reconciler.Shape;
 import dev.vertxmesh.reconciler.Slot;
 import dev.vertxmesh.reconciler.Slot.Outcome;
 import dev.vertxmesh.reconciler.Stop;
-import dev.vertxmesh.registry.ControllerRecord;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,14 +28,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Format 1 of a {@link SavedMesh}, which the controllers of the second release read and write. It
- * has no rollout: an update that is running when such a controller takes over, or is taken over,
- * halts. Restart limits begin anew.
+ * Format 1 of a controller's stored state, which those of the second release read and write. It has
+ * no rollout: an update that is running when such a controller takes over, or is taken over, halts.
+ * Restart limits begin anew.
  */
-record ReleasedState(
+public record ReleasedState(
     Order order,
     boolean running,
     Where where,
@@ -47,6 +46,15 @@ record ReleasedState(
 
   /** Such a controller may have used so many incarnations since its last write. */
   private static final long UNSAVED_INCARNATIONS = 1_000;
+
+  /** What format 1 says, in the terms of the reconciler. */
+  public record Content(
+      Map<Integer, SpawnMesh> versions,
+      Desired desired,
+      Assignments assignments,
+      List<String> hosts,
+      List<Target> targets,
+      long procEpoch) {}
 
   record Order(Version latest, Version before, List<Part> earlier) {}
 
@@ -69,11 +77,11 @@ record ReleasedState(
 
   // Reading
 
-  static SavedMesh.State read(ControllerRecord record) {
-    return Json.readNews(ReleasedState.class, record.state()).toState(record.generation());
+  public static Content read(JsonObject state) {
+    return Json.readNews(ReleasedState.class, state).content();
   }
 
-  private SavedMesh.State toState(long revision) {
+  private Content content() {
     SpawnMesh spec = order.latest().order();
     List<Member> members = where.placement().members().stream().map(this::member).toList();
     boolean started = startsProcs(spec);
@@ -93,15 +101,13 @@ record ReleasedState(
             .map(begun -> begun.waiting().union(begun.starting()))
             .reduce(Ranks.none(), Ranks::union);
     Assignments assignments = Assignments.adopted(shape, slots(members), restarting, incarnation);
-    return new SavedMesh.State(
-        revision,
-        new PlanRunner.Saved(versions(), desired(shape), assignments, incarnation, 0),
-        new MeshStrategy.Saved(
-            spec.on().isPresent() ? hosts : List.of(),
-            started ? List.of() : members.stream().map(Target::of).toList(),
-            where.below()),
-        List.of(),
-        false);
+    return new Content(
+        versions(),
+        desired(shape),
+        assignments,
+        spec.on().isPresent() ? hosts : List.of(),
+        started ? List.of() : members.stream().map(Target::of).toList(),
+        where.below());
   }
 
   private static boolean startsProcs(SpawnMesh spec) {
@@ -121,16 +127,10 @@ record ReleasedState(
         where.incarnations().getOrDefault(holder.index(), 1L));
   }
 
-  private Versions versions() {
-    Map<Integer, Versions.Version> all = new TreeMap<>();
-    Stream.concat(
+  private Map<Integer, SpawnMesh> versions() {
+    return Stream.concat(
             Stream.of(order.latest(), order.before()), order.earlier().stream().map(Part::version))
-        .forEach(
-            one ->
-                all.put(
-                    one.number(),
-                    new Versions.Version(one.number(), one.order(), Instant.now(), "")));
-    return new Versions(List.copyOf(all.values()));
+        .collect(Collectors.toMap(Version::number, Version::order, (first, last) -> last));
   }
 
   private Desired desired(Shape shape) {
@@ -185,9 +185,13 @@ record ReleasedState(
 
   // Writing
 
-  static JsonObject write(SavedMesh.State state) {
-    PlanRunner.Saved plan = state.plan();
-    Assignments assignments = plan.assignments();
+  /** The fields of format 1; {@code specs} has the specification of each version by its number. */
+  public static JsonObject write(
+      IntFunction<SpawnMesh> specs,
+      Desired desired,
+      Assignments assignments,
+      long procEpoch,
+      boolean exhausted) {
     Ranks givenUp = assignments.ranks(slot -> slot.outcome() == Outcome.GIVEN_UP);
     Ranks waiting = assignments.ranks(slot -> slot.isPending() && slot.candidate().isEmpty());
     Ranks starting = assignments.ranks(Slot::isPending).minus(waiting);
@@ -206,34 +210,30 @@ record ReleasedState(
                                 one.slot().status(), one.slot().current().incarnation(), 0))));
     return Json.toJson(
         new ReleasedState(
-            order(plan),
-            !plan.desired().terminating() && !state.exhausted(),
-            where(state),
+            order(specs, desired.rollout(), assignments),
+            !desired.terminating() && !exhausted,
+            where(specs.apply(desired.rollout().target()), desired.shape(), assignments, procEpoch),
             states,
-            new Restarts(List.of(), begun, plan.desired().stopped(), givenUp),
+            new Restarts(List.of(), begun, desired.stopped(), givenUp),
             assignments.ranks(Slot::isResting)));
   }
 
-  private static Order order(PlanRunner.Saved plan) {
-    Rollout rollout = plan.desired().rollout();
-    IntFunction<Version> version =
-        number -> new Version(number, plan.versions().spec(number, plan.desired().shape()));
-    List<Part> earlier = new ArrayList<>();
-    for (Versions.Version old : plan.versions().all()) {
-      Ranks ranks =
-          plan.assignments().ranks(slot -> !slot.isResting() && slot.version() == old.number());
-      if (old.number() != rollout.target() && !ranks.isEmpty()) {
-        earlier.add(new Part(version.apply(old.number()), ranks));
+  private static Order order(
+      IntFunction<SpawnMesh> specs, Rollout rollout, Assignments assignments) {
+    IntFunction<Version> version = number -> new Version(number, specs.apply(number));
+    Map<Integer, Ranks> outdated = new TreeMap<>();
+    for (Assignment one : assignments.slots()) {
+      if (!one.slot().isResting() && one.slot().version() != rollout.target()) {
+        outdated.merge(one.slot().version(), one.ranks(), Ranks::union);
       }
     }
+    List<Part> earlier = new ArrayList<>();
+    outdated.forEach((number, ranks) -> earlier.add(new Part(version.apply(number), ranks)));
     int before = rollout.backTarget() == 0 ? rollout.target() : rollout.backTarget();
     return new Order(version.apply(rollout.target()), version.apply(before), earlier);
   }
 
-  private static Where where(SavedMesh.State state) {
-    SpawnMesh spec = state.plan().spec();
-    Assignments assignments = state.plan().assignments();
-    Shape shape = state.plan().desired().shape();
+  private static Where where(SpawnMesh spec, Shape shape, Assignments assignments, long procEpoch) {
     Map<Member, Ranks> held = new LinkedHashMap<>();
     Map<Integer, Long> incarnations = new TreeMap<>();
     if (startsProcs(spec)) {
@@ -254,7 +254,7 @@ record ReleasedState(
     List<Holder> holders = new ArrayList<>();
     held.keySet().forEach(member -> holders.add(holder(holders.size(), member)));
     Placement placement = new Placement(assignments.extent(), holders, List.copyOf(held.values()));
-    return new Where(placement, incarnations, Ranks.none(), state.members().procEpoch());
+    return new Where(placement, incarnations, Ranks.none(), procEpoch);
   }
 
   private static Holder holder(int index, Member member) {

@@ -1,4 +1,4 @@
-package dev.vertxmesh.controller;
+package dev.vertxmesh.compat;
 
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
@@ -9,6 +9,8 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.ProcListing;
+import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.reconciler.Assignments;
 import dev.vertxmesh.reconciler.Assignments.Assignment;
 import dev.vertxmesh.reconciler.Change.Stage;
 import dev.vertxmesh.reconciler.Instance;
@@ -24,66 +26,60 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Moves the actors of controllers that know no {@link ProcListing}, as their hosts would. */
-final class OlderActorControllers {
+public final class OlderActorControllers {
 
   private static final Duration LONGEST_MOVE = Duration.ofMinutes(5);
 
-  private final ControlledMesh mesh;
-  private final ControllerContext scope;
+  private final Transport client;
+  private final Duration stateTimeout;
   private final Map<Move, Future<Void>> moves = new HashMap<>();
 
   private record Move(String actors, Member from, Member to) {}
 
-  OlderActorControllers(ControlledMesh mesh) {
-    this.mesh = mesh;
-    this.scope = mesh.scope;
+  public OlderActorControllers(Transport client, Duration stateTimeout) {
+    this.client = client;
+    this.stateTimeout = stateTimeout;
   }
 
-  Future<ProcListing.Progress> follow(String actors, ProcListing listing) {
+  /** Stands in for {@code follow-procs}, for the procs with that listing and those assignments. */
+  public Future<ProcListing.Progress> follow(
+      String actors, ProcListing listing, Assignments procs) {
     List<Move> due = new ArrayList<>();
-    for (Assignment one : mesh.runner.assignments().slots()) {
+    for (Assignment one : procs.slots()) {
       Slot slot = one.slot();
       if (slot.replacement().isPresent() && !slot.is(Stage.STARTING)) {
         Instance other = slot.is(Stage.REVERTING) ? slot.replacement().get() : slot.current();
         for (int rank : one.ranks().stream().toArray()) {
           Move move =
-              new Move(actors, proc(rank, other), listing.procs().get(rank).target().member());
-          moves.computeIfAbsent(move, first -> send(move, !other.isAlive()));
+              new Move(
+                  actors, proc(listing, rank, other), listing.procs().get(rank).target().member());
+          moves.computeIfAbsent(move, first -> send(listing.mesh(), move, !other.isAlive()));
           due.add(move);
         }
       }
     }
     moves.keySet().removeIf(move -> move.actors().equals(actors) && !due.contains(move));
     MeshQuery query = new MeshQuery(actors);
-    return scope
-        .client()
-        .ask(
-            Addresses.controller(actors),
-            Action.GET_STATE,
-            query,
-            MeshState.class,
-            scope.stateTimeout())
+    return client
+        .ask(Addresses.controller(actors), Action.GET_STATE, query, MeshState.class, stateTimeout)
         .map(state -> progress(due, state));
   }
 
-  private Member proc(int rank, Instance instance) {
-    String id = InternalNames.proc(scope.mesh(), rank, scope.epoch(), instance.incarnation());
+  private static Member proc(ProcListing listing, int rank, Instance instance) {
+    String id = InternalNames.proc(listing.mesh(), rank, listing.epoch(), instance.incarnation());
     Member host = instance.member();
     return new Member(id, host.name(), host.node(), rank, instance.incarnation());
   }
 
-  /** On another host, such a controller finds the new proc in the state of this mesh. */
-  private Future<Void> send(Move move, boolean ended) {
+  /** On another host, such a controller finds the new proc in the state of the proc mesh. */
+  private Future<Void> send(String procs, Move move, boolean ended) {
     Member to = move.to();
     Optional<LeaveHost.Successor> successor =
         Optional.of(new LeaveHost.Successor(to.name(), to.rank(), to.incarnation(), ended))
             .filter(same -> to.host().equals(move.from().host()));
     LeaveHost leave =
-        new LeaveHost(
-            scope.mesh(), move.from().host(), "its proc is replaced", LONGEST_MOVE, successor);
-    return scope
-        .client()
-        .tell(Addresses.controller(move.actors()), Action.LEAVE_HOST, leave, LONGEST_MOVE);
+        new LeaveHost(procs, move.from().host(), "its proc is replaced", LONGEST_MOVE, successor);
+    return client.tell(Addresses.controller(move.actors()), Action.LEAVE_HOST, leave, LONGEST_MOVE);
   }
 
   private ProcListing.Progress progress(List<Move> due, MeshState state) {

@@ -1,0 +1,24 @@
+package dev.vertxmesh.compat;
+
+import dev.vertxmesh.model.MeshKind;
+import dev.vertxmesh.protocol.InternalNames;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/** Finds the uploaded jars of a record without a list of them, wherever its state names one. */
+public final class UnlistedJars {
+
+  private static final Pattern WORD = Pattern.compile("[\\w.@-]+");
+
+  private UnlistedJars() {}
+
+  public static List<String> of(MeshKind kind, JsonObject state) {
+    return WORD.matcher(kind == MeshKind.PROCS ? state.encode() : "")
+        .results()
+        .map(MatchResult::group)
+        .filter(InternalNames::isUploadedJar)
+        .toList();
+  }
+}

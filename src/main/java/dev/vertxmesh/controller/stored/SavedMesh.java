@@ -1,0 +1,118 @@
+package dev.vertxmesh.controller.stored;
+
+import dev.vertxmesh.compat.ReleasedState;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.ControllerMessages.Form;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.InternalNames;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.ServiceControl.ApplyService;
+import dev.vertxmesh.protocol.Term;
+import dev.vertxmesh.reconciler.Assignments;
+import dev.vertxmesh.reconciler.Deployment;
+import dev.vertxmesh.reconciler.Desired;
+import dev.vertxmesh.reconciler.Observed.Target;
+import dev.vertxmesh.registry.ControllerRecord;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * What a controller leaves to its successor, beside what their agents know.
+ *
+ * <p>It is stored in {@link Format2}. Format 1 is written beside that, so that a host of an earlier
+ * release can still take over.
+ */
+public record SavedMesh(State state, List<Subscriber> subscribers, SavedLog events) {
+
+  private static final int FORMAT = 2;
+
+  /** The state of a mesh without its events; {@code revision} rises with each write. */
+  public record State(
+      long revision, Plan plan, Members members, List<Baseline> baselines, boolean exhausted) {}
+
+  /** The state of the reconciler; {@code clock} is the time of the mesh when it was saved. */
+  public record Plan(
+      Versions versions, Desired desired, Assignments assignments, long reserved, long clock) {
+
+    public SpawnMesh spec() {
+      return versions.spec(desired);
+    }
+
+    /** The uploaded jars of all versions, and of the one that waits for its before-update. */
+    private List<String> jars() {
+      Stream<SpawnMesh> waiting =
+          desired.awaitingBeforeUpdate().flatMap(Deployment::beforeUpdate).stream()
+              .filter(run -> !run.request().isEmpty())
+              .flatMap(run -> Json.readNews(ApplyService.class, run.request()).update().stream())
+              .map(update -> spec().with(update));
+      return Stream.concat(versions.all().stream().map(Versions.Version::spec), waiting)
+          .flatMap(spec -> spec.classPath().stream())
+          .filter(InternalNames::isUploadedJar)
+          .distinct()
+          .toList();
+    }
+  }
+
+  /**
+   * What the ranks run on.
+   *
+   * @param hosts the only hosts that procs may use; empty for all
+   * @param targets where the blocks of ranks belong, unless they are procs that are started
+   * @param procEpoch of the proc mesh under actors
+   */
+  public record Members(List<String> hosts, List<Target> targets, long procEpoch) {}
+
+  /** What the old version of an actor mesh had served when the update began. */
+  public record Baseline(String mesh, long requests, long failures) {
+
+    public double share() {
+      return requests == 0 ? 0 : (double) failures / requests;
+    }
+  }
+
+  public record Subscriber(String address, String node, Form form, Ranks ranks, int handlers) {}
+
+  public static SavedMesh of(ControllerRecord record) {
+    JsonObject json = record.state();
+    int format = json.getInteger("format", 1);
+    if (format > FORMAT) {
+      throw ErrorCode.UNAVAILABLE.because(
+          "mesh '%s' is stored in format %s, and this host reads up to %s: upgrade it"
+              .formatted(record.mesh(), format, FORMAT));
+    }
+    SavedMesh saved = Twins.copy(Json.readNews(Format2.class, json), SavedMesh.class);
+    if (format == FORMAT) {
+      return saved;
+    }
+    ReleasedState.Content old = ReleasedState.read(json);
+    long reserved = old.assignments().incarnation();
+    Plan plan =
+        new Plan(Versions.of(old.versions()), old.desired(), old.assignments(), reserved, 0);
+    Members members = new Members(old.hosts(), old.targets(), old.procEpoch());
+    State state = new State(record.generation(), plan, members, List.of(), false);
+    return new SavedMesh(state, saved.subscribers, saved.events);
+  }
+
+  public SpawnMesh spec() {
+    return state.plan.spec();
+  }
+
+  public ControllerRecord toRecord(Term term) {
+    Plan plan = state.plan;
+    JsonObject released =
+        ReleasedState.write(
+            number -> plan.versions.spec(number, plan.desired.shape()),
+            plan.desired,
+            plan.assignments,
+            state.members.procEpoch,
+            state.exhausted);
+    JsonObject json =
+        Json.toJson(Twins.copy(this, Format2.class)).put("format", FORMAT).mergeIn(released);
+    ControllerRecord.listJars(json, plan.jars());
+    SpawnMesh spec = spec();
+    return new ControllerRecord(
+        spec.mesh(), term.epoch(), term.takeovers(), spec, json, state.revision);
+  }
+}

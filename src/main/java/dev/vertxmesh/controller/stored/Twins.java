@@ -1,0 +1,120 @@
+package dev.vertxmesh.controller.stored;
+
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.reconciler.Change;
+import dev.vertxmesh.reconciler.Deployment;
+import dev.vertxmesh.reconciler.Observed.Target;
+import dev.vertxmesh.reconciler.Rollout;
+import dev.vertxmesh.reconciler.Slot;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Copies a record to its twin in {@link Format2}, or back. Twins have the same components in the
+ * same order, whatever their names, and the twin of a constant of the reconciler is its word.
+ */
+final class Twins {
+
+  private static final Map<Enum<?>, String> WORDS =
+      Map.ofEntries(
+          Map.entry(Rollout.State.RUNNING, "RUNNING"),
+          Map.entry(Rollout.State.HALTED, "HALTED"),
+          Map.entry(Rollout.State.COMPLETE, "COMPLETE"),
+          Map.entry(Deployment.Stage.BEFORE_UPDATE, "BEFORE_UPDATE"),
+          Map.entry(Deployment.Stage.UPDATING, "UPDATING"),
+          Map.entry(Deployment.Stage.SCALING, "SCALING"),
+          Map.entry(Deployment.Stage.COMPLETE, "COMPLETE"),
+          Map.entry(Deployment.Stage.FAILED, "FAILED"),
+          Map.entry(Deployment.Stage.SUPERSEDED, "SUPERSEDED"),
+          Map.entry(Slot.Outcome.NONE, "NONE"),
+          Map.entry(Slot.Outcome.REMOVED, "REMOVED"),
+          Map.entry(Slot.Outcome.STOPPED, "STOPPED"),
+          Map.entry(Slot.Outcome.FINISHED, "FINISHED"),
+          Map.entry(Slot.Outcome.FAILED, "FAILED"),
+          Map.entry(Slot.Outcome.GIVEN_UP, "GIVEN_UP"),
+          Map.entry(Change.Reason.SPAWN, "SPAWN"),
+          Map.entry(Change.Reason.SCALE, "SCALE"),
+          Map.entry(Change.Reason.FAILURE, "FAILURE"),
+          Map.entry(Change.Reason.REQUEST, "REQUEST"),
+          Map.entry(Change.Reason.UPDATE, "UPDATE"),
+          Map.entry(Change.Reason.RESTORE, "RESTORE"),
+          Map.entry(Change.Reason.MIGRATE, "MIGRATE"),
+          Map.entry(Change.Reason.REBALANCE, "REBALANCE"),
+          Map.entry(Change.Stage.STARTING, "STARTING"),
+          Map.entry(Change.Stage.MIGRATING, "MIGRATING"),
+          Map.entry(Change.Stage.VERIFYING, "VERIFYING"),
+          Map.entry(Change.Stage.REVERTING, "REVERTING"),
+          Map.entry(Target.State.PENDING, "pending"),
+          Map.entry(Target.State.READY, "ready"),
+          Map.entry(Target.State.TRIAL, "trial"),
+          Map.entry(Target.State.ENDED, "ended"));
+
+  private static final ClassValue<RecordComponent[]> COMPONENTS =
+      new ClassValue<>() {
+        @Override
+        protected RecordComponent[] computeValue(Class<?> type) {
+          return type.getRecordComponents();
+        }
+      };
+
+  private Twins() {}
+
+  static <T> T copy(Object record, Class<T> twin) {
+    RecordComponent[] from = COMPONENTS.get(record.getClass());
+    RecordComponent[] to = COMPONENTS.get(twin);
+    if (from.length != to.length) {
+      throw new IllegalStateException(twin + " needs the components of " + record.getClass());
+    }
+    Class<?>[] types = new Class<?>[to.length];
+    Object[] values = new Object[to.length];
+    try {
+      for (int index = 0; index < to.length; index++) {
+        types[index] = to[index].getType();
+        values[index] = value(from[index].getAccessor().invoke(record), to[index].getGenericType());
+      }
+      return twin.getDeclaredConstructor(types).newInstance(values);
+    } catch (InvocationTargetException refused) {
+      throw ErrorCode.BAD_REQUEST.because(
+          "a stored %s is incomplete: %s".formatted(twin.getSimpleName(), refused.getCause()));
+    } catch (ReflectiveOperationException hidden) {
+      throw new IllegalStateException(hidden);
+    }
+  }
+
+  private static Object value(Object value, Type wanted) {
+    if (value != null && wanted instanceof ParameterizedType container) {
+      Type element = container.getActualTypeArguments()[0];
+      return value instanceof Optional<?> optional
+          ? optional.map(one -> value(one, element))
+          : ((List<?>) value).stream().map(one -> value(one, element)).toList();
+    }
+    if (!(wanted instanceof Class<?> type)
+        || value == null
+        || type.isPrimitive()
+        || type.isInstance(value)) {
+      return value;
+    }
+    if (type.isEnum()) {
+      return constant(value, type);
+    }
+    return value instanceof Enum<?> constant ? WORDS.get(constant) : copy(value, type);
+  }
+
+  private static Object constant(Object word, Class<?> type) {
+    for (Object constant : type.getEnumConstants()) {
+      if (word.equals(WORDS.get(constant))) {
+        return constant;
+      }
+    }
+    if (type == Target.State.class) {
+      // As in a listing: the proc takes no actors until a known state says so.
+      return Target.State.PENDING;
+    }
+    throw ErrorCode.BAD_REQUEST.because("the stored word '%s' is not known".formatted(word));
+  }
+}

@@ -1,0 +1,39 @@
+package dev.vertxmesh.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.registry.ControllerRecord;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+@DisplayName("the jars of a record that does not list them")
+class UnlistedJarsTest {
+
+  private static final Path GOLDEN = Path.of("src/test/resources/golden");
+
+  @Test
+  @DisplayName("a service of the third release keeps the jar for its rollback")
+  void thirdRelease() throws IOException {
+    Path file = GOLDEN.resolve("state-c8a465ea/state/golden/alpha/meshes/shop-procs.json");
+    JsonObject mesh = new JsonObject(Files.readString(file)).getJsonObject("mesh");
+    ControllerRecord record =
+        Json.readNews(ControllerRecord.class, mesh.getJsonObject("controller"));
+
+    assertThat(record.jars())
+        .containsOnly("shop-1.1.jar@fd2ab5ebb0bf9362", "shop-1.2.jar@281c5fc22ac27b92");
+  }
+
+  @Test
+  @DisplayName("a jar is found in the encoded request that waits for a before-update")
+  void waitingDeployment() throws IOException {
+    String json = Files.readString(GOLDEN.resolve("controller-2/every-field.json"));
+
+    assertThat(Json.read(ControllerRecord.class, json).jars())
+        .contains("shop-1.jar@0000000000000001", "shop-3.jar@0000000000000003");
+  }
+}
