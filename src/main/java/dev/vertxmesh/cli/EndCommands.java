@@ -1,5 +1,6 @@
 package dev.vertxmesh.cli;
 
+import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.service.Services;
@@ -118,7 +119,7 @@ final class EndCommands {
       meshes.removeIf(
           mesh ->
               !what.mesh().equals(mesh.getString("on"))
-                  || mesh.getString("status").equals("ended"));
+                  || Phase.ENDED.is(mesh.getString("status")));
       JsonObject result = end(session, what, "stop");
       String forced = result.getString("forced");
       if (json) {

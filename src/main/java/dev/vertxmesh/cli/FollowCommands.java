@@ -2,6 +2,7 @@ package dev.vertxmesh.cli;
 
 import dev.vertxmesh.cli.Console.Colour;
 import dev.vertxmesh.model.LogText;
+import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.service.ServiceText;
 import io.vertx.core.json.JsonObject;
@@ -87,7 +88,7 @@ final class FollowCommands {
       Optional<String> dumps =
           meshes.stream()
               .filter(one -> full && target.isService() && mesh.equals(one.getString("mesh")))
-              .filter(one -> !one.getString("status").equals("ended"))
+              .filter(one -> !Phase.ENDED.is(one.getString("status")))
               .map(one -> ClusterSession.path("meshes", one.getString("on"), "events"))
               .findFirst();
       String what = "asking " + target;
@@ -332,7 +333,7 @@ final class FollowCommands {
                     mesh ->
                         wanted.mesh().equals(mesh.getString("mesh"))
                             || wanted.mesh().equals(mesh.getString("service-name")))
-                .anyMatch(mesh -> !mesh.getString("status").equals("ended"));
+                .anyMatch(mesh -> !Phase.ENDED.is(mesh.getString("status")));
       } catch (CliException unknown) {
         return !streams.stream().allMatch(CompletableFuture::isDone);
       }

@@ -1,5 +1,6 @@
 package dev.vertxmesh.cli;
 
+import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.process.ApplicationJar;
 import dev.vertxmesh.process.UserDirectory;
 import io.vertx.core.json.JsonArray;
@@ -167,7 +168,7 @@ final class RollCommand extends ClientCommand {
   private void warnOfMissingVerticles(ClusterSession session) {
     List<JsonObject> actors = Json.rows(session.get("listing meshes", "meshes"), "meshes");
     actors.removeIf(
-        mesh -> !name.equals(mesh.getString("on")) || mesh.getString("status").equals("ended"));
+        mesh -> !name.equals(mesh.getString("on")) || Phase.ENDED.is(mesh.getString("status")));
     if (actors.isEmpty()) {
       return;
     }

@@ -1,5 +1,6 @@
 package dev.vertxmesh.cli;
 
+import dev.vertxmesh.model.Phase;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -21,7 +22,7 @@ final class ServiceSummary {
   /** The names of the services in a list of meshes, without those that have stopped. */
   static List<String> names(List<JsonObject> meshes) {
     return meshes.stream()
-        .filter(mesh -> !mesh.getString("status").equals("ended"))
+        .filter(mesh -> !Phase.ENDED.is(mesh.getString("status")))
         .map(mesh -> mesh.getString("service-name"))
         .filter(Objects::nonNull)
         .distinct()

@@ -3,295 +3,282 @@ package dev.vertxmesh.controller;
 import dev.vertxmesh.agent.LocalHealth;
 import dev.vertxmesh.agent.LocalHealthMonitor;
 import dev.vertxmesh.agent.Scheduler;
-import dev.vertxmesh.controller.Poller.PollRequest;
+import dev.vertxmesh.controller.event.EventPublisher;
+import dev.vertxmesh.controller.event.EventQueries;
+import dev.vertxmesh.controller.event.OwnerNotifier;
+import dev.vertxmesh.controller.event.RankEvents;
+import dev.vertxmesh.controller.follow.ProcWatcher;
+import dev.vertxmesh.controller.loop.BeforeUpdateRunner;
+import dev.vertxmesh.controller.loop.CurrentMesh;
+import dev.vertxmesh.controller.loop.DeploymentCommands;
+import dev.vertxmesh.controller.loop.MeshCommands;
+import dev.vertxmesh.controller.loop.MeshRegistration;
+import dev.vertxmesh.controller.loop.PlanInput;
+import dev.vertxmesh.controller.loop.PlanRunner;
+import dev.vertxmesh.controller.loop.ServiceFollower;
+import dev.vertxmesh.controller.loop.StartupBarrier;
+import dev.vertxmesh.controller.loop.StepSender;
+import dev.vertxmesh.controller.loop.Succession;
+import dev.vertxmesh.controller.member.HostSurvey;
+import dev.vertxmesh.controller.member.MeshMembers;
+import dev.vertxmesh.controller.member.MeshParts;
+import dev.vertxmesh.controller.member.RankFinder;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.MeshLifecycle;
+import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.stored.SavedMesh;
+import dev.vertxmesh.controller.watch.MeshWatch;
 import dev.vertxmesh.model.MeshEvent.Kind;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Notice;
+import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ActionConsumer.Ack;
+import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
+import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.reconciler.Assignments;
-import dev.vertxmesh.reconciler.Assignments.Assignment;
-import dev.vertxmesh.reconciler.Assignments.Placed;
-import dev.vertxmesh.reconciler.Desired;
+import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Plan;
-import dev.vertxmesh.reconciler.Policy;
 import dev.vertxmesh.reconciler.Rollout;
-import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.reconciler.Shape;
 import dev.vertxmesh.reconciler.Slot.Outcome;
 import dev.vertxmesh.reconciler.Stop;
+import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** A mesh whose name is claimed: its parts, and its phases. Belongs to its controller's context. */
-final class ControlledMesh implements Poller.Listener {
+/** A mesh whose name is claimed. It wires its parts, and takes them through its phases. */
+final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
 
-  enum Phase {
-    STARTING,
-    RUNNING,
-    STOPPING,
-    ENDED;
+  private static final Logger LOG = LoggerFactory.getLogger(MeshController.class);
+  private static final int MOST_SAVED_EVENTS = 100;
 
-    /** As the registry has it, and the log. */
-    String text() {
-      return name().toLowerCase(Locale.ROOT);
-    }
-  }
+  /** After a crash, so many notices may not have been saved. */
+  private static final long UNSAVED_NOTICES = 1_000;
 
-  final ControllerContext scope;
-  final MeshStrategy strategy;
-  final MeshRegistration registration;
-  final LocalHealthMonitor health;
-  final EventPublisher publisher;
-  final OwnerNotifier owner;
-  final RankEvents events;
-  final Poller poller;
-  final LostNodes lost;
-  final PlanRunner runner;
-  final HealthGate gate;
-  final StartupBarrier barrier;
-  final RankFinder finder;
-  final Succession succession;
-
+  private final ControllerContext scope;
+  private final MeshRegistration registration;
   private final Consumer<String> onSuperseded;
+  private final LocalHealthMonitor health;
+  private final CurrentMesh mesh;
+  private final Succession succession;
+  private final PlanInput loop;
+  private final EventPublisher publisher;
+  private final OwnerNotifier owner;
+  private final RankEvents events;
+  private final MeshMembers members;
+  private final MeshWatch watch;
+  private final RankFinder finder;
+  private final StartupBarrier barrier;
+  private final PlanRunner runner;
+  private final MeshRequests requests;
+  private final Optional<BeforeUpdateRunner> beforeUpdate;
   private final Promise<Void> ended = Promise.promise();
-  private Optional<NodeMonitor> nodes = Optional.empty();
-  private Phase phase;
-  private boolean up;
-
-  /** Whether only this controller has ended, and another one continues the mesh. */
-  private boolean handedOver;
-
-  private boolean suspended;
   private long stopTimer = Scheduler.NO_TIMER;
 
   /**
-   * Whether all ranks of a resident mesh are down, and some were given up. To its users it has
-   * ended, but it stays, so that a restart or an update can revive it.
-   */
-  private boolean exhausted;
-
-  /**
-   * Nothing is watched yet.
-   *
-   * @param phase RUNNING if another controller has spawned the mesh
-   * @param onSuperseded gets the reason if a later controller holds it
+   * Nothing is watched yet. {@code onSuperseded} gets the reason if a later controller holds it.
    */
   ControlledMesh(
       ControllerContext scope,
-      MeshStrategy strategy,
       MeshRegistration registration,
       SavedMesh.State state,
-      Phase phase,
+      HostSurvey survey,
       Consumer<String> onSuperseded) {
     this.scope = scope;
-    this.strategy = strategy;
     this.registration = registration;
-    this.phase = phase;
-    this.up = phase == Phase.RUNNING;
-    this.exhausted = state.exhausted();
     this.onSuperseded = onSuperseded;
-    this.health =
+    health =
         new LocalHealthMonitor(
             scope.scheduler(),
             "controller of " + scope.mesh(),
             scope.healthLimits(),
             this::onHealth);
-    this.publisher = new EventPublisher(scope, health);
-    this.owner =
-        new OwnerNotifier(scope, health, () -> stop("owner gone", strategy.stopDeadline()));
-    this.events = new RankEvents(this);
-    this.poller = new Poller(scope, health, this::polls, this);
-    this.lost = new LostNodes(this);
-    this.runner = new PlanRunner(this, state.plan());
-    this.gate = new HealthGate(this, state.baselines());
-    this.barrier = new StartupBarrier(this);
-    this.finder = new RankFinder(this);
-    this.succession = new Succession(this, state.revision());
-    strategy.attach(this);
+    mesh = new CurrentMesh(scope, state, health, this::isLost);
+    succession = new Succession(mesh, this, registration, this::snapshot, state.revision());
+    loop = new PlanInput(mesh, succession);
+    publisher = new EventPublisher(scope, health);
+    owner = new OwnerNotifier(scope, health, () -> stop("owner gone", mesh.stopDeadline()));
+    events = new RankEvents(mesh, loop, this, publisher, owner);
+
+    MeshParts parts = new MeshParts(mesh, loop, this, publisher, events);
+    members = MeshMembers.of(parts, state, survey);
+    watch = new MeshWatch(parts, members, health);
+    finder = new RankFinder(mesh, members.shape(), publisher.log());
+    barrier = new StartupBarrier(mesh, members.steps());
+    StepSender steps = new StepSender(mesh, loop, this, members.steps(), watch.poller(), barrier);
+    runner = new PlanRunner(mesh, loop, succession, members.observer(), watch.lost(), steps, this);
+
+    MeshCommands commands = new MeshCommands(mesh, loop, members, publisher, succession);
+    DeploymentCommands deployments =
+        new DeploymentCommands(mesh, loop, commands, members.observer());
+    beforeUpdate =
+        scope
+            .spec()
+            .serviceName()
+            .map(any -> new BeforeUpdateRunner(mesh, loop, deployments, publisher));
+    requests =
+        new MeshRequests(
+            mesh,
+            new MeshStatus(mesh, members, publisher, events, watch.poller()),
+            commands,
+            deployments,
+            members
+                .procs()
+                .filter(any -> scope.followsService())
+                .map(procs -> new ServiceFollower(mesh, this, procs, commands)));
   }
 
-  Phase phase() {
-    return phase;
+  private boolean isLost(Member member) {
+    return watch.lost().contains(member);
   }
 
-  /** Whether the spawn has succeeded. */
-  boolean isUp() {
-    return up;
+  private SavedMesh snapshot(long revision, SavedMesh.Plan plan) {
+    return new SavedMesh(
+        new SavedMesh.State(
+            revision, plan, members.shape().save(), members.gate().baselines(), mesh.isExhausted()),
+        List.copyOf(publisher.subscribers().all()),
+        publisher.log().save(MOST_SAVED_EVENTS, scope.now()));
   }
 
-  /** Refers a request to the successor, if there is one. Clients repeat it there. */
-  void requireNotHandedOver() {
-    if (handedOver) {
-      throw referral();
-    }
+  MeshView view() {
+    return mesh;
   }
 
-  private RuntimeException referral() {
-    return ErrorCode.STALE_EPOCH.because("another host takes over mesh " + scope.mesh());
+  MeshState state() {
+    return requests.status().state();
   }
 
-  boolean isExhausted() {
-    return exhausted;
+  Succession succession() {
+    return succession;
   }
 
-  /** The specification of the desired version and shape. */
-  SpawnMesh spec() {
-    return runner.versions().spec(runner.desired());
+  EventPublisher publisher() {
+    return publisher;
   }
 
-  /** Completes once it has ended, and the registry has that. */
-  Future<Void> ended() {
-    return ended.future();
+  // Endpoints
+
+  @Override
+  public Endpoint endpointFor(String name) {
+    long limit = scope.settings().get(MeshSettings.MESSAGE_LIMIT);
+    Endpoint endpoint = scope.client().endpoint(Addresses.controller(name), limit);
+    new EventQueries(mesh, publisher, events, owner).serve(endpoint, succession::changed);
+    requests.serve(endpoint);
+    return endpoint.on(Action.FIND_RANKS, FindRanks.class, finder::find);
   }
 
-  void watch() {
-    nodes = Optional.of(new NodeMonitor(this));
-    health.start();
+  /** The endpoint of this controller, which agents and other controllers use as well. */
+  Endpoint endpoint() {
+    Endpoint endpoint = endpointFor(scope.mesh());
+    requests.serveService(endpoint);
+    members.observer().serve(endpoint);
+    return endpoint.on(Action.REPORT, StateReport.class, this::onReport);
   }
 
-  void onUp() {
-    publisher.logPhase(phase.text(), Phase.RUNNING.text(), "all ranks run");
-    phase = Phase.RUNNING;
-    up = true;
+  /** The subscribers are notified first: the agent gets its answer in the next turn. */
+  private Future<Ack> onReport(StateReport report) {
+    members.observer().read(report, Optional.empty());
+    Promise<Ack> answer = Promise.promise();
+    scope.scheduler().execute(() -> answer.complete(Ack.YES));
+    return answer.future();
+  }
+
+  // Starting
+
+  /** Completes once every rank runs. On failure nothing is left, as far as agents are reachable. */
+  Future<Void> spawn() {
+    // The proc mesh may have begun a replacement without knowing of this mesh.
+    return members.procs().isPresent()
+        ? members.procs().get().refresh().compose(listed -> startRanks())
+        : startRanks();
+  }
+
+  private Future<Void> startRanks() {
+    int ranks = mesh.assignments().extent().ranks();
+    publisher.logPhase("none", Phase.STARTING.text(), "it starts its ranks, " + ranks);
+    watch.start();
+    watch.poller().start();
+    members.observer().prepare().onSuccess(ready -> barrier.prepared()).onFailure(barrier::fail);
+    runner.start();
+    return barrier
+        .passed()
+        .onComplete(done -> barrier.close())
+        .compose(all -> onUp())
+        .recover(this::onSpawnFailed);
+  }
+
+  private Future<Void> onUp() {
+    enter(Phase.RUNNING, "all ranks run");
     owner.start();
+    return register().compose(listed -> loop.edit(UnaryOperator.identity()));
   }
 
-  /** Writes the registry entry if it has changed. */
-  Future<Void> register() {
-    return registration.write(exhausted ? Phase.ENDED : phase, runner.assignments().announced());
+  private Future<Void> onSpawnFailed(Throwable reason) {
+    stop("its spawn failed", mesh.stopDeadline());
+    return ended()
+        .transform(
+            over -> Future.failedFuture(barrier.explain(reason, publisher.log().failures())));
   }
 
-  // Plans
-
-  void onPlan(Plan plan, Assignments before, Rollout rollout) {
-    boolean changed = !plan.assignments().equals(before);
-    if (exhausted && phase == Phase.RUNNING && !isIdle()) {
-      exhausted = false;
-      publisher.log().reopen();
-      publisher.logPhase(Phase.ENDED.text(), phase.text(), "its ranks start again");
-    }
-    events.publish(plan, before, rollout);
-    if (changed) {
-      measure();
-      if (up
-          && (plan.durable()
-              || !plan.announcements().isEmpty()
-              || scope.spec().kind() == MeshKind.PROCS)) {
-        register();
-      }
-    }
-    finder.onChange();
-    if (changed && phase == Phase.STARTING) {
-      barrier.onChange();
-    }
+  /** Adopts what a predecessor has saved, and stores it again: it may not have been confirmed. */
+  Future<Void> restore(SavedMesh saved) {
+    runner.takeOver(members.steps());
+    publisher.restore(saved.subscribers(), saved.events(), UNSAVED_NOTICES);
+    return succession.write().onFailure(failure -> close());
   }
 
-  void measure() {
-    Assignments assignments = runner.assignments();
-    Map<Status, Integer> counts = new EnumMap<>(Status.class);
-    int desired = 0;
-    int givenUp = 0;
-    for (Assignment one : assignments.slots()) {
-      Slot slot = one.slot();
-      int size = one.ranks().size();
-      counts.merge(slot.status(), size, Integer::sum);
-      desired += slot.isResting() && !slot.current().isAlive() ? 0 : size;
-      givenUp += slot.outcome() == Outcome.GIVEN_UP ? size : 0;
-    }
-    boolean stopped = publisher.log().stop().isPresent();
-    int wanted = stopped ? 0 : desired;
-    int lacking = stopped ? 0 : givenUp;
-    strategy.count(
-        meters -> {
-          meters.ranks(status -> counts.getOrDefault(status, 0));
-          meters.outOfReach(events.unreachable().size());
-          meters.strength(wanted, lacking);
-        });
+  /** Continues the controller that ran on {@code node}; agents report what has changed since. */
+  Future<Void> resume(String node) {
+    publisher.logPhase(
+        "on node " + node, Phase.RUNNING.text(), "takeover " + scope.term().takeovers());
+    watch.start();
+    members
+        .observer()
+        .prepare()
+        .onFailure(failure -> LOG.debug("{}: a host does not report", scope.mesh(), failure));
+    watch.catchUp();
+    runner.start();
+    events.meters().measure();
+    watch.poller().resume();
+    return register();
   }
 
-  // Agents and nodes
+  // Running
 
-  /** Why nothing may be started: the other side of a partition may take this mesh over. */
-  Optional<String> noQuorum() {
-    MeshQuorum quorum = scope.quorum();
-    return !scope.resident() || quorum.holds()
-        ? Optional.empty()
-        : Optional.of("no quorum: " + quorum.reason());
-  }
-
-  /** Without quorum the leases of ranks that the other side may restart have to expire. */
-  private boolean isSuspended() {
-    Policy policy = runner.policy();
-    Optional<String> reason = noQuorum().filter(any -> policy.relocates() && !policy.startFirst());
-    if (reason.isPresent() != suspended) {
-      suspended = reason.isPresent();
-      publisher.logLater(
-          Level.WARN,
-          reason
-              .map(why -> "suspended, and its leases expire: " + why)
-              .orElse("no longer suspended"));
-    }
-    return suspended;
-  }
-
-  private List<PollRequest> polls() {
-    return isSuspended() ? List.of() : strategy.polls();
+  private void enter(Phase next, String reason) {
+    publisher.logPhase(mesh.phase().text(), next.text(), reason);
+    mesh.enter(next);
   }
 
   @Override
-  public void onRound(Duration late) {
-    if (!late.isZero()) {
-      lost.frozen(late);
+  public Future<Void> register() {
+    Shape shape = mesh.assignments().announced();
+    Phase listed = mesh.isExhausted() ? Phase.ENDED : mesh.phase();
+    SpawnMesh version = mesh.versions().get(mesh.rollout().target()).spec();
+    return registration.write(listed, shape, members.shape().listing(shape), version);
+  }
+
+  @Override
+  public void onClusterChanged() {
+    if (!registration.record().clusterId().equals(scope.quorum().clusterId())) {
+      register();
     }
-    if (phase != Phase.STARTING && !exhausted) {
-      publisher.heartbeat();
-    }
-    nodes.ifPresent(NodeMonitor::onRound);
-    strategy.onRound();
-    runner.run();
-  }
-
-  @Override
-  public Ranks ended(PollRequest request) {
-    if (!request.mesh().equals(scope.mesh())) {
-      return Ranks.none();
-    }
-    return runner
-        .assignments()
-        .ranks(
-            slot ->
-                !slot.current().isAlive()
-                    && slot.change().isEmpty()
-                    && strategy.addressOf(slot.current().member()).equals(request.address()))
-        .minus(request.ranks());
-  }
-
-  @Override
-  public Consumer<StateReport> reader(PollRequest request) {
-    ReportReader.Poll poll = new ReportReader.Poll(runner.assignments(), runner.terminations());
-    return report -> strategy.read(report, Optional.of(poll));
-  }
-
-  @Override
-  public void onUnreachable(PollRequest request, Throwable failure) {
-    events.onUnreachable(request, failure);
-  }
-
-  @Override
-  public void onReachable(PollRequest request) {
-    events.onReachable(request);
   }
 
   @Override
@@ -299,8 +286,40 @@ final class ControlledMesh implements Poller.Listener {
     onSuperseded.accept(why);
   }
 
+  @Override
+  public void onPlan(Plan plan, Assignments before, Rollout rollout) {
+    boolean changed = !plan.assignments().equals(before);
+    if (mesh.isExhausted() && mesh.phase() == Phase.RUNNING && !mesh.isIdle()) {
+      mesh.setExhausted(false);
+      publisher.log().reopen();
+      publisher.logPhase(Phase.ENDED.text(), mesh.phase().text(), "its ranks start again");
+    }
+    events.publish(plan, before, rollout);
+    if (changed) {
+      events.meters().measure();
+      if (mesh.isUp()
+          && (plan.durable()
+              || !plan.announcements().isEmpty()
+              || scope.spec().kind() == MeshKind.PROCS)) {
+        register();
+      }
+    }
+    finder.onChange();
+    if (changed && mesh.phase() == Phase.STARTING) {
+      barrier.onChange();
+    }
+  }
+
+  @Override
+  public void onCarriedOut() {
+    beforeUpdate.ifPresent(BeforeUpdateRunner::onPlan);
+    if (mesh.phase() != Phase.STARTING && mesh.isIdle()) {
+      onIdle();
+    }
+  }
+
   private void onHealth(LocalHealth.Change change, String reason) {
-    if (up && phase != Phase.ENDED && !exhausted) {
+    if (mesh.isUp() && mesh.phase() != Phase.ENDED && !mesh.isExhausted()) {
       boolean degraded = change == LocalHealth.Change.DEGRADED;
       publisher.announce(
           degraded ? Kind.OBSERVER_DEGRADED : Kind.OBSERVER_RECOVERED,
@@ -310,48 +329,32 @@ final class ControlledMesh implements Poller.Listener {
     }
   }
 
-  void onNodeEnded(String node) {
-    publisher.nodeEnded(node);
-    if (strategy.nodes().anyMatch(node::equals)) {
-      lost.add(node);
-      runner.run();
-    }
-  }
+  // Stopping
 
-  // Its end
-
-  Future<Void> stop(String reason, Duration deadline) {
-    return stop(new Stop(reason, deadline.toMillis(), false, false), true);
-  }
-
-  /**
-   * Completes once it has ended. A second stop completes when the first has ended the mesh, or
-   * after its own deadline.
-   */
-  Future<Void> stop(Stop stop, boolean byOwner) {
+  @Override
+  public Future<Void> stop(Stop stop, boolean byOwner) {
     Duration deadline = Duration.ofMillis(stop.deadline());
-    if (phase == Phase.ENDED) {
+    if (mesh.phase() == Phase.ENDED) {
       return Future.succeededFuture();
     }
-    if (phase == Phase.STOPPING) {
-      runner.terminate(stop, byOwner);
+    if (mesh.phase() == Phase.STOPPING) {
+      loop.terminate(stop, byOwner);
       return scope.scheduler().within(deadline, "the stop", ended()).otherwiseEmpty();
     }
-    poller.discardPending();
+    watch.poller().discardPending();
     announceStop(stop.reason(), byOwner);
     giveUpAfter(deadline);
     register();
     barrier.fail(
         ErrorCode.CONFLICT.because("'" + scope.mesh() + "' was stopped: " + stop.reason()));
-    runner.terminate(stop, byOwner);
-    measure();
+    loop.terminate(stop, byOwner);
+    events.meters().measure();
     return ended();
   }
 
   private void announceStop(String reason, boolean byOwner) {
-    publisher.logPhase(phase.text(), Phase.STOPPING.text(), reason);
-    phase = Phase.STOPPING;
-    if (!exhausted) {
+    enter(Phase.STOPPING, reason);
+    if (!mesh.isExhausted()) {
       Notice notice = publisher.announce(Kind.STOPPED, Status.STOPPED, Ranks.none(), reason);
       if (!byOwner) {
         owner.send(notice);
@@ -369,18 +372,10 @@ final class ControlledMesh implements Poller.Listener {
                 giveUpAfter(health.limits().hold());
                 return;
               }
-              String left = alive().named() + " did not end in time";
+              String left = mesh.alive().named() + " did not end in time";
               publisher.logLater(Level.WARN, left + "; their lease stops them");
               end(left);
             });
-  }
-
-  /** The ranks that may have a running instance on a node that is not lost. */
-  Ranks alive() {
-    return runner.assignments().instances().stream()
-        .filter(placed -> !lost.contains(placed.instance().member()))
-        .map(Placed::ranks)
-        .reduce(Ranks.none(), Ranks::union);
   }
 
   /** A later controller has spawned a mesh of this name. */
@@ -390,82 +385,67 @@ final class ControlledMesh implements Poller.Listener {
     end("a newer controller holds the mesh");
   }
 
-  /** Another host takes over: whoever waits is to ask there. */
-  void leave() {
-    handedOver |= phase != Phase.ENDED;
-    phase = Phase.ENDED;
-    runner.refer(referral());
-    finder.refer(referral());
-  }
-
-  /** Whether nothing runs, and nothing will unless somebody asks. */
-  private boolean isIdle() {
-    Desired desired = runner.desired();
-    Assignments assignments = runner.assignments();
-    return !assignments.anyMatch(slot -> slot.current().isAlive() || slot.change().isPresent())
-        && assignments.leftovers().stream()
-            .map(Placed::instance)
-            .allMatch(one -> one.stop().isPresent() && lost.contains(one.member()))
-        && (desired.terminating()
-            || (desired.restarts().isEmpty()
-                && !desired.rollout().isRunning()
-                && desired.shape().size() > 0
-                && !runner.isEditing()));
-  }
-
-  void endIfOver() {
-    if (phase == Phase.STARTING || !isIdle()) {
-      return;
-    }
+  private void onIdle() {
     String message = "every rank has ended";
     boolean revivable =
         scope.resident()
-            && phase == Phase.RUNNING
-            && !strategy.isOrphaned()
-            && runner.assignments().anyMatch(slot -> slot.outcome() == Outcome.GIVEN_UP);
+            && mesh.phase() == Phase.RUNNING
+            && members.procs().filter(ProcWatcher::isOrphaned).isEmpty()
+            && mesh.assignments().anyMatch(slot -> slot.outcome() == Outcome.GIVEN_UP);
     if (!revivable) {
       end(message);
-    } else if (!exhausted) {
+    } else if (!mesh.isExhausted()) {
       announceEnd(message);
-      exhausted = true;
+      mesh.setExhausted(true);
       register();
       succession.write();
     }
   }
 
   private void announceEnd(String message) {
-    if (!exhausted) {
-      publisher.logPhase(phase.text(), Phase.ENDED.text(), message);
+    if (!mesh.isExhausted()) {
+      publisher.logPhase(mesh.phase().text(), Phase.ENDED.text(), message);
       publisher.announce(Kind.ENDED, Status.STOPPED, Ranks.none(), message);
     }
   }
 
   private void end(String message) {
-    if (phase == Phase.ENDED) {
+    if (mesh.phase() == Phase.ENDED) {
       return;
     }
     announceEnd(message);
-    phase = Phase.ENDED;
+    mesh.enter(Phase.ENDED);
     stopParts();
     owner.meshEnded();
     Future.join(register(), succession.remove()).onComplete(done -> ended.tryComplete());
   }
 
+  @Override
+  public Future<Void> ended() {
+    return ended.future();
+  }
+
   private void stopParts() {
     scope.scheduler().cancel(stopTimer);
-    poller.stop();
-    health.stop();
-    lost.close();
-    strategy.close();
+    watch.stop();
+    members.observer().close();
+    beforeUpdate.ifPresent(BeforeUpdateRunner::close);
     runner.close();
     finder.close();
   }
 
+  /** Another host takes over: whoever waits is to ask there. */
+  void leave() {
+    mesh.handOver();
+    loop.waiters().failAll(mesh.referral());
+    finder.refer(mesh.referral());
+  }
+
   /** Its controller stops, whether the mesh has ended or not. */
   void close() {
-    phase = Phase.ENDED;
+    mesh.enter(Phase.ENDED);
     ended.tryComplete();
-    nodes.ifPresent(NodeMonitor::close);
+    watch.close();
     barrier.close();
     stopParts();
     owner.close();

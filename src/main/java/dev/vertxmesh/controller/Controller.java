@@ -1,20 +1,26 @@
 package dev.vertxmesh.controller;
 
 import dev.vertxmesh.agent.RegistrationKeeper;
-import dev.vertxmesh.controller.ControlledMesh.Phase;
+import dev.vertxmesh.controller.loop.CurrentMesh;
+import dev.vertxmesh.controller.loop.MeshRegistration;
+import dev.vertxmesh.controller.member.HostSurvey;
+import dev.vertxmesh.controller.member.ShapeFinder;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.stored.SavedMesh;
-import dev.vertxmesh.controller.stored.SavedMesh.Subscriber;
 import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.Term;
-import dev.vertxmesh.reconciler.Shape;
 import dev.vertxmesh.registry.ControllerStore.Fenced;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Quorum;
@@ -24,12 +30,9 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -44,13 +47,14 @@ final class Controller {
 
   private static final Duration QUORUM_INTERVAL = Duration.ofMillis(100);
 
-  private final ControllerNode node;
+  private final ControllerHost node;
   private final ControllerContext.Order order;
   private final Optional<Predecessor> predecessor;
 
   // Set once the name of the mesh is claimed
-  private ControlledMesh mesh;
-  private MeshRequests requests;
+  private MeshRegistration registration;
+  private ControlledMesh controlled;
+  private MeshView mesh;
   private Endpoint consumer;
   private Supplier<Future<?>> undeployment;
 
@@ -59,14 +63,14 @@ final class Controller {
   private volatile MeshSpawnService.SpawnedMesh spawned;
 
   /** Creates the controller of a new mesh. */
-  Controller(ControllerNode node, ControllerContext.Order order) {
+  Controller(ControllerHost node, ControllerContext.Order order) {
     this.node = node;
     this.order = order;
     this.predecessor = Optional.empty();
   }
 
   /** Creates the successor of a controller that ran on another node. */
-  Controller(ControllerNode node, Settings settings, MeshRecord mesh, Fenced fenced) {
+  Controller(ControllerHost node, Settings settings, MeshRecord mesh, Fenced fenced) {
     SavedMesh saved = SavedMesh.of(fenced.record());
     this.node = node;
     this.order = new ControllerContext.Order(saved.spec(), settings, Optional.empty(), true);
@@ -75,7 +79,7 @@ final class Controller {
 
   /** Spawns a mesh, and completes once every rank runs. */
   static Future<MeshSpawnService.SpawnedMesh> spawn(
-      ControllerNode node, SpawnMesh spec, Settings settings, Optional<Handler<MeshEvent>> owner) {
+      ControllerHost node, SpawnMesh spec, Settings settings, Optional<Handler<MeshEvent>> owner) {
     boolean resident = spec.owner().isEmpty() && owner.isEmpty();
     Controller controller =
         new Controller(node, new ControllerContext.Order(spec, settings, owner, resident));
@@ -104,15 +108,10 @@ final class Controller {
     InternalNames.requireMesh(order.spec().mesh());
     return awaitQuorum(QUORUM_PATIENCE)
         .compose(quorum -> nextEpoch())
-        .compose(
-            epoch -> {
-              ControllerContext scope = ControllerContext.of(node, order, new Term(epoch, 0));
-              MeshStrategy strategy = MeshStrategy.of(scope);
-              return strategy.findShape().compose(shape -> claim(scope, strategy, shape));
-            })
+        .map(epoch -> ControllerContext.of(node, order, new Term(epoch, 0)))
+        .compose(scope -> new ShapeFinder(scope).find().compose(found -> claim(scope, found)))
         .compose(claimed -> consumer.open())
-        .compose(open -> mesh.strategy.begin())
-        .compose(begun -> startRanks())
+        .compose(open -> registered(controlled.spawn()))
         .recover(failure -> close().transform(closed -> Future.failedFuture(failure)));
   }
 
@@ -145,142 +144,73 @@ final class Controller {
     return found.compose(listed -> epoch);
   }
 
-  private Future<Void> claim(ControllerContext scope, MeshStrategy strategy, Shape shape) {
-    strategy.lookup.requireAllowed(shape.extent());
-    MeshRegistration claim = new MeshRegistration(scope, strategy, shape, Instant.now());
-    SavedMesh.State state =
-        new SavedMesh.State(
-            0, PlanRunner.first(order.spec(), shape), strategy.save(), List.of(), false);
-    return claim.claim().map(ours -> begin(scope, strategy, claim, state, Phase.STARTING));
+  private Future<?> claim(ControllerContext scope, ShapeFinder.Found found) {
+    SavedMesh.State state = CurrentMesh.first(order.spec(), found.shape(), found.members());
+    return MeshRegistration.claim(scope, found.shape(), found.listing())
+        .map(entry -> begin(scope, entry, state, found.survey()));
   }
 
-  private Void begin(
-      ControllerContext scope,
-      MeshStrategy strategy,
-      MeshRegistration claim,
-      SavedMesh.State state,
-      Phase phase) {
-    mesh = new ControlledMesh(scope.counted(), strategy, claim, state, phase, this::onSuperseded);
-    requests = new MeshRequests(mesh);
-    consumer = requests.consumer().on(Action.RETIRE, MeshQuery.class, this::onRetire);
-    return null;
-  }
-
-  /** On failure nothing of the mesh is left, as far as its agents can be reached. */
-  private Future<Void> startRanks() {
-    int ranks = mesh.runner.assignments().extent().ranks();
-    mesh.publisher.logPhase("none", Phase.STARTING.text(), "it starts its ranks, " + ranks);
-    mesh.watch();
-    mesh.poller.start();
-    StartupBarrier barrier = mesh.barrier;
-    mesh.strategy.prepare().onSuccess(ready -> barrier.prepared()).onFailure(barrier::fail);
-    mesh.runner.start();
-    return barrier
-        .passed()
-        .onComplete(done -> barrier.close())
-        .compose(all -> run())
-        .recover(this::onSpawnFailed);
-  }
-
-  private Future<Void> onSpawnFailed(Throwable reason) {
-    mesh.stop("its spawn failed", mesh.strategy.stopDeadline());
-    return mesh.ended()
-        .transform(
-            ended ->
-                Future.failedFuture(mesh.barrier.explain(reason, mesh.publisher.log().failures())));
-  }
-
-  private Future<Void> run() {
-    mesh.onUp();
-    return registered(
-        mesh.register().compose(listed -> mesh.runner.edit(UnaryOperator.identity())));
+  private ControlledMesh begin(
+      ControllerContext scope, MeshRegistration entry, SavedMesh.State state, HostSurvey survey) {
+    registration = entry;
+    controlled = new ControlledMesh(scope.counted(), entry, state, survey, this::onSuperseded);
+    mesh = controlled.view();
+    consumer = controlled.endpoint().on(Action.RETIRE, MeshQuery.class, this::onRetire);
+    return controlled;
   }
 
   private Future<Void> registered(Future<Void> written) {
     return written.onSuccess(
         done -> {
-          spawned =
-              new MeshSpawnService.SpawnedMesh(
-                  new MeshStatus(mesh).state(), mesh.registration.record());
-          keeper = Optional.of(mesh.registration.keep(consumer, this::onSuperseded));
-          mesh.ended().onComplete(over -> node.controllers().retain(this, order.settings()));
+          spawned = new MeshSpawnService.SpawnedMesh(controlled.state(), registration.record());
+          keeper = Optional.of(registration.keep(consumer, this::onSuperseded));
+          controlled.ended().onComplete(over -> node.controllers().retain(this, order.settings()));
         });
   }
 
-  // Another host goes on
+  // Failover
 
   private Future<Void> takeOver(Predecessor before) {
     Term term = new Term(before.mesh().epoch(), before.takeovers());
     ControllerContext scope = ControllerContext.of(node, order, term);
-    MeshStrategy strategy = MeshStrategy.of(scope);
     SavedMesh.State state = before.saved().state();
-    strategy.restore(state.members());
-    Shape shape = state.plan().assignments().announced();
-    MeshRegistration claim =
-        new MeshRegistration(scope, strategy, shape, before.mesh().startedAt());
-    return claim
-        .takeOver(before.mesh())
-        .compose(
-            listed -> {
-              begin(scope, strategy, claim, state, Phase.RUNNING);
-              mesh.succession.restore(before.saved());
-              // The state that was read may not have been confirmed.
-              return mesh.succession.write().onFailure(failure -> mesh.close());
-            })
+    HostSurvey survey = new HostSurvey(scope, state.members().hosts());
+    return MeshRegistration.takeOver(scope, before.mesh())
+        .compose(entry -> begin(scope, entry, state, survey).restore(before.saved()))
         .compose(ours -> consumer.open().recover(this::onNotFound))
-        .compose(open -> goOn(before));
+        .compose(open -> resume(before.mesh().node()));
   }
 
   /** The entry is taken, so nobody else goes on with the mesh: its keeper tries again. */
   private Future<Void> onNotFound(Throwable failure) {
-    LOG.warn("mesh {}: no node finds its controller yet", mesh.scope.mesh(), failure);
+    LOG.warn("mesh {}: no node finds its controller yet", order.spec().mesh(), failure);
     return Future.succeededFuture();
   }
 
-  /** Agents tell what has changed since. What ran on nodes that are gone has ended. */
-  private Future<Void> goOn(Predecessor before) {
-    mesh.publisher.logPhase(
-        "on node " + before.mesh().node(),
-        Phase.RUNNING.text(),
-        "takeover " + mesh.scope.term().takeovers());
-    mesh.watch();
-    mesh.strategy
-        .prepare()
-        .onFailure(failure -> LOG.debug("{}: a host does not report", mesh.scope.mesh(), failure));
-    Stream.concat(
-            mesh.strategy.nodes(),
-            mesh.publisher.subscribers().all().stream().map(Subscriber::node))
-        .filter(id -> !id.isEmpty() && !node.registry().membership().isPresent(id))
-        .distinct()
-        .toList()
-        .forEach(mesh::onNodeEnded);
-    mesh.lost.review();
-    mesh.runner.start();
-    mesh.measure();
-    mesh.poller.goOn();
-    Future<Void> registered = registered(mesh.register());
-    if (mesh.runner.desired().terminating()) {
-      mesh.stop("its controller was lost while it stopped", mesh.strategy.stopDeadline());
+  private Future<Void> resume(String lostNode) {
+    Future<Void> registered = registered(controlled.resume(lostNode));
+    if (mesh.desired().terminating()) {
+      controlled.stop("its controller was lost while it stopped", mesh.stopDeadline());
     }
     return registered;
   }
 
   /** Leaves the ranks running for a successor, or for this host after its restart. */
   private Future<Void> leave(String where) {
-    mesh.publisher.logPhase(Phase.RUNNING.text(), where, "this node shuts down");
+    controlled.publisher().logPhase(Phase.RUNNING.text(), where, "this node shuts down");
     return consumer
         .close()
         .transform(
             silent -> {
-              Future<?> saved = mesh.succession.write().otherwiseEmpty();
-              mesh.leave();
+              Future<?> saved = controlled.succession().write().otherwiseEmpty();
+              controlled.leave();
               return close(List.of(saved));
             });
   }
 
   /** Of two controllers of one mesh, the earlier one ends: with its mesh, unless that goes on. */
   private void onSuperseded(String why) {
-    mesh.registration.isTakenOver().onSuccess(taken -> onSuperseded(why, taken));
+    registration.isTakenOver().onSuccess(taken -> onSuperseded(why, taken));
   }
 
   private void onSuperseded(String why, boolean taken) {
@@ -288,27 +218,30 @@ final class Controller {
       return;
     }
     if (taken) {
-      mesh.publisher.logLater(Level.WARN, "another host goes on with it: " + why);
+      controlled.publisher().logLater(Level.WARN, "another host goes on with it: " + why);
       steppedDown = true;
-      mesh.leave();
+      controlled.leave();
       undeploy();
       return;
     }
     // Its record stays: the later mesh outranks it once that is stored.
-    mesh.succession.close();
-    mesh.replaced(why);
+    controlled.succession().close();
+    controlled.replaced(why);
     keeper.ifPresent(RegistrationKeeper::end);
-    consumer.close().onFailure(failure -> LOG.debug("{}: its address", mesh.scope.mesh(), failure));
+    consumer
+        .close()
+        .onFailure(failure -> LOG.debug("{}: its address", order.spec().mesh(), failure));
   }
 
-  // Its end
+  // Stopping
 
   private Future<?> onRetire(MeshQuery query) {
-    requests.requireMine(query.mesh(), Ranks.none());
+    mesh.requireOwn(query.mesh(), Ranks.none());
     if (mesh.phase() != Phase.ENDED && !mesh.isExhausted()) {
       throw ErrorCode.CONFLICT.because("mesh '" + query.mesh() + "' has not ended");
     }
-    return mesh.stop("its name is taken again", mesh.strategy.stopDeadline())
+    return controlled
+        .stop("its name is taken again", mesh.stopDeadline())
         .compose(ended -> undeployment.get());
   }
 
@@ -320,18 +253,17 @@ final class Controller {
 
   Future<?> stop() {
     // The end of its node is no stop of the mesh: nobody may read that no rank is to run.
-    mesh.scope.meters().close();
+    mesh.scope().meters().close();
     if (steppedDown) {
       // The records are the successor's, even if this side of a partition does not show that yet.
       return close(List.of()).andThen(closed -> unlist());
     }
-    return mesh.succession
-        .successor()
+    return successor()
         .compose(
             other -> {
               if (other.isPresent()) {
                 return leave("on node " + other.get())
-                    .compose(quiet -> mesh.succession.handOver(other.get()))
+                    .compose(quiet -> handOver(other.get()))
                     .otherwiseEmpty();
               }
               return isResumedLater() ? leave("stored") : stopMesh().transform(over -> close());
@@ -342,28 +274,28 @@ final class Controller {
   private boolean isResumedLater() {
     return mesh.phase() == Phase.RUNNING
         && order.resident()
-        && (mesh.runner.policy().persistent()
-            || mesh.scope.quorum().isForeign()
+        && (mesh.policy().persistent()
+            || mesh.scope().quorum().isForeign()
             || !node.quorum().unreachableHosts().isEmpty());
   }
 
   private Future<Void> stopMesh() {
-    Duration limit = mesh.scope.settings().get(MeshSettings.CLEANUP_TIMEOUT);
-    Future<Void> stopped = mesh.stop(StopMesh.NODE_SHUTDOWN, limit);
+    Duration limit = mesh.scope().settings().get(MeshSettings.CLEANUP_TIMEOUT);
+    Future<Void> stopped = controlled.stop(StopMesh.NODE_SHUTDOWN, limit);
     return node.scheduler()
         .within(limit, "stopping the mesh", stopped)
-        .onFailure(failure -> LOG.warn("mesh {} was not stopped", mesh.scope.mesh(), failure));
+        .onFailure(failure -> LOG.warn("mesh {} was not stopped", order.spec().mesh(), failure));
   }
 
   private Future<Void> close() {
     return mesh == null
         ? Future.succeededFuture()
-        : close(List.of(mesh.registration.remove(), mesh.succession.remove()))
+        : close(List.of(registration.remove(), controlled.succession().remove()))
             .andThen(closed -> unlist());
   }
 
   private Future<Void> close(List<Future<?>> lastWrites) {
-    mesh.close();
+    controlled.close();
     // What ends only now is not retained.
     node.controllers().release(this);
     keeper.ifPresent(RegistrationKeeper::end);
@@ -371,5 +303,39 @@ final class Controller {
         .close()
         .otherwiseEmpty()
         .compose(closed -> Future.join(lastWrites).<Void>mapEmpty());
+  }
+
+  /** The node that can go on with the mesh when this one ends; none if the mesh ends as well. */
+  private Future<Optional<String>> successor() {
+    if (!order.resident() || mesh.phase() != Phase.RUNNING) {
+      return Future.succeededFuture(Optional.empty());
+    }
+    String here = node.registry().membership().localNode();
+    return node.quorum()
+        .review()
+        .map(
+            reviewed ->
+                Failover.successor(
+                    order.spec().mesh(),
+                    node.quorum().voters().stream().filter(node -> !node.equals(here))))
+        .otherwise(Optional.empty());
+  }
+
+  /** Once this controller is quiet, and what it leaves is written. */
+  private Future<Void> handOver(String successor) {
+    return mesh.scope()
+        .client()
+        .tell(
+            Addresses.spawn(successor),
+            Action.TAKE_OVER,
+            new MeshQuery(order.spec().mesh()),
+            order.settings().get(MeshSettings.CLEANUP_TIMEOUT))
+        .onFailure(
+            failure ->
+                LOG.warn(
+                    "mesh {}: node {} does not go on with it yet: {}",
+                    order.spec().mesh(),
+                    successor,
+                    EventBusClient.describe(failure)));
   }
 }

@@ -4,6 +4,8 @@ import dev.vertxmesh.agent.LocalHealth;
 import dev.vertxmesh.agent.LocalHealthMonitor;
 import dev.vertxmesh.agent.PeriodicTask;
 import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.controller.port.MeshRegistry;
+import dev.vertxmesh.controller.watch.LostNodes;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
@@ -37,7 +39,7 @@ final class Failover {
 
   private static final Logger LOG = LoggerFactory.getLogger(Failover.class);
 
-  private final ControllerNode node;
+  private final ControllerHost node;
   private final MeshRegistry registry;
   private final Settings settings;
   private final LocalHealthMonitor health;
@@ -49,7 +51,7 @@ final class Failover {
   private final Set<String> foreign = new HashSet<>();
   private long retryTimer = Scheduler.NO_TIMER;
 
-  Failover(ControllerNode node, Settings settings) {
+  Failover(ControllerHost node, Settings settings) {
     this.node = node;
     this.registry = node.registry();
     this.settings = settings;

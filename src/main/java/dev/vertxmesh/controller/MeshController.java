@@ -1,6 +1,7 @@
 package dev.vertxmesh.controller;
 
 import dev.vertxmesh.agent.AgentVerticle;
+import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import io.vertx.core.Future;

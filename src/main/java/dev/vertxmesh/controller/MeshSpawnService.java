@@ -83,7 +83,7 @@ public final class MeshSpawnService extends VerticleBase {
   }
 
   /** A standalone service has its name, although no mesh is called so. */
-  private static Future<?> requireNoService(ControllerNode node, SpawnMesh spec) {
+  private static Future<?> requireNoService(ControllerHost node, SpawnMesh spec) {
     return node.registry()
         .meshes()
         .get(ServiceMessages.procMesh(spec.mesh()))

@@ -4,6 +4,7 @@ import dev.vertxmesh.agent.AgentMetrics;
 import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.agent.LocalHub;
 import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.controller.port.MeshRegistry;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.quorum.NodeQuorum;
@@ -25,7 +26,7 @@ import java.util.function.Supplier;
 
 /** A clustered Vert.x instance as the node of controllers. */
 record VertxNode(Vertx vertx, Scheduler scheduler, MeshRegistry registry)
-    implements ControllerNode {
+    implements ControllerHost {
 
   VertxNode(Vertx vertx) {
     this(vertx, Scheduler.of(vertx), new ClusterRegistry(Registry.of(vertx)));

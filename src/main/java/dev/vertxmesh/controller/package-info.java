@@ -1,7 +1,5 @@
 /**
- * The controller of a mesh: a verticle that spawns it, watches it and stops it, with a strategy for
- * what differs between hosts, procs and actors.
- *
- * <p><b>Not API</b>: it may change with any version.
+ * Internal, except for the names of its two verticles. Spawns a mesh or takes it over, and wires
+ * the parts of its controller.
  */
 package dev.vertxmesh.controller;

@@ -239,7 +239,7 @@ final class ClusterPoller {
       boolean hears =
           !followed.isComplete()
               || (followed.succeeded() && !followed.result().ended().isComplete());
-      if (!over && !hears && !mesh.status().equals("ended")) {
+      if (!over && !hears && !mesh.hasEnded()) {
         followed = cluster.follow(mesh.name(), this::onEvent);
       }
       followed.onComplete(heard -> begun.tryComplete());

@@ -401,7 +401,7 @@ final class WriteRoutes {
     List<String> ids = procs.stream().map(ProcRecord::id).toList();
     List<Future<MeshState>> states =
         meshes.stream()
-            .filter(mesh -> mesh.kind() == MeshKind.ACTORS && !mesh.status().equals("ended"))
+            .filter(mesh -> mesh.kind() == MeshKind.ACTORS && !mesh.hasEnded())
             .filter(mesh -> procs.stream().anyMatch(proc -> proc.mesh().equals(mesh.on())))
             .map(mesh -> cluster.state(mesh.name()))
             .toList();

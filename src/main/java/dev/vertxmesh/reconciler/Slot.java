@@ -68,6 +68,16 @@ public record Slot(
                 .or(() -> Optional.of(current).filter(own -> own.incarnation() > one.after())));
   }
 
+  /** Whether the actors of this proc move to its replacement, or are being checked there. */
+  public boolean isOnTrial() {
+    return replacement().isPresent() && (is(Stage.MIGRATING) || is(Stage.VERIFYING));
+  }
+
+  /** The proc on which the actors of this rank belong. */
+  public Instance listed() {
+    return isOnTrial() ? replacement().orElseThrow() : current;
+  }
+
   /** Whether it does not serve now, and will. */
   public boolean isPending() {
     return change.isPresent() && !current.isServing();

@@ -4,6 +4,7 @@ import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.KeyMapping;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.NameRules;
+import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.Term;
@@ -23,7 +24,7 @@ import java.util.Optional;
  * @param members host names or proc ids in rank order
  * @param perMember how many ranks each member has; 0 while the mesh is scaled to zero
  * @param type the class of its actors; for the procs of a service, its runtime; otherwise ""
- * @param status starting, running, stopping or ended
+ * @param status the text of its {@link Phase}
  * @param startedAt when it was spawned, by its controller's clock
  * @param takeovers how often its controller has failed over; absent if it cannot fail over
  * @param keyMapping how keys select ranks; modulo if absent
@@ -182,12 +183,12 @@ public record MeshRecord(
 
   /** Whether the mesh has terminated, and is only listed for a while. */
   public boolean hasEnded() {
-    return status.equals("ended");
+    return Phase.ENDED.is(status);
   }
 
   /** Whether the mesh has started, and is neither stopping nor terminated. */
   public boolean isRunning() {
-    return status.equals("running");
+    return Phase.RUNNING.is(status);
   }
 
   /** Whether it belongs to another cluster than the one with these {@link Quorum#clusterIds}. */

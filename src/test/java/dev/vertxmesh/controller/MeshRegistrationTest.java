@@ -3,8 +3,11 @@ package dev.vertxmesh.controller;
 import static dev.vertxmesh.node.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vertxmesh.controller.ControlledMesh.Phase;
-import dev.vertxmesh.controller.ControllerContext.Order;
+import dev.vertxmesh.controller.loop.MeshRegistration;
+import dev.vertxmesh.controller.member.ShapeFinder;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.ControllerContext.Order;
+import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.node.TestCluster;
 import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.reconciler.Shape;
@@ -33,15 +36,14 @@ class MeshRegistrationTest {
       ControllerContext scope =
           ControllerContext.of(
               new VertxNode(client), Order.from(Optional.empty(), config), new Term(1, 0));
-      MeshStrategy strategy = MeshStrategy.of(scope);
-      Shape shape = await(strategy.findShape());
-      MeshRegistration registration = new MeshRegistration(scope, strategy, shape, Instant.now());
-      await(registration.claim());
-      await(registration.write(Phase.RUNNING, shape));
+      ShapeFinder.Found found = await(new ShapeFinder(scope).find());
+      Shape shape = found.shape();
+      MeshRegistration registration = await(MeshRegistration.claim(scope, shape, found.listing()));
+      await(registration.write(Phase.RUNNING, shape, found.listing(), scope.spec()));
 
       cluster.close(cluster.node(0));
       Awaitility.await().until(() -> !registry.membership().hasData());
-      await(registration.write(Phase.ENDED, shape));
+      await(registration.write(Phase.ENDED, shape, found.listing(), scope.spec()));
 
       assertThat(registration.record().status()).isEqualTo("ended");
     }

@@ -11,6 +11,10 @@ import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.agent.LocalHealth;
 import dev.vertxmesh.agent.LocalHealthMonitor;
 import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.controller.member.PollRequest;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.MeshQuorum;
+import dev.vertxmesh.controller.watch.Poller;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.node.TestCluster;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
@@ -74,8 +78,8 @@ class PollerTest implements Poller.Listener {
             false,
             new MeshQuorum(new VertxNode(mesh.vertx()).quorum()),
             AgentMetrics.ControllerMetrics.NONE);
-    Poller.PollRequest question =
-        new Poller.PollRequest(
+    PollRequest question =
+        new PollRequest(
             "proc lone", "mesh.proc.lone", "scores", true, true, true, Ranks.of(0), patience);
     self =
         new LocalHealthMonitor(
@@ -190,7 +194,7 @@ class PollerTest implements Poller.Listener {
   }
 
   @Override
-  public Ranks ended(Poller.PollRequest request) {
+  public Ranks ended(PollRequest request) {
     return Ranks.none();
   }
 
@@ -200,17 +204,17 @@ class PollerTest implements Poller.Listener {
   }
 
   @Override
-  public Consumer<StateReport> reader(Poller.PollRequest request) {
+  public Consumer<StateReport> reader(PollRequest request) {
     return report -> heard.add("states");
   }
 
   @Override
-  public void onUnreachable(Poller.PollRequest request, Throwable failure) {
+  public void onUnreachable(PollRequest request, Throwable failure) {
     heard.add("lost");
   }
 
   @Override
-  public void onReachable(Poller.PollRequest request) {
+  public void onReachable(PollRequest request) {
     heard.add("found");
   }
 

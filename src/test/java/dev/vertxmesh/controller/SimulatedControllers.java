@@ -3,6 +3,7 @@ package dev.vertxmesh.controller;
 import dev.vertxmesh.agent.AgentMetrics;
 import dev.vertxmesh.agent.LocalHub;
 import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.controller.port.MeshRegistry;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
@@ -73,8 +74,7 @@ public final class SimulatedControllers {
 
   /** Spawns a resident mesh. */
   public Future<MeshState> spawn(SpawnMesh spec) {
-    return Controller.spawn(node, spec, settings, Optional.empty())
-        .map(MeshSpawnService.SpawnedMesh::state);
+    return node.spawn(spec, settings, Optional.empty());
   }
 
   /** Undeploys all controllers, which hand their meshes over. */
@@ -91,7 +91,7 @@ public final class SimulatedControllers {
         : deployment.call(controller::stop).onComplete(stopped -> deployment.close());
   }
 
-  private final class Node implements ControllerNode {
+  private final class Node implements ControllerHost {
     private final MeshRegistry registry = host.storage();
     private final LocalControllers controllers = new LocalControllers(host.scheduler());
 

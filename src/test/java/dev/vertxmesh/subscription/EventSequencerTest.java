@@ -2,7 +2,7 @@ package dev.vertxmesh.subscription;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vertxmesh.controller.EventLog;
+import dev.vertxmesh.controller.event.EventLog;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Notice;
 import dev.vertxmesh.model.Ranks;

@@ -1,6 +1,6 @@
 package dev.vertxmesh.subscription;
 
-import dev.vertxmesh.controller.EventLog;
+import dev.vertxmesh.controller.event.EventLog;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Subject;

@@ -15,7 +15,7 @@ import java.util.Map;
 import org.slf4j.event.Level;
 
 /** Polls the replicas of a service, and has those replaced that run but do not work. */
-public final class LivenessMonitor {
+final class LivenessMonitor {
 
   private static final Duration INTERVAL = Duration.ofSeconds(3);
 
@@ -28,7 +28,7 @@ public final class LivenessMonitor {
   private boolean closed;
 
   /** A blocked replica is examined before {@code hangTimeout} ends its JVM; zero for never. */
-  public LivenessMonitor(
+  LivenessMonitor(
       MonitoredService service, Sampler sampler, Scheduler scheduler, Duration hangTimeout) {
     this.service = service;
     this.sampler = sampler;
@@ -38,7 +38,7 @@ public final class LivenessMonitor {
   }
 
   /** Polls while there are replicas. */
-  public void onPlan() {
+  void onPlan() {
     if (!closed && !polling && !service.replicas().isEmpty()) {
       polling = true;
       timer = scheduler.after(scheduler.coalesced(INTERVAL), this::poll);
@@ -95,7 +95,7 @@ public final class LivenessMonitor {
   }
 
   /** The replicas that are unhealthy now, and why. */
-  public List<MeshState.Waiting> unhealthy() {
+  List<MeshState.Waiting> unhealthy() {
     Map<String, String> all = liveness.unhealthy();
     return service.replicas().stream()
         .filter(replica -> all.containsKey(replica.proc()))
@@ -103,7 +103,7 @@ public final class LivenessMonitor {
         .toList();
   }
 
-  public void close() {
+  void close() {
     closed = true;
     scheduler.cancel(timer);
   }

@@ -7,7 +7,7 @@ import java.util.List;
 import org.slf4j.event.Level;
 
 /** What the monitors see of a service, and what they can ask of its controller. */
-public interface MonitoredService {
+interface MonitoredService {
 
   /**
    * A proc that serves.

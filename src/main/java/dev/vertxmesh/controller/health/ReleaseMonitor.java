@@ -32,7 +32,7 @@ import org.slf4j.event.Level;
  * Compares the new version of a service with the old one during an update, and watches it
  * afterwards. What it has sampled is not stored: after a failover, the comparison begins again.
  */
-public final class ReleaseMonitor {
+final class ReleaseMonitor {
 
   private static final Duration TRIAL_INTERVAL = Duration.ofMillis(250);
   private static final Duration WATCH_INTERVAL = Duration.ofSeconds(1);
@@ -80,7 +80,7 @@ public final class ReleaseMonitor {
     }
   }
 
-  public ReleaseMonitor(MonitoredService service, Sampler sampler, Scheduler scheduler) {
+  ReleaseMonitor(MonitoredService service, Sampler sampler, Scheduler scheduler) {
     this.service = service;
     this.sampler = sampler;
     this.scheduler = scheduler;
@@ -107,12 +107,12 @@ public final class ReleaseMonitor {
   }
 
   /** Whether a regression would start a control now. */
-  public boolean isWatching() {
+  boolean isWatching() {
     return service.rollout().isWatched(service.now()) && service.allowsControl();
   }
 
   /** Whether replicas of the old version serve, with which those on trial are compared. */
-  public boolean compares() {
+  boolean compares() {
     int target = service.rollout().target();
     return isUpdating()
         && !release().lacksEvidence
@@ -120,7 +120,7 @@ public final class ReleaseMonitor {
   }
 
   /** Adds to a check that ranks on trial wait for their verdict, and fail by it. */
-  public Check judge(Check check, Ranks verifying) {
+  Check judge(Check check, Ranks verifying) {
     if (!compares()) {
       return check;
     }
@@ -138,7 +138,7 @@ public final class ReleaseMonitor {
   }
 
   /** Begins to sample if there is anything to compare or to watch. */
-  public void onPlan() {
+  void onPlan() {
     if (!closed && !sampling && timer == Scheduler.NO_TIMER && (isUpdating() || isWatching())) {
       sampling = true;
       boolean trying = isUpdating() || service.rollout().hasControl();
@@ -276,7 +276,7 @@ public final class ReleaseMonitor {
     return service.setControl(current.update, false);
   }
 
-  public void close() {
+  void close() {
     closed = true;
     scheduler.cancel(timer);
   }

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Asks the replicas of a service what they serve and how they are. */
-public record Sampler(Transport transport, String service) {
+record Sampler(Transport transport, String service) {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration EXAMINATION = Duration.ofSeconds(15);

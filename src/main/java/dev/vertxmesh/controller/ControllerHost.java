@@ -1,0 +1,25 @@
+package dev.vertxmesh.controller;
+
+import dev.vertxmesh.controller.port.ControllerNode;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.settings.Settings;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import java.util.Optional;
+
+/** A node that deploys controllers. */
+interface ControllerHost extends ControllerNode {
+
+  LocalControllers controllers();
+
+  /** Starts {@code controller}, and stops it when it is undeployed or the node shuts down. */
+  Future<?> deploy(Controller controller);
+
+  @Override
+  default Future<MeshState> spawn(
+      SpawnMesh spec, Settings settings, Optional<Handler<MeshEvent>> owner) {
+    return Controller.spawn(this, spec, settings, owner).map(MeshSpawnService.SpawnedMesh::state);
+  }
+}

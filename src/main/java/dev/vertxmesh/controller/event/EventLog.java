@@ -1,0 +1,232 @@
+package dev.vertxmesh.controller.event;
+
+import dev.vertxmesh.controller.stored.SavedLog;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Kind;
+import dev.vertxmesh.model.Notice;
+import dev.vertxmesh.model.RankHistory;
+import dev.vertxmesh.model.Ranks;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.EnumSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The events of a mesh: the last notices, for receivers that missed some, and what has happened to
+ * the ranks, with its evidence. Belongs to one context.
+ */
+public final class EventLog {
+
+  /** An event beyond so many different ones of ranks that do not run is told in brief. */
+  private static final int MOST_TOLD_IN_FULL = 300;
+
+  /** What people want to know of the past of a rank. */
+  private static final Set<Kind> KEPT =
+      EnumSet.of(
+          Kind.FAILED,
+          Kind.STOPPED,
+          Kind.RESTARTING,
+          Kind.RESTARTED,
+          Kind.MOVING,
+          Kind.MOVED,
+          Kind.GAVE_UP,
+          Kind.ENDED);
+
+  private final String mesh;
+  private final long epoch;
+  private final Limits limits;
+  private final Deque<Notice> recent = new ArrayDeque<>();
+
+  private final RankHistory history;
+  private final Map<MeshEvent, Entry> past = new LinkedHashMap<>();
+  private Optional<MeshEvent> stop = Optional.empty();
+  private Optional<MeshEvent> last = Optional.empty();
+  private long sequence;
+  private long entries;
+  private long forgotten;
+
+  /**
+   * How much is kept.
+   *
+   * @param notices for receivers that missed some; older ones are replaced by a summary
+   * @param past of the ranks, with its evidence; ranks that end by one event are one; 0 for none
+   * @param retention how long that is kept; zero without limit
+   */
+  public record Limits(int notices, int past, Duration retention) {}
+
+  private record Entry(long number, Ranks ranks, Duration since) {}
+
+  public EventLog(String mesh, long epoch, Limits limits) {
+    this.mesh = mesh;
+    this.epoch = epoch;
+    this.limits = limits;
+    this.history = new RankHistory();
+  }
+
+  public Notice record(MeshEvent happened, Duration now) {
+    MeshEvent failure = history.size() < MOST_TOLD_IN_FULL ? happened : happened.brief();
+    MeshEvent event = happened.event();
+    if (event.kind() == Kind.ENDED) {
+      last = Optional.of(failure);
+    } else if (event.kind() == Kind.STOPPED && failure.isMeshWide()) {
+      stop = Optional.of(failure);
+    } else if (event.isEnd() || event.isComingBack() || event.kind() == Kind.GAVE_UP) {
+      history.add(failure);
+    } else if (event.isBack()) {
+      history.forget(failure.ranks());
+    }
+    if (KEPT.contains(event.kind())) {
+      remember(happened, now);
+      forget(now);
+    }
+    Notice notice = new Notice(mesh, epoch, ++sequence, false, List.of(failure));
+    recent.addLast(notice);
+    if (recent.size() > limits.notices()) {
+      recent.removeFirst();
+    }
+    return notice;
+  }
+
+  private void remember(MeshEvent event, Duration now) {
+    past.merge(
+        event.withRanks(Ranks.none()),
+        new Entry(++entries, event.ranks(), now),
+        (before, more) ->
+            new Entry(before.number(), before.ranks().union(more.ranks()), before.since()));
+  }
+
+  /** The ranks were removed, or have been added again: their terminations no longer count. */
+  void forget(Ranks ranks) {
+    history.forget(ranks);
+  }
+
+  /** The mesh runs again after it had ended. */
+  public void reopen() {
+    last = Optional.empty();
+  }
+
+  /** A heartbeat: a notice without events, with the number of the last notice. */
+  public Notice heartbeat() {
+    return new Notice(mesh, epoch, sequence, false, List.of());
+  }
+
+  /** All that has happened, in one notice: the ends of ranks, the stop, the end of the mesh. */
+  public Notice replay() {
+    List<MeshEvent> present = new ArrayList<>(history.events());
+    stop.ifPresent(present::add);
+    last.ifPresent(present::add);
+    return new Notice(mesh, epoch, sequence, true, present);
+  }
+
+  /**
+   * The notices after {@code seen}, in order; the replay if some of them are no longer kept.
+   *
+   * @param seen the number of the last notice that the receiver has
+   */
+  public List<Notice> since(long seen) {
+    long oldest = recent.isEmpty() ? sequence + 1 : recent.getFirst().sequence();
+    if (seen + 1 < oldest) {
+      return List.of(replay());
+    }
+    return recent.stream().filter(notice -> notice.sequence() > seen).toList();
+  }
+
+  public List<MeshEvent> failures() {
+    return history.events().stream().filter(MeshEvent::isFailure).toList();
+  }
+
+  /** What has happened last to ranks that do not run, if a fault ended some. */
+  public Optional<MeshEvent> trouble() {
+    return failures().isEmpty()
+        ? Optional.empty()
+        : history.events().stream()
+            .filter(event -> event.kind() != Kind.STOPPED)
+            .reduce((earlier, later) -> later);
+  }
+
+  /** The requested stop of the whole mesh, if there was one. */
+  public Optional<MeshEvent> stop() {
+    return stop;
+  }
+
+  /** The latest ends of ranks, oldest first. */
+  public List<MeshEvent> latestEnds(int most, Duration now) {
+    List<MeshEvent> ends =
+        page(Long.MAX_VALUE, Integer.MAX_VALUE, now).events().stream()
+            .filter(event -> event.isEnd() || event.kind() == Kind.ENDED)
+            .toList();
+    return ends.subList(Math.max(0, ends.size() - most), ends.size());
+  }
+
+  /** Some events, oldest first, and where the page before them ends: 0 if there is none. */
+  record Page(List<MeshEvent> events, long earlier) {}
+
+  /** The last {@code most} events before the entry of that number. */
+  Page page(long before, int most, Duration now) {
+    forget(now);
+    List<Map.Entry<MeshEvent, Entry>> earlier =
+        past.entrySet().stream().filter(entry -> entry.getValue().number() < before).toList();
+    List<Map.Entry<MeshEvent, Entry>> page =
+        earlier.subList(Math.max(0, earlier.size() - most), earlier.size());
+    return new Page(
+        page.stream().map(entry -> entry.getKey().withRanks(entry.getValue().ranks())).toList(),
+        page.size() < earlier.size() ? page.get(0).getValue().number() : 0);
+  }
+
+  /** How ranks ended that do not run, each with what comes next. */
+  public List<MeshEvent> ends(Ranks ranks) {
+    List<MeshEvent> ends = new ArrayList<>();
+    Ranks left = ranks;
+    List<MeshEvent> latestFirst = new ArrayList<>(history.events());
+    Collections.reverse(latestFirst);
+    for (MeshEvent event : latestFirst) {
+      if (event.isEnd() && event.ranks().intersects(left)) {
+        ends.add(event.withRanks(event.ranks().intersect(left)));
+        left = left.minus(event.ranks());
+      }
+    }
+    Ranks others = left;
+    if (!others.isEmpty()) {
+      stop.or(() -> last).ifPresent(event -> ends.add(event.withRanks(others)));
+    }
+    return ends;
+  }
+
+  public SavedLog save(int mostPast, Duration now) {
+    List<MeshEvent> latest =
+        page(Long.MAX_VALUE, mostPast, now).events().stream().map(MeshEvent::brief).toList();
+    return new SavedLog(history.events(), latest, sequence);
+  }
+
+  /** Goes on after what was saved, and at most {@code unsaved} notices more. */
+  void restore(SavedLog saved, long unsaved, Duration now) {
+    saved.ends().forEach(history::add);
+    saved.past().forEach(event -> remember(event, now));
+    sequence = saved.sequence() + unsaved;
+  }
+
+  public long forgotten() {
+    return forgotten;
+  }
+
+  private void forget(Duration now) {
+    Iterator<Entry> oldest = past.values().iterator();
+    while (oldest.hasNext() && (isOld(oldest.next(), now) || past.size() > limits.past())) {
+      oldest.remove();
+      forgotten++;
+    }
+  }
+
+  private boolean isOld(Entry entry, Duration now) {
+    return !limits.retention().isZero()
+        && now.minus(entry.since()).compareTo(limits.retention()) > 0;
+  }
+}

@@ -1,0 +1,315 @@
+package dev.vertxmesh.controller.event;
+
+import dev.vertxmesh.agent.LocalHealthMonitor;
+import dev.vertxmesh.agent.LocalHub;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.stored.SavedLog;
+import dev.vertxmesh.controller.stored.SavedMesh.Subscriber;
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Subject;
+import dev.vertxmesh.model.Notice;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ActionConsumer.Ack;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ControllerMessages.Form;
+import dev.vertxmesh.protocol.ControllerMessages.Subscribe;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.EventBusClient.EncodedMessage;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.settings.MeshSettings;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** Records the events of a mesh, and sends them to its subscribers and to its topic. */
+public final class EventPublisher {
+
+  private static final Logger LOG = LoggerFactory.getLogger(EventPublisher.class);
+
+  private final ControllerContext scope;
+  private final LocalHealthMonitor health;
+  private final Subscribers subscribers;
+  private final EventLog log;
+  private final Duration timeout;
+  private final String topic;
+  private final Consumer<EncodedMessage> topicPublisher;
+  private final String hubHere;
+  private boolean quiet = true;
+  private Ranks stalled = Ranks.none();
+  private Future<?> lastReplies = Future.succeededFuture();
+
+  public EventPublisher(ControllerContext scope, LocalHealthMonitor health) {
+    this.scope = scope;
+    this.health = health;
+    this.subscribers = new Subscribers(scope.settings().get(MeshSettings.NOTICE_MISSES));
+    this.log =
+        new EventLog(
+            scope.mesh(),
+            scope.epoch(),
+            new EventLog.Limits(
+                scope.settings().get(MeshSettings.NOTICE_LOG_LIMIT),
+                scope.settings().get(MeshSettings.EVIDENCE_MAX),
+                scope.settings().get(MeshSettings.EVIDENCE_RETENTION)));
+    this.timeout = scope.settings().get(MeshSettings.NOTICE_TIMEOUT);
+    this.topic = Addresses.events(scope.mesh());
+    this.hubHere = Addresses.hub(scope.registry().membership().localNode());
+    this.topicPublisher = scope.client().topic(topic, Action.NOTICE);
+  }
+
+  public EventLog log() {
+    return log;
+  }
+
+  public Subscribers subscribers() {
+    return subscribers;
+  }
+
+  public void restore(List<Subscriber> known, SavedLog events, long unsaved) {
+    known.forEach(subscribers::add);
+    log.restore(events, unsaved, scope.now());
+    scope.meters().subscribers(subscribers.count());
+  }
+
+  /** Whose actors block their event loop. */
+  public Ranks stalled() {
+    return stalled;
+  }
+
+  // Subscribers
+
+  /**
+   * Adds a subscriber, or replaces what is known of its address.
+   *
+   * @return the present, as far as it concerns the ranks that it asks for
+   * @throws dev.vertxmesh.protocol.ErrorCode.RequestRejectedException if there are too many
+   *     addresses
+   */
+  Notice subscribe(Subscribe request) {
+    int most = scope.settings().get(MeshSettings.NOTICE_SUBSCRIBER_LIMIT);
+    if (subscribers.addresses() >= most && !subscribers.has(request.address())) {
+      throw ErrorCode.CONFLICT.because(
+          ("mesh '%s' has %s subscribers, which is the most (%s): listen to the topic %s, which"
+                  + " takes any number")
+              .formatted(scope.mesh(), most, MeshSettings.NOTICE_SUBSCRIBER_LIMIT, topic));
+    }
+    subscribers.add(
+        new Subscriber(
+            request.address(),
+            request.node(),
+            request.form(),
+            request.ranks(),
+            request.handlers()));
+    scope.meters().subscribers(subscribers.count());
+    return trim(log.replay(), request.ranks());
+  }
+
+  Ack unsubscribe(String address) {
+    subscribers.remove(address);
+    scope.meters().subscribers(subscribers.count());
+    return Ack.YES;
+  }
+
+  public void nodeEnded(String node) {
+    subscribers.nodeLeft(node).forEach(gone -> removed(gone, "its node left the cluster"));
+  }
+
+  private void removed(Subscriber gone, String why) {
+    scope.meters().subscribers(subscribers.count());
+    LOG.info("mesh {}, subscriber {}: removed: {}", scope.mesh(), gone.address(), why);
+  }
+
+  // Notices
+
+  Notice publish(MeshEvent event) {
+    if (event.kind() == MeshEvent.Kind.STALLED) {
+      stalled = stalled.union(event.ranks());
+    } else if (event.isEnd() || event.kind() == MeshEvent.Kind.ANSWERS_AGAIN) {
+      stalled = stalled.minus(event.ranks());
+    }
+    Notice notice = log.record(event, scope.now());
+    quiet = false;
+    send(notice);
+    return notice;
+  }
+
+  public Notice announce(MeshEvent.Kind kind, Status status, Ranks ranks, String message) {
+    boolean asked = kind == MeshEvent.Kind.STOPPED;
+    return announce(
+        kind, status, ranks, 0, Cause.of(asked ? DetectedBy.REQUEST : DetectedBy.POLL, message));
+  }
+
+  /** As the other one, about that life of the ranks. */
+  public Notice announce(
+      MeshEvent.Kind kind, Status status, Ranks ranks, long incarnation, Cause cause) {
+    Subject subject = new Subject(Subject.Kind.CONTROLLER, "controller of " + scope.mesh());
+    return publish(
+        new MeshEvent(
+                scope.mesh(), ranks, new MeshEvent(kind, subject, status, cause, Instant.now()))
+            .ofIncarnation(incarnation));
+  }
+
+  public void logPhase(String before, String after, String reason) {
+    logLater(Level.INFO, "epoch %s: %s → %s: %s".formatted(scope.epoch(), before, after, reason));
+  }
+
+  /** One line for ranks that end together; the ranks of a mesh that stops need none. */
+  void logEnd(MeshEvent end, Status before, boolean stopping) {
+    MeshEvent event = end.event();
+    logLater(
+        event.isFailure() ? Level.WARN : stopping ? Level.DEBUG : Level.INFO,
+        "%s: %s → %s: %s: %s"
+            .formatted(
+                end.ranks().named(),
+                before.text(),
+                event.status().text(),
+                event.subject(),
+                event.cause().message()));
+  }
+
+  /**
+   * Logs in a turn of its own: the subscribers on this node are notified first. All that happens to
+   * the mesh is logged so, in its order.
+   */
+  public void logLater(Level level, String line) {
+    later(() -> LOG.atLevel(level).log("mesh {}, {}", scope.mesh(), line));
+  }
+
+  /** Sends a heartbeat, unless another notice was sent since the last one. */
+  public void heartbeat() {
+    if (quiet) {
+      send(log.heartbeat());
+    }
+    quiet = true;
+  }
+
+  private void send(Notice notice) {
+    EncodedMessage encoded = new EncodedMessage(notice);
+    Map<Boolean, List<Subscriber>> byHub =
+        subscribers.all().stream()
+            .collect(Collectors.partitioningBy(subscriber -> subscriber.form() == Form.HUB));
+    lastReplies =
+        Future.join(
+            byHub.get(true).stream()
+                .map(hub -> send(hub, notice, encoded).otherwiseEmpty())
+                .toList());
+    later(() -> sendPlain(byHub.get(false), notice, encoded));
+  }
+
+  /**
+   * After handlers of this event loop, which can be those of subscribers: their hub has the next
+   * turn, and they the one after it.
+   */
+  private void later(Runnable task) {
+    scope.scheduler().execute(() -> scope.scheduler().execute(task));
+  }
+
+  private void sendPlain(List<Subscriber> receivers, Notice notice, EncodedMessage encoded) {
+    if (!receivers.isEmpty()) {
+      JsonObject plain = encoded.json();
+      for (Subscriber receiver : receivers) {
+        bodyFor(receiver, notice, plain)
+            .ifPresent(
+                body ->
+                    track(
+                        receiver,
+                        scope.client().send(receiver.address(), Action.NOTICE, body, timeout)));
+      }
+    }
+    topicPublisher.accept(encoded);
+  }
+
+  private static Optional<JsonObject> bodyFor(
+      Subscriber subscriber, Notice notice, JsonObject plain) {
+    if (subscriber.ranks().isEmpty() || notice.isHeartbeat()) {
+      return Optional.of(plain);
+    }
+    Notice trimmed = trim(notice, subscriber.ranks());
+    return trimmed.failures().isEmpty() ? Optional.empty() : Optional.of(Json.toJson(trimmed));
+  }
+
+  /** The part of {@code notice} that concerns {@code ranks}; empty ranks stand for all. */
+  private static Notice trim(Notice notice, Ranks ranks) {
+    if (ranks.isEmpty()) {
+      return notice;
+    }
+    List<MeshEvent> concerned =
+        notice.failures().stream()
+            .filter(failure -> failure.concerns(ranks))
+            .map(
+                failure ->
+                    failure.isMeshWide()
+                        ? failure
+                        : failure.withRanks(failure.ranks().intersect(ranks)))
+            .toList();
+    return new Notice(notice.mesh(), notice.epoch(), notice.sequence(), notice.replay(), concerned);
+  }
+
+  private Future<?> send(Subscriber hub, Notice notice, EncodedMessage encoded) {
+    Optional<LocalHub> here = hub.address().equals(hubHere) ? scope.node().hub() : Optional.empty();
+    if (here.isEmpty()) {
+      return track(hub, scope.client().tell(hub.address(), Action.NOTICE, encoded, timeout));
+    }
+    Duration sentAt = scope.now();
+    here.get().take(notice);
+    onAcknowledged(hub.address(), sentAt);
+    return Future.succeededFuture();
+  }
+
+  private Future<?> track(Subscriber receiver, Future<?> reply) {
+    String address = receiver.address();
+    Duration sentAt = scope.now();
+
+    reply
+        .onSuccess(done -> onAcknowledged(address, sentAt))
+        .onFailure(failure -> onNotAcknowledged(address, sentAt, failure));
+    return reply;
+  }
+
+  private void onAcknowledged(String address, Duration sentAt) {
+    subscribers.acknowledged(address);
+    scope.meters().acknowledged(scope.now().minus(sentAt));
+  }
+
+  /**
+   * Completes once the nodes of subscribers have dealt with the last event: they answer a notice
+   * before they pass it on, and the next one afterwards.
+   */
+  public Future<Void> delivered() {
+    return lastReplies
+        .compose(
+            heard -> {
+              send(log.heartbeat());
+              return lastReplies;
+            })
+        .mapEmpty();
+  }
+
+  private void onNotAcknowledged(String address, Duration sentAt, Throwable failure) {
+    if (EventBusClient.isNobodyThere(failure)) {
+      subscribers.remove(address).ifPresent(gone -> removed(gone, "it has no handler"));
+    } else if (!EventBusClient.isTimeout(failure)) {
+      subscribers.acknowledged(address);
+    } else if (health.mayJudge()) {
+      subscribers
+          .timedOut(address, sentAt, scope.now())
+          .ifPresent(gone -> removed(gone, "it does not answer"));
+    } else {
+      LOG.debug(
+          "{}: the answer of {} may be waiting unread: this node is late", scope.mesh(), address);
+    }
+  }
+}

@@ -1,0 +1,275 @@
+package dev.vertxmesh.controller.event;
+
+import dev.vertxmesh.agent.Traces;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.MeshLifecycle;
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.port.PlanLoop;
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Kind;
+import dev.vertxmesh.model.Notice;
+import dev.vertxmesh.model.Phase;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.reconciler.Assignments;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Change.Reason;
+import dev.vertxmesh.reconciler.Desired;
+import dev.vertxmesh.reconciler.Plan;
+import dev.vertxmesh.reconciler.Rollout;
+import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.service.Advice;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.event.Level;
+
+/** Turns what happens to ranks into events for the subscribers and the owner, and log lines. */
+public final class RankEvents {
+
+  private static final int MOST_INCIDENTS = 20;
+
+  private final MeshView mesh;
+  private final PlanLoop loop;
+  private final MeshLifecycle lifecycle;
+  private final EventPublisher publisher;
+  private final OwnerNotifier owner;
+  private final ControllerContext scope;
+  private final MeshMeters meters;
+
+  /** When restarts were decided recently. */
+  private final Deque<Duration> restarts = new ArrayDeque<>();
+
+  private Ranks unreachable = Ranks.none();
+  private Ranks forced = Ranks.none();
+
+  /** The trace in which a rank has terminated last. */
+  private Optional<String> trace = Optional.empty();
+
+  private final Map<Placed, MeshEvent> incidents = new LinkedHashMap<>();
+
+  private final Map<Ranks, Cause> restartCauses = new HashMap<>();
+
+  public RankEvents(
+      MeshView mesh,
+      PlanLoop loop,
+      MeshLifecycle lifecycle,
+      EventPublisher publisher,
+      OwnerNotifier owner) {
+    this.mesh = mesh;
+    this.loop = loop;
+    this.lifecycle = lifecycle;
+    this.publisher = publisher;
+    this.owner = owner;
+    this.scope = mesh.scope();
+    this.meters = new MeshMeters(mesh, publisher.log(), () -> unreachable.size());
+  }
+
+  public MeshMeters meters() {
+    return meters;
+  }
+
+  public Ranks unreachable() {
+    return unreachable;
+  }
+
+  /** The ranks that were asked to stop, did not, and were killed or given up. */
+  public Ranks forced() {
+    return forced;
+  }
+
+  /** The latest failures and interrupted stops, also of instances that subscribers never saw. */
+  List<MeshEvent> incidents() {
+    return List.copyOf(incidents.values());
+  }
+
+  /** Notes the termination of a service's instance. Agents also repeat those of long ago. */
+  public void onTerminated(Placed placed, MeshEvent end) {
+    if (scope.service().isPresent()
+        && Advice.isIncident(end)
+        && mesh.assignments().instances().stream()
+            .anyMatch(
+                one ->
+                    one.instance().incarnation() == placed.instance().incarnation()
+                        && one.ranks().intersects(placed.ranks()))) {
+      incidents.putIfAbsent(placed, new MeshEvent(scope.mesh(), placed.ranks(), end));
+      if (incidents.size() > MOST_INCIDENTS) {
+        incidents.remove(incidents.keySet().iterator().next());
+      }
+    }
+  }
+
+  /** How many restarts there were within the window of the restart policy. */
+  public int recentRestarts() {
+    Duration window = mesh.policy().restart().window();
+    restarts.removeIf(time -> scope.now().minus(time).compareTo(window) > 0);
+    return restarts.size();
+  }
+
+  public void publish(Plan plan, Assignments before, Rollout rollout) {
+    plan.ends().forEach(this::onEnd);
+    if (mesh.phase() == Phase.ENDED) {
+      return;
+    }
+    for (Plan.Announcement announcement : plan.announcements()) {
+      if (announcement.kind() == Kind.RESIZED) {
+        onResized(announcement, before.announced().ranks());
+      } else {
+        announce(announcement);
+      }
+    }
+    if (!plan.assignments().extent().equals(before.extent())) {
+      Ranks removed = before.ranks().minus(plan.assignments().ranks());
+      forced = forced.minus(removed);
+      publisher.log().forget(removed);
+    }
+    logProgress(rollout, plan.desired().rollout());
+  }
+
+  /**
+   * Subscribers get the event, and the owner unless it asked for the stop; while the whole mesh
+   * stops, only failures are events, and before it is up none.
+   */
+  private void onEnd(Plan.End end) {
+    MeshEvent event = new MeshEvent(scope.mesh(), end.event().ranks(), end.event());
+    boolean stopping = publisher.log().stop().isPresent();
+    if (end.published() && mesh.phase() != Phase.ENDED && (!stopping || event.isFailure())) {
+      if (!mesh.isUp()) {
+        publisher.log().record(event, scope.now());
+      } else {
+        Notice notice = publisher.publish(event);
+        Desired desired = mesh.desired();
+        if (!stopping
+            && !desired.isStoppedByOwner(event.ranks().intersect(desired.shape().ranks()))) {
+          owner.send(notice);
+        }
+      }
+    }
+    trace = event.cause().trace();
+    unreachable = unreachable.minus(event.ranks());
+    forced = event.isForced() ? forced.union(event.ranks()) : forced;
+    if (event.isFailure()) {
+      meters.count(series -> series.failed(event.cause().learned(), event.ranks().size()));
+    }
+    publisher.logEnd(event, end.instance().status(), stopping);
+  }
+
+  private void announce(Plan.Announcement announcement) {
+    Kind kind = announcement.kind();
+    Ranks ranks = announcement.ranks();
+    if (announcement.away() >= 0) {
+      Duration away = Duration.ofMillis(announcement.away());
+      meters.count(series -> series.restarted(away));
+      Traces.restarted(scope.mesh(), ranks.toString(), away, trace);
+    }
+    Optional<Slot> slot = mesh.assignments().slotOf(ranks.first());
+    if (kind == Kind.RESTARTING && slot.filter(one -> one.is(Reason.FAILURE)).isPresent()) {
+      recentRestarts();
+      restarts.addLast(scope.now());
+    }
+    boolean back = kind == Kind.RESTARTED || kind == Kind.MOVED;
+    if (back) {
+      unreachable = unreachable.minus(ranks);
+      forced = forced.minus(ranks);
+    }
+    Status status =
+        back ? Status.RUNNING : kind == Kind.GAVE_UP ? Status.FAILED : Status.INITIALIZING;
+    long incarnation = kind == Kind.MOVED ? latestIncarnation(ranks) : 0;
+    String what = kind.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    Optional<Cause> found =
+        Optional.ofNullable(kind == Kind.RESTARTING ? restartCauses.remove(ranks) : null);
+    Cause cause = found.orElseGet(() -> Cause.of(DetectedBy.POLL, announcement.message()));
+    publisher.logLater(Level.INFO, ranks.named() + ": " + what + ": " + cause.message());
+    Notice notice = publisher.announce(kind, status, ranks, incarnation, cause);
+    if (!mesh.desired().isStoppedByOwner(ranks)) {
+      owner.send(notice);
+    }
+  }
+
+  /** The next restart of {@code ranks} is announced with this cause; none if it is empty. */
+  public void explainRestart(Ranks ranks, Optional<Cause> cause) {
+    restartCauses.compute(ranks, (same, before) -> cause.orElse(null));
+  }
+
+  private long latestIncarnation(Ranks ranks) {
+    return mesh.assignments().slots().stream()
+        .filter(one -> one.ranks().intersects(ranks))
+        .mapToLong(one -> one.slot().current().incarnation())
+        .max()
+        .orElse(0);
+  }
+
+  /** Clients read the new shape from the registry, and have it before surplus ranks stop. */
+  private void onResized(Plan.Announcement resized, Ranks before) {
+    publisher.log().forget(mesh.ranks(slot -> slot.current().isServing()).minus(before));
+    publisher.logLater(Level.INFO, "it has " + resized.message());
+    loop.hold(
+        lifecycle
+            .register()
+            .compose(
+                written -> {
+                  publisher.announce(
+                      Kind.RESIZED, Status.RUNNING, resized.ranks(), resized.message());
+                  return publisher.delivered();
+                }));
+  }
+
+  private void logProgress(Rollout before, Rollout after) {
+    if (!after.failure().equals(before.failure()) && !after.failure().isEmpty()) {
+      publisher.logLater(Level.WARN, "the rolling update has failed: " + after.failure());
+    }
+    if (before.isRunning() && after.state() == Rollout.State.COMPLETE) {
+      publisher.logLater(Level.INFO, "all ranks have version " + after.target());
+    }
+  }
+
+  /** Publishes what an agent reports about ranks that keep running. */
+  public void warn(MeshEvent event, Ranks reported) {
+    Ranks ranks = reported.intersect(alive());
+    if (mesh.isUp() && mesh.phase() != Phase.ENDED && !ranks.isEmpty()) {
+      MeshEvent warning = new MeshEvent(scope.mesh(), ranks, event);
+      Notice notice = publisher.publish(warning);
+      if (warning.kind() == Kind.THREW) {
+        meters.count(series -> series.escaped(ranks.size()));
+        owner.send(notice);
+      }
+      publisher.logLater(Level.WARN, warning.toString());
+    }
+  }
+
+  private Ranks alive() {
+    return mesh.ranks(slot -> slot.current().isAlive());
+  }
+
+  /** Of the {@code polled} ranks, the {@code served} ones cannot be reached without that agent. */
+  public void onUnreachable(String agent, Ranks polled, Ranks served, Throwable failure) {
+    String message = "cannot reach " + agent + ": " + EventBusClient.describe(failure);
+    publisher.logLater(Level.WARN, polled.named() + ": " + message);
+    Ranks lost = served.intersect(alive()).minus(unreachable);
+    if (!lost.isEmpty() && mesh.phase() != Phase.ENDED) {
+      unreachable = unreachable.union(lost);
+      meters.measure();
+      publisher.announce(Kind.OUT_OF_REACH, Status.UNKNOWN, lost, message);
+    }
+  }
+
+  public void onReachable(String agent, Ranks served) {
+    Ranks found = served.intersect(alive()).intersect(unreachable);
+    if (!found.isEmpty() && mesh.phase() != Phase.ENDED) {
+      String message = agent + " answers again";
+      unreachable = unreachable.minus(found);
+      meters.measure();
+      publisher.logLater(Level.INFO, found.named() + ": " + message);
+      publisher.announce(Kind.BACK_IN_REACH, Status.RUNNING, found, message);
+    }
+  }
+}

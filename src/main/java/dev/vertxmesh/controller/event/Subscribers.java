@@ -1,0 +1,85 @@
+package dev.vertxmesh.controller.event;
+
+import dev.vertxmesh.controller.stored.SavedMesh.Subscriber;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The subscribers of a mesh. One is removed if its address has no handler, if it does not answer
+ * several times in a row, or if its node has ended.
+ */
+public final class Subscribers {
+
+  /** Misses in a row, and when the last one was known. */
+  private record Misses(int count, Duration last) {
+    private static final Misses NONE = new Misses(0, Duration.ofSeconds(Long.MIN_VALUE));
+  }
+
+  private final Map<String, Subscriber> subscribers = new LinkedHashMap<>();
+  private final Map<String, Misses> misses = new LinkedHashMap<>();
+  private final int mostMisses;
+
+  /**
+   * No subscribers yet.
+   *
+   * @param mostMisses after how many unanswered notices in a row a subscriber is removed; with 1, a
+   *     single lost message removes a subscriber; with many, dead ones are removed late
+   */
+  Subscribers(int mostMisses) {
+    this.mostMisses = mostMisses;
+  }
+
+  void add(Subscriber subscriber) {
+    subscribers.put(subscriber.address(), subscriber);
+    misses.remove(subscriber.address());
+  }
+
+  Optional<Subscriber> remove(String address) {
+    misses.remove(address);
+    return Optional.ofNullable(subscribers.remove(address));
+  }
+
+  void acknowledged(String address) {
+    misses.remove(address);
+  }
+
+  /**
+   * It did not answer in time; returned if it is removed for that. Notices that were under way
+   * together are one miss: a pause of the subscriber delays the answers to all of them.
+   */
+  Optional<Subscriber> timedOut(String address, Duration sentAt, Duration now) {
+    Misses before = misses.getOrDefault(address, Misses.NONE);
+    if (!subscribers.containsKey(address) || sentAt.compareTo(before.last()) < 0) {
+      return Optional.empty();
+    }
+    misses.put(address, new Misses(before.count() + 1, now));
+    return before.count() + 1 >= mostMisses ? remove(address) : Optional.empty();
+  }
+
+  List<Subscriber> nodeLeft(String node) {
+    List<Subscriber> gone =
+        subscribers.values().stream().filter(one -> one.node().equals(node)).toList();
+    gone.forEach(one -> remove(one.address()));
+    return gone;
+  }
+
+  public Collection<Subscriber> all() {
+    return List.copyOf(subscribers.values());
+  }
+
+  boolean has(String address) {
+    return subscribers.containsKey(address);
+  }
+
+  int addresses() {
+    return subscribers.size();
+  }
+
+  public int count() {
+    return subscribers.values().stream().mapToInt(Subscriber::handlers).sum();
+  }
+}

@@ -1,0 +1,266 @@
+package dev.vertxmesh.controller.follow;
+
+import dev.vertxmesh.controller.event.EventPublisher;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.port.PlanLoop;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Subject;
+import dev.vertxmesh.model.Phase;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.ActionConsumer.Ack;
+import dev.vertxmesh.protocol.AgentMessages.LeaveHost;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.ProcListing;
+import dev.vertxmesh.reconciler.Assignments;
+import dev.vertxmesh.reconciler.Assignments.Assignment;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Change.Stage;
+import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.reconciler.Observed.Drain;
+import dev.vertxmesh.reconciler.Observed.Fault;
+import dev.vertxmesh.reconciler.Observed.Target;
+import dev.vertxmesh.reconciler.Plan;
+import dev.vertxmesh.reconciler.Shape;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Answers those who replace the procs under an actor mesh: how far its actors have followed. */
+public final class ProcFollower {
+
+  private static final Duration PATIENCE = Duration.ofMillis(500);
+  private static final Duration WARM_UP = Duration.ofSeconds(1);
+
+  private final MeshView mesh;
+  private final PlanLoop loop;
+  private final EventPublisher publisher;
+  private final ProcWatcher procs;
+  private final ControllerContext scope;
+
+  /** By proc rank, the latest failure of an actor on a restarted or updated proc. */
+  private final Map<Integer, Fault> failures = new LinkedHashMap<>();
+
+  public ProcFollower(MeshView mesh, PlanLoop loop, EventPublisher publisher, ProcWatcher procs) {
+    this.mesh = mesh;
+    this.loop = loop;
+    this.publisher = publisher;
+    this.procs = procs;
+    this.scope = mesh.scope();
+  }
+
+  public Future<ProcListing.Progress> onListing(ProcListing listing) {
+    if (procs.isOutdated(listing)) {
+      throw ErrorCode.CONFLICT.because("mesh '" + listing.mesh() + "' has a newer controller");
+    }
+    Stream<Member> trials =
+        listing.procs().stream()
+            .map(ProcListing.Proc::target)
+            .filter(target -> target.state() == Target.State.TRIAL)
+            .map(Target::member);
+    return warmUp(trials)
+        .compose(
+            warm -> {
+              procs.apply(listing);
+              return loop.await(any -> busy().isEmpty() || !rejections().isEmpty(), PATIENCE);
+            })
+        .compose(over -> publisher.delivered())
+        .map(
+            delivered ->
+                new ProcListing.Progress(
+                    busy(),
+                    Stream.concat(rejections().stream(), failures.values().stream()).toList(),
+                    mesh.spec().startsFirst(),
+                    mesh.spec().minHealthy()));
+  }
+
+  /** The first message costs a new JVM the most, so it gets one while the actors still serve. */
+  private Future<?> warmUp(Stream<Member> trials) {
+
+    return Future.join(
+            trials
+                .filter(
+                    proc ->
+                        procs.targets().stream().noneMatch(known -> known.member().equals(proc)))
+                .map(proc -> scope.probe(scope.addressOf(proc), WARM_UP))
+                .toList())
+        .otherwiseEmpty();
+  }
+
+  public void onPlan(Plan plan) {
+    for (Plan.End end : plan.ends()) {
+      MeshEvent event = end.event();
+      // The failure of an updated actor says nothing about its proc.
+      boolean proven = end.instance().version() == plan.desired().rollout().lastGood();
+      if (proven && event.isFailure() && event.subject().kind() == Subject.Kind.ACTOR) {
+        targetOf(event.ranks().first())
+            .filter(target -> target.renewedAt() == target.member().incarnation())
+            .map(Target::member)
+            .filter(end.instance().member()::equals)
+            .ifPresent(
+                proc ->
+                    failures.put(
+                        proc.rank(), fault(proc, event.ranks().named() + ": " + event.event())));
+      }
+    }
+    loop.endDrains((host, drain) -> !runsOn(host));
+  }
+
+  private Fault fault(Member proc, String cause) {
+    return new Fault(
+        Ranks.of(proc.rank()),
+        proc.incarnation(),
+        "mesh " + scope.mesh() + " on proc " + proc.name() + ", " + cause);
+  }
+
+  private Optional<Target> targetOf(int rank) {
+    int block = mesh.desired().shape().blockOf(rank);
+    return block < procs.targets().size()
+        ? Optional.of(procs.targets().get(block))
+        : Optional.empty();
+  }
+
+  private boolean runsOn(String host) {
+    return mesh.assignments().instances().stream()
+        .anyMatch(placed -> placed.instance().member().host().equals(host));
+  }
+
+  /** The proc ranks with actors that run on another proc, or are about to start. */
+  private Ranks busy() {
+    Ranks.Builder busy = Ranks.builder();
+    if (mesh.phase() == Phase.ENDED) {
+      return busy.build();
+    }
+    Assignments assignments = mesh.assignments();
+    Ranks held = held();
+    for (Placed placed : assignments.instances()) {
+      Member proc = placed.instance().member();
+      if (!mesh.isLost(proc)
+          && !held.containsAll(placed.ranks())
+          && procs.targets().stream().noneMatch(target -> target.member().equals(proc))) {
+        busy.add(proc.rank());
+      }
+    }
+    long now = mesh.now();
+    Ranks starting =
+        assignments
+            .ranks(
+                slot ->
+                    slot.change().isPresent()
+                        && !slot.is(Stage.VERIFYING)
+                        && slot.notBefore() <= now)
+            .minus(held)
+            .union(mesh.unverified());
+    Shape shape = mesh.desired().shape();
+    for (int block = 0; block < procs.targets().size(); block++) {
+      if (starting.intersects(shape.block(block))) {
+        busy.add(procs.targets().get(block).member().rank());
+      }
+    }
+    return busy.build();
+  }
+
+  /** The ranks that serve on both of the procs that are being compared. */
+  private Ranks held() {
+    Ranks.Builder held = Ranks.builder();
+    for (Assignment one : mesh.assignments().slots()) {
+      if (targetOf(one.ranks().first()).filter(target -> target.holds(one.slot())).isPresent()) {
+        held.addAll(one.ranks());
+      }
+    }
+    return held.build();
+  }
+
+  private List<Fault> rejections() {
+    List<Fault> faults = new ArrayList<>();
+    for (Assignment one : mesh.assignments().slots()) {
+      one.slot()
+          .rejection()
+          .ifPresent(
+              rejection ->
+                  targetOf(one.ranks().first())
+                      .filter(target -> target.state() == Target.State.TRIAL)
+                      .map(Target::member)
+                      .filter(proc -> proc.incarnation() == rejection.proc())
+                      .ifPresent(proc -> faults.add(fault(proc, rejection.cause()))));
+    }
+    return faults;
+  }
+
+  // Hosts
+
+  /** Answered once the actors have followed their procs, as far as those have moved. */
+  public Future<Ack> onLeaveHost(LeaveHost request) {
+    if (mesh.phase() != Phase.RUNNING || !scope.spec().on().equals(Optional.of(request.mesh()))) {
+      return Future.succeededFuture(Ack.YES);
+    }
+    if (request.successor().isPresent()) {
+      return follow(request, request.successor().get());
+    }
+    long now = mesh.now();
+    loop.beginDrain(
+        request.host(),
+        new Drain(request.reason(), now, now + 2 * request.deadline().toMillis(), 0));
+    return procs
+        .refresh()
+        .compose(listed -> loop.await(any -> hasLeft(request.host()), request.deadline()))
+        .compose(over -> publisher.delivered())
+        .map(Ack.YES);
+  }
+
+  private boolean hasLeft(String host) {
+    Ranks busy = busy();
+    return procs.targets().stream()
+        .filter(target -> target.isUsable() && !target.member().host().equals(host))
+        .noneMatch(target -> busy.contains(target.member().rank()));
+  }
+
+  /** A host of an earlier release replaces a proc by itself, and names it before it is listed. */
+  private Future<Ack> follow(LeaveHost request, LeaveHost.Successor successor) {
+    Optional<Target> present =
+        procs.targets().stream()
+            .filter(target -> target.member().rank() == successor.rank())
+            .findFirst();
+    if (present.isEmpty()) {
+      return Future.succeededFuture(Ack.YES);
+    }
+    Member before = present.get().member();
+    Member proc =
+        new Member(
+            successor.proc(),
+            request.host(),
+            before.node(),
+            successor.rank(),
+            successor.incarnation());
+    boolean returns = proc.incarnation() <= before.incarnation();
+    Target target = new Target(proc, Target.State.READY, proc.incarnation(), request.reason(), 0);
+    Predicate<Fault> concerned = fault -> fault.ranks().contains(proc.rank());
+    return warmUp(Stream.of(proc))
+        .compose(
+            warm -> {
+              procs.pin(returns ? target : target.with(Target.State.TRIAL, request.reason()));
+              return loop.await(
+                  any -> !busy().contains(proc.rank()) || rejections().stream().anyMatch(concerned),
+                  request.deadline());
+            })
+        .compose(
+            over -> {
+              Optional<Fault> fault = rejections().stream().filter(concerned).findFirst();
+              if (fault.isPresent() || !over) {
+                throw ErrorCode.FAILED.because(
+                    fault.map(Fault::cause).orElse("its actors did not move in time"));
+              }
+              if (procs.isPinned(proc)) {
+                procs.pin(target);
+              }
+              return publisher.delivered();
+            })
+        .map(Ack.YES);
+  }
+}

@@ -1,0 +1,418 @@
+package dev.vertxmesh.controller.follow;
+
+import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.port.PlanLoop;
+import dev.vertxmesh.model.Region;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.model.ValueMesh;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
+import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.MeshState.Place;
+import dev.vertxmesh.protocol.ProcListing;
+import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.reconciler.Observed.Target;
+import dev.vertxmesh.reconciler.Plan;
+import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.registry.MeshRecord;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What an actor mesh knows about the procs under it. It reads their {@link ProcListing} while ranks
+ * wait, and costs nothing otherwise.
+ */
+public final class ProcWatcher {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ProcWatcher.class);
+  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration RETRY = Duration.ofMillis(250);
+
+  /** The registry may lack a mesh for a moment after a merge, or a restart of hosts. */
+  private static final Duration MISSING_GRACE = Duration.ofSeconds(10);
+
+  private final MeshView mesh;
+  private final PlanLoop loop;
+  private final ControllerContext scope;
+  private final MemberLookup lookup;
+  private final String below;
+  private final Set<Member> exiting = new HashSet<>();
+
+  /** By proc rank, the procs that a host of an earlier release has announced and not listed yet. */
+  private final Map<Integer, Target> pinned = new HashMap<>();
+
+  private final long epoch;
+
+  /** By block. */
+  private List<ProcListing.Proc> procs;
+
+  private List<Target> targets;
+  private long takeovers = -1;
+  private long sequence;
+  private Optional<String> orphaned = Optional.empty();
+  private Optional<Duration> missingSince = Optional.empty();
+  private Optional<ProcListing.Service> service = Optional.empty();
+
+  /** Whether the controller of the procs has no listing; it logs each request for one. */
+  private boolean unlisted;
+
+  /** Whether {@link #procs} were read; those that a predecessor has stored lack their nodes. */
+  private boolean current;
+
+  private boolean watching;
+  private boolean closed;
+  private long timer = Scheduler.NO_TIMER;
+
+  /** Begins with the {@code known} procs, of the proc mesh of that {@code epoch}. */
+  public ProcWatcher(MeshView mesh, PlanLoop loop, long epoch, List<Target> known) {
+    this.mesh = mesh;
+    this.loop = loop;
+    this.scope = mesh.scope();
+    this.lookup = new MemberLookup(scope);
+    this.below = scope.spec().on().orElseThrow();
+    this.epoch = epoch;
+    this.procs = known.stream().map(ProcWatcher::alone).toList();
+    this.targets = known;
+    this.unlisted = known.stream().allMatch(target -> target.member().host().isEmpty());
+  }
+
+  private static ProcListing.Proc alone(Target target) {
+    return new ProcListing.Proc(target, List.of(target.member().node()));
+  }
+
+  public static String spawnedAgain(String procMesh) {
+    return "mesh '" + procMesh + "' of its procs was spawned again; spawn it again as well";
+  }
+
+  // What is known
+
+  public long epoch() {
+    return epoch;
+  }
+
+  public List<Target> listed() {
+    return procs.stream().map(ProcListing.Proc::target).toList();
+  }
+
+  public List<Target> targets() {
+    return targets;
+  }
+
+  public boolean isOrphaned() {
+    return orphaned.isPresent();
+  }
+
+  /** The start timeout of the service that the procs belong to, if it has one. */
+  public Optional<Duration> startTimeout() {
+    return service.flatMap(ProcListing.Service::startTimeout);
+  }
+
+  /** Whether the procs have said that their service has stopped. */
+  public boolean hasServiceStopped() {
+    return service.filter(ProcListing.Service::stopped).isPresent();
+  }
+
+  public boolean isPinned(Member proc) {
+    return pinned.containsKey(proc.rank()) && pinned.get(proc.rank()).member().equals(proc);
+  }
+
+  /** Whether the proc mesh has replaced {@code proc}, and knows that nothing runs on its node. */
+  public boolean hasExited(Member proc) {
+    return current
+        && procs.stream()
+            .anyMatch(
+                one ->
+                    one.target().member().rank() == proc.rank()
+                        && one.target().member().incarnation() > proc.incarnation()
+                        && !one.nodes().contains(proc.node()));
+  }
+
+  /** Its host reports that {@code proc} is stopping or has exited. */
+  public void exits(Member proc) {
+    if (isPinned(proc)) {
+      pinned.remove(proc.rank());
+    }
+    exiting.add(proc);
+    update();
+  }
+
+  void pin(Target target) {
+    pinned.put(target.member().rank(), target);
+    update();
+  }
+
+  private void update() {
+    targets = listed().stream().map(this::effective).toList();
+  }
+
+  private Target effective(Target listed) {
+    Target target = pinned.getOrDefault(listed.member().rank(), listed);
+    Member proc = target.member();
+    boolean down = exiting.contains(proc) || mesh.isLost(proc);
+    if (orphaned.isPresent() && (down || !target.isUsable())) {
+      return target.with(Target.State.ENDED, orphaned.get());
+    }
+    return exiting.contains(proc) && target.isUsable()
+        ? target.with(Target.State.PENDING, "")
+        : target;
+  }
+
+  // Listings
+
+  /** Whether {@code listing} comes from a controller that has been replaced. */
+  boolean isOutdated(ProcListing listing) {
+    return listing.epoch() == epoch && listing.takeovers() < takeovers;
+  }
+
+  void apply(ProcListing listing) {
+    if (listing.epoch() != epoch) {
+      if (listing.epoch() > epoch) {
+        service = listing.service().map(any -> new ProcListing.Service(true, Optional.empty()));
+      }
+      orphan(spawnedAgain(below));
+    } else if (listing.isAfter(takeovers, sequence)) {
+      unlisted = false;
+      takeovers = listing.takeovers();
+      sequence = listing.sequence();
+      service = listing.service();
+      take(listing.procs(), listing.terminated());
+    }
+  }
+
+  private void take(List<ProcListing.Proc> all, boolean terminated) {
+    int blocks = scope.spec().slice().map(Region::ranks).orElse(Math.max(all.size(), procs.size()));
+    List<ProcListing.Proc> next = new ArrayList<>();
+    for (int block = 0; block < blocks; block++) {
+      int rank =
+          scope.spec().slice().isPresent() ? scope.spec().slice().get().baseRank(block) : block;
+      next.add(rank < all.size() ? all.get(rank) : removed(procs.get(block)));
+    }
+    procs = List.copyOf(next);
+    current = true;
+    pinned.values().removeIf(pin -> pin.state() == Target.State.READY && isListed(pin.member()));
+    missingSince = Optional.empty();
+    orphaned =
+        Optional.of("mesh '" + below + "' of its procs has stopped").filter(why -> terminated);
+    update();
+  }
+
+  private static ProcListing.Proc removed(ProcListing.Proc proc) {
+    return new ProcListing.Proc(
+        proc.target().with(Target.State.ENDED, "its proc mesh was scaled down"), proc.nodes());
+  }
+
+  private boolean isListed(Member proc) {
+    return listed().stream()
+        .map(Target::member)
+        .anyMatch(one -> one.rank() == proc.rank() && one.incarnation() >= proc.incarnation());
+  }
+
+  private void orphan(String why) {
+    orphaned = Optional.of(why);
+    update();
+  }
+
+  /** Learns of procs that the mesh below has gained. */
+  public Future<?> extend(MeshRecord procMesh) {
+    return refresh()
+        .compose(
+            asked ->
+                takeovers >= 0 && !unlisted
+                    ? Future.succeededFuture()
+                    : fromRegistry(procMesh.members(), rank -> Target.State.READY, false));
+  }
+
+  public void onPlan(Plan plan) {
+    if (orphaned.isPresent()) {
+      List<Target> before = targets;
+      update();
+      if (!targets.equals(before)) {
+        loop.run();
+      }
+    }
+    boolean needed =
+        !plan.waiting().isEmpty()
+            || mesh.hasDrains()
+            || targets.stream().anyMatch(target -> target.state() == Target.State.TRIAL);
+    if (needed) {
+      watch(PATIENCE);
+    }
+  }
+
+  /** Failed ranks return when their procs are restarted, and end with the mesh of their procs. */
+  public void onRound() {
+    exiting.retainAll(mesh.members(targets).toList());
+    boolean needsListing =
+        takeovers < 0 || service.isPresent() || mesh.assignments().anyMatch(Slot::hasFailed);
+    if ((needsListing && !unlisted && orphaned.isEmpty()) || mesh.isExhausted()) {
+      watch(Duration.ZERO);
+    }
+  }
+
+  private void watch(Duration patience) {
+    if (watching || closed) {
+      return;
+    }
+    watching = true;
+    ask(patience)
+        .otherwise(false)
+        .onSuccess(
+            listed -> {
+              Runnable next =
+                  () -> {
+                    watching = false;
+                    loop.run();
+                  };
+              if (listed && orphaned.isEmpty()) {
+                next.run();
+              } else if (!closed) {
+                timer = scope.after(RETRY, next);
+                loop.run();
+              }
+            });
+  }
+
+  public Future<?> refresh() {
+    return ask(Duration.ZERO).otherwiseEmpty();
+  }
+
+  /** Completes with whether the controller has sent a listing. */
+  private Future<Boolean> ask(Duration patience) {
+    return (unlisted ? askForState().map(false) : askForListing(patience))
+        .recover(failure -> onSilence(failure).map(false))
+        .onFailure(failure -> LOG.debug("{}: cannot read its procs", scope.mesh(), failure));
+  }
+
+  private Future<Boolean> askForListing(Duration patience) {
+    ProcListing.Query query = new ProcListing.Query(below, takeovers, sequence, patience);
+    return scope
+        .client()
+        .ask(Addresses.controller(below), Action.LIST_PROCS, query, ProcListing.class, TIMEOUT)
+        .map(
+            listing -> {
+              apply(listing);
+              return true;
+            })
+        .recover(
+            failure -> {
+              unlisted = EventBusClient.isOlder(failure);
+              return unlisted ? askForState().map(false) : Future.failedFuture(failure);
+            });
+  }
+
+  private Future<?> onSilence(Throwable failure) {
+    return scope
+        .registry()
+        .meshes()
+        .get(below)
+        .andThen(
+            found -> {
+              if (found.failed()) {
+                return;
+              }
+              Optional<MeshRecord> record = found.result();
+              if (record.filter(one -> one.epoch() > epoch).isPresent()) {
+                orphan(spawnedAgain(below));
+              } else if (record.isEmpty()
+                  ? hasStayedMissing()
+                  : record.get().takeovers().isEmpty() && EventBusClient.isNobodyThere(failure)) {
+                orphan("mesh '" + below + "' of its procs has no controller");
+              } else if (record.isPresent()) {
+                missingSince = Optional.empty();
+              }
+            });
+  }
+
+  private boolean hasStayedMissing() {
+    missingSince =
+        missingSince.filter(any -> mesh.noQuorum().isEmpty()).or(() -> Optional.of(scope.now()));
+    return !scope.resident() || scope.now().minus(missingSince.get()).compareTo(MISSING_GRACE) >= 0;
+  }
+
+  // Controllers that have no listing: those of earlier releases, and of procs that are only watched
+
+  private Future<?> askForState() {
+    MeshQuery query = new MeshQuery(below);
+    return scope
+        .client()
+        .ask(Addresses.controller(below), Action.GET_STATE, query, MeshState.class, TIMEOUT)
+        .compose(
+            state -> {
+              if (state.epoch() != epoch) {
+                orphan(spawnedAgain(below));
+                return Future.succeededFuture();
+              }
+              ValueMesh<Status> statuses = state.byRank();
+              return fromRegistry(
+                  state.agents().stream().map(Place::agent).toList(),
+                  rank -> stateOf(statuses.get(rank), state.restarting().contains(rank)),
+                  state.left().union(state.restarting()).isEmpty());
+            });
+  }
+
+  private static Target.State stateOf(Status status, boolean restarting) {
+    if (status == Status.RUNNING) {
+      return Target.State.READY;
+    }
+    return status.isTerminated() && !restarting ? Target.State.ENDED : Target.State.PENDING;
+  }
+
+  private Future<?> fromRegistry(
+      List<String> ids, IntFunction<Target.State> states, boolean terminated) {
+    return scope
+        .registry()
+        .procs()
+        .get(Set.copyOf(ids))
+        .compose(records -> lookup.members(records, index -> ids.indexOf(records.get(index).id())))
+        .onSuccess(
+            members ->
+                take(
+                    IntStream.range(0, ids.size())
+                        .mapToObj(
+                            rank -> alone(target(rank, ids.get(rank), members, states.apply(rank))))
+                        .toList(),
+                    terminated));
+  }
+
+  /** A proc that is not in the registry cannot be used, whatever its controller says. */
+  private Target target(int rank, String id, List<Member> members, Target.State state) {
+    Optional<Member> found = members.stream().filter(proc -> proc.rank() == rank).findFirst();
+    Member member =
+        found
+            .or(
+                () ->
+                    listed().stream()
+                        .map(Target::member)
+                        .filter(proc -> proc.rank() == rank)
+                        .findFirst())
+            .orElse(new Member(id, "", "", rank, 0));
+    Target target = Target.of(member);
+    if (state == Target.State.ENDED) {
+      return target.with(state, "proc " + id + " has terminated, and is not restarted");
+    }
+    return found.isPresent() || (member.name().equals(id) && state != Target.State.READY)
+        ? target.with(state, "")
+        : target.with(Target.State.PENDING, "");
+  }
+
+  public void close() {
+    closed = true;
+    scope.scheduler().cancel(timer);
+  }
+}

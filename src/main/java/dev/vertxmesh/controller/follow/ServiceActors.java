@@ -1,0 +1,354 @@
+package dev.vertxmesh.controller.follow;
+
+import dev.vertxmesh.agent.Deadlines;
+import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.controller.event.MeshMeters;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.MeshLifecycle;
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.port.PlanLoop;
+import dev.vertxmesh.controller.port.ServiceRules;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.Phase;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
+import dev.vertxmesh.protocol.Endpoint;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
+import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.ServiceControl.FollowService;
+import dev.vertxmesh.protocol.ServiceControl.Followed;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Deployment;
+import dev.vertxmesh.reconciler.Desired;
+import dev.vertxmesh.reconciler.Instance;
+import dev.vertxmesh.reconciler.Observed.Followers;
+import dev.vertxmesh.reconciler.Stop;
+import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.service.Advice;
+import dev.vertxmesh.service.Service;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the actor mesh of a service follow its proc mesh in existence, size and stop. It compares
+ * the two after each change and in each round, and stores nothing. While a service has no actor
+ * mesh, the controller of its procs answers and counts under the service's name.
+ */
+public final class ServiceActors {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ServiceActors.class);
+  private static final Duration RETRY = Duration.ofMillis(250);
+  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = PATIENCE.multipliedBy(2);
+
+  /** Refusals that a later attempt may not meet. */
+  private static final Set<ErrorCode> TEMPORARY =
+      Set.of(ErrorCode.UNAVAILABLE, ErrorCode.CONFLICT, ErrorCode.STALE_EPOCH, ErrorCode.NOT_FOUND);
+
+  private final MeshView mesh;
+  private final PlanLoop loop;
+  private final MeshLifecycle lifecycle;
+  private final MeshMeters meters;
+  private final ControllerContext scope;
+  private final String name;
+
+  private Optional<Wanted> wanted = Optional.empty();
+  private Followers followers = Followers.NONE;
+
+  /** Completed once the actor mesh is as {@link #wanted}, or cannot be. */
+  private Promise<Void> followed = Promise.promise();
+
+  private Optional<Endpoint> alias = Optional.empty();
+
+  private Future<?> spawning = Future.succeededFuture();
+  private long sequence;
+  private long timer = Scheduler.NO_TIMER;
+  private boolean comparing;
+  private boolean older;
+  private boolean closed;
+
+  private record Wanted(long generation, boolean exists, int replicas, Ranks stopped) {}
+
+  public ServiceActors(MeshView mesh, PlanLoop loop, MeshLifecycle lifecycle, MeshMeters meters) {
+    this.mesh = mesh;
+    this.loop = loop;
+    this.lifecycle = lifecycle;
+    this.meters = meters;
+    this.scope = mesh.scope();
+    this.name = scope.service().orElseThrow();
+  }
+
+  public Followers followers() {
+    return followers;
+  }
+
+  /** Whether that mesh is scaled together with the procs; a released controller does not follow. */
+  public boolean leads(MeshRecord actors) {
+    return actors.name().equals(name) && !older;
+  }
+
+  public void onPlan() {
+    Desired desired = mesh.desired();
+    if (closed || !mesh.isUp() || !(mesh.isStored() || desired.terminating())) {
+      return;
+    }
+    if (mesh.phase() == Phase.RUNNING
+        && desired.deployments().stream()
+            .anyMatch(one -> one.isFirst() && one.stage() == Deployment.Stage.FAILED)) {
+      lifecycle.stop("the service did not start", mesh.stopDeadline());
+      return;
+    }
+    Wanted next =
+        new Wanted(
+            desired.generation(),
+            !desired.terminating() && usesClustered(),
+            Math.min(desired.shape().size(), mesh.assignments().announced().size()),
+            desired.stopped());
+    if (!wanted.equals(Optional.of(next))) {
+      wanted = Optional.of(next);
+      followers = Followers.NONE;
+      followed = followed.future().isComplete() ? Promise.promise() : followed;
+      compare();
+    }
+  }
+
+  private boolean usesClustered() {
+    ServiceRules rules = mesh.serviceRules();
+    return !rules.inUse().allMatch(rules::isStandalone)
+        || mesh.assignments().instances().stream()
+            .map(Placed::instance)
+            .filter(proc -> proc.version() > 0)
+            .anyMatch(proc -> !rules.isStandalone(proc) && !mesh.isLost(proc.member()));
+  }
+
+  public void onRound() {
+    if (!closed && !comparing && wanted.isPresent()) {
+      compare();
+    }
+  }
+
+  /** The cluster may have forgotten the address. */
+  public void onMembership() {
+    alias.ifPresent(
+        endpoint ->
+            endpoint.reopen().onFailure(failure -> LOG.debug("{}: its address", name, failure)));
+  }
+
+  // Steps of the proc mesh that wait for the actors
+
+  /** Completes when {@code proc} may start: after a change of runtime it needs the actor mesh. */
+  public Future<Void> admit(Instance proc, Duration limit) {
+    ServiceRules rules = mesh.serviceRules();
+    if (rules.isStandalone(proc) || rules.inUse().noneMatch(rules::isStandalone)) {
+      return Future.succeededFuture();
+    }
+    return awaitFollowed(limit)
+        .recover(
+            failure ->
+                Future.failedFuture(
+                    ErrorCode.FAILED.because(
+                        "mesh '%s' was not spawned: %s".formatted(name, failure.getMessage()))));
+  }
+
+  /** The actor of a rank that is stopped or removed stops first; its proc gets the time left. */
+  public Future<Placed> release(Placed placed) {
+    Instance proc = placed.instance();
+    Stop stop = proc.stop().orElseThrow();
+    if (stop.kill() || stop.moving() || !mesh.isUp() || !usesClustered()) {
+      return Future.succeededFuture(placed);
+    }
+    Duration begun = scope.now();
+    return awaitFollowed(Deadlines.forAnswers(Duration.ofMillis(stop.deadline())))
+        .otherwiseEmpty()
+        .map(
+            over -> {
+              long left = Math.max(1, stop.deadline() - scope.now().minus(begun).toMillis());
+              return new Placed(
+                  placed.ranks(),
+                  new Instance(
+                      proc.member(),
+                      proc.version(),
+                      proc.incarnation(),
+                      proc.status(),
+                      Optional.of(new Stop(stop.reason(), left, false, false))));
+            });
+  }
+
+  private Future<Void> awaitFollowed(Duration limit) {
+    onPlan();
+    return scope.scheduler().within(limit, "the wait for its controller", followed.future());
+  }
+
+  // Comparing
+
+  private void compare() {
+    scope.scheduler().cancel(timer);
+    comparing = true;
+    long attempt = ++sequence;
+    Wanted goal = wanted.orElseThrow();
+    FollowService request = request(goal, attempt);
+    // A spawn that is under way has no record yet, and only a stop may interrupt it.
+    (goal.exists() ? spawning.otherwiseEmpty() : Future.succeededFuture())
+        .compose(idle -> scope.registry().meshes().get(name))
+        .compose(
+            found ->
+                attempt == sequence
+                    ? converge(goal, request, found)
+                    : Future.succeededFuture(false))
+        .onComplete(
+            (reached, failure) -> {
+              if (attempt == sequence && !closed) {
+                onCompared(goal, failure == null && reached, Optional.ofNullable(failure));
+              }
+            });
+  }
+
+  private FollowService request(Wanted goal, long attempt) {
+    Optional<Stop> stop =
+        mesh.desired().stops().stream()
+            .map(Desired.StopRequest::stop)
+            .reduce((earlier, later) -> later);
+    return new FollowService(
+        name,
+        scope.epoch(),
+        scope.term().takeovers(),
+        attempt,
+        goal.exists(),
+        goal.replicas(),
+        goal.stopped(),
+        stop.map(Stop::reason).orElse(goal.exists() ? "deployment" : "it has no clustered replica"),
+        stop.map(one -> Duration.ofMillis(one.deadline())).orElseGet(mesh::stopDeadline),
+        PATIENCE);
+  }
+
+  private void onCompared(Wanted goal, boolean reached, Optional<Throwable> failure) {
+    Optional<Throwable> lasting =
+        failure.filter(one -> ErrorCode.of(one).filter(c -> !TEMPORARY.contains(c)).isPresent());
+    if (!reached && lasting.isEmpty()) {
+      failure.ifPresent(one -> LOG.debug("{}: its actors do not follow yet", name, one));
+      timer = scope.after(RETRY, this::compare);
+      return;
+    }
+    comparing = false;
+    Followers next =
+        new Followers(goal.generation(), goal.replicas(), lasting.map(ServiceActors::explain));
+    boolean changed = !next.equals(followers);
+    followers = next;
+    lasting.ifPresentOrElse(followed::tryFail, followed::tryComplete);
+    if (changed) {
+      loop.run();
+    }
+  }
+
+  private static String explain(Throwable failure) {
+    List<MeshEvent> causes =
+        failure instanceof RequestRejectedException rejected ? rejected.failures() : List.of();
+    return Advice.explain(EventBusClient.describe(failure), causes, false);
+  }
+
+  /** Takes one step towards {@code goal}, and completes with whether that is reached. */
+  private Future<Boolean> converge(Wanted goal, FollowService request, Optional<MeshRecord> found) {
+    Optional<MeshRecord> live = found.filter(one -> !one.hasEnded());
+    if (live.isPresent()) {
+      boolean own = live.get().isService() && live.get().on().equals(scope.mesh());
+      if (!own && goal.exists()) {
+        throw ErrorCode.FAILED.because("another mesh has the name '" + name + "'");
+      }
+      return closeAlias()
+          .compose(shut -> own ? follow(request) : Future.succeededFuture(true))
+          .map(reached -> reached && (goal.exists() || !own || mesh.phase() != Phase.RUNNING));
+    }
+    if (mesh.phase() != Phase.RUNNING) {
+      return Future.succeededFuture(true);
+    }
+    if (goal.exists() && goal.replicas() > 0) {
+      boolean due = goal.replicas() > goal.stopped().size() && maySpawn(found.isPresent());
+      return due ? spawn().map(false) : Future.succeededFuture(true);
+    }
+    return (found.isPresent() ? retire() : Future.succeededFuture())
+        .compose(free -> openAlias())
+        .map(true);
+  }
+
+  private Future<Boolean> follow(FollowService request) {
+    return scope
+        .client()
+        .ask(Addresses.controller(name), Action.FOLLOW_SERVICE, request, Followed.class, TIMEOUT)
+        .map(Followed::reached)
+        .andThen(answer -> older = answer.failed() && EventBusClient.isOlder(answer.cause()))
+        .recover(failure -> older ? Future.succeededFuture(true) : Future.failedFuture(failure));
+  }
+
+  /**
+   * A missing record alone proves nothing, because it may not be restored yet. Earlier releases
+   * also leave the procs of a service that was stopped on the event bus.
+   */
+  private boolean maySpawn(boolean hasEnded) {
+    Desired desired = mesh.desired();
+    ServiceRules rules = mesh.serviceRules();
+    return desired.openDeployment().isPresent()
+        || rules.inUse().anyMatch(rules::isStandalone)
+        || (hasEnded && !desired.deployments().isEmpty());
+  }
+
+  /** The procs are listed and stored first, because the actor mesh refers to them. */
+  private Future<?> spawn() {
+    spawning =
+        closeAlias()
+            .compose(shut -> lifecycle.register())
+            .compose(listed -> loop.edit(UnaryOperator.identity()))
+            .compose(
+                stored ->
+                    scope
+                        .node()
+                        .spawn(Service.actorSpec(name), scope.settings(), Optional.empty()));
+    return spawning;
+  }
+
+  // The address of the service's name
+
+  /** The controller of a mesh that has stopped keeps its address for a while. */
+  private Future<?> retire() {
+    return scope
+        .client()
+        .tell(Addresses.controller(name), Action.RETIRE, new MeshQuery(name), TIMEOUT)
+        .recover(
+            failure ->
+                EventBusClient.isNobodyThere(failure)
+                    ? Future.succeededFuture()
+                    : Future.failedFuture(failure));
+  }
+
+  private Future<Void> openAlias() {
+    if (alias.isPresent() || closed) {
+      return Future.succeededFuture();
+    }
+    alias = Optional.of(lifecycle.endpointFor(name));
+    meters.openAlias(name);
+    return alias.get().open().onFailure(failure -> closeAlias());
+  }
+
+  private Future<Void> closeAlias() {
+    Future<Void> shut = alias.map(Endpoint::close).orElseGet(Future::succeededFuture);
+    alias = Optional.empty();
+    meters.closeAlias();
+    return shut.otherwiseEmpty();
+  }
+
+  public void close() {
+    closed = true;
+    scope.scheduler().cancel(timer);
+    followed.tryFail("its proc mesh has stopped");
+    closeAlias();
+  }
+}

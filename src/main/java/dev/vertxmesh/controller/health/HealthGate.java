@@ -1,0 +1,217 @@
+package dev.vertxmesh.controller.health;
+
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.stored.SavedMesh.Baseline;
+import dev.vertxmesh.model.MeshKind;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.ProcListing;
+import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
+import dev.vertxmesh.protocol.ProcMessages.ProcState;
+import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
+import dev.vertxmesh.reconciler.Assignments.Assignment;
+import dev.vertxmesh.reconciler.Change.Stage;
+import dev.vertxmesh.reconciler.Observed.Check;
+import dev.vertxmesh.reconciler.Observed.Fault;
+import dev.vertxmesh.reconciler.Slot;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Judges the instances that a rolling update has started by the traffic of their procs. One is
+ * unhealthy if its health path fails, or if clearly more of its requests fail than of the old
+ * version's. A service is only judged so while no replica of its old version serves.
+ */
+public final class HealthGate {
+
+  private static final Duration DEFAULT_MIN_HEALTHY = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  private static final int BASELINE_PROCS = 8;
+  private static final int MIN_FAILURES = 3;
+  private static final double TOLERANCE = 0.05;
+
+  /** How long each updated rank must stay healthy, and whether a failure rolls all of them back. */
+  public record Rules(Duration minHealthy, boolean reverts) {
+
+    /** The rules for a mesh, and for the actor meshes that run on it. */
+    public static Rules of(SpawnMesh spec, List<ProcListing.Progress> actors) {
+      boolean gated =
+          spec.startsFirst()
+              || spec.service().isPresent()
+              || actors.stream().anyMatch(ProcListing.Progress::startFirst);
+      Optional<Duration> longest =
+          actors.stream().flatMap(one -> one.minHealthy().stream()).max(Comparator.naturalOrder());
+      return new Rules(
+          spec.minHealthy().or(() -> longest).orElse(gated ? DEFAULT_MIN_HEALTHY : Duration.ZERO),
+          gated);
+    }
+  }
+
+  private final MeshView mesh;
+  private final Optional<ServiceHealth> service;
+
+  private final ControllerContext scope;
+  private List<Baseline> baselines;
+
+  public HealthGate(MeshView mesh, Optional<ServiceHealth> service, List<Baseline> baselines) {
+    this.mesh = mesh;
+    this.service = service;
+    this.baselines = baselines;
+    this.scope = mesh.scope();
+  }
+
+  public List<Baseline> baselines() {
+    return baselines;
+  }
+
+  /** Measures the old version, if the rules have a gate. */
+  public Future<Rules> prepare(Rules rules) {
+    if (rules.minHealthy().isZero()) {
+      return Future.succeededFuture(rules);
+    }
+    List<Future<List<Traffic>>> samples =
+        procs(slot -> slot.change().isEmpty() && slot.current().isServing()).stream()
+            .map(Sampled::proc)
+            .distinct()
+            .limit(BASELINE_PROCS)
+            .map(proc -> traffic(proc).otherwise(List.of()))
+            .toList();
+    return Future.all(samples)
+        .map(
+            done -> {
+              Map<String, Baseline> byMesh = new LinkedHashMap<>();
+              samples.stream()
+                  .flatMap(sample -> sample.result().stream())
+                  .forEach(
+                      one ->
+                          byMesh.merge(
+                              one.mesh(),
+                              new Baseline(one.mesh(), one.requests(), one.failures()),
+                              (a, b) ->
+                                  new Baseline(
+                                      a.mesh(),
+                                      a.requests() + b.requests(),
+                                      a.failures() + b.failures())));
+              baselines = List.copyOf(byMesh.values());
+              return rules;
+            });
+  }
+
+  private record Sampled(String proc, Ranks ranks, long incarnation) {}
+
+  private List<Sampled> procs(Predicate<Slot> test) {
+    List<Sampled> procs = new ArrayList<>();
+    for (Assignment one : mesh.assignments().slots()) {
+      if (!test.test(one.slot())) {
+        continue;
+      }
+      long incarnation = one.slot().candidate().orElse(one.slot().current()).incarnation();
+      if (scope.spec().kind() == MeshKind.ACTORS) {
+        procs.add(new Sampled(one.slot().current().member().name(), one.ranks(), incarnation));
+      } else {
+        one.ranks().stream()
+            .forEach(
+                rank ->
+                    procs.add(
+                        new Sampled(
+                            scope.procId(rank, one.slot().listed().incarnation()),
+                            Ranks.of(rank),
+                            incarnation)));
+      }
+    }
+    return procs;
+  }
+
+  /** Checks the ranks that are being verified. One whose proc does not answer is not settled. */
+  public Future<Check> check(long at) {
+    if (mesh.rollout().hasControl() || service.filter(ServiceHealth::compares).isPresent()) {
+      return Future.succeededFuture(new Check(at, mesh.assignments().ranks(), List.of()));
+    }
+    List<Fault> faults = new ArrayList<>();
+    Ranks.Builder silent = Ranks.builder();
+    List<Future<?>> answers = new ArrayList<>();
+    for (Sampled one : procs(slot -> slot.is(Stage.VERIFYING))) {
+      answers.add(
+          traffic(one.proc())
+              .onSuccess(
+                  all ->
+                      all.stream()
+                          .flatMap(traffic -> evidence(traffic).stream())
+                          .map(
+                              why ->
+                                  one.ranks().named()
+                                      + " on proc "
+                                      + one.proc()
+                                      + " is unhealthy: "
+                                      + why)
+                          .forEach(
+                              cause ->
+                                  faults.add(new Fault(one.ranks(), one.incarnation(), cause))))
+              .onFailure(failure -> silent.addAll(one.ranks())));
+    }
+    return Future.join(answers)
+        .transform(
+            done ->
+                Future.succeededFuture(
+                    new Check(at, mesh.assignments().ranks().minus(silent.build()), faults)));
+  }
+
+  private Optional<String> evidence(Traffic traffic) {
+    double before =
+        baselines.stream()
+            .filter(baseline -> baseline.mesh().equals(traffic.mesh()))
+            .mapToDouble(Baseline::share)
+            .findFirst()
+            .orElse(0);
+    if (traffic.unhealthy().isPresent()
+        || !isWorse(traffic.requests(), traffic.failures(), before)) {
+      return traffic.unhealthy().map(why -> traffic.mesh() + ": " + why);
+    }
+    return Optional.of(
+        "%s of %s requests to %s failed, against %s %% in the old version"
+            .formatted(
+                traffic.failures(), traffic.requests(), traffic.mesh(), Math.round(100 * before)));
+  }
+
+  /** Allows for the tolerance, and for two standard deviations of the old share. */
+  static boolean isWorse(long requests, long failures, double before) {
+    double expected = requests * before;
+    return failures >= MIN_FAILURES
+        && failures > expected + requests * TOLERANCE + 2 * Math.sqrt(expected * (1 - before));
+  }
+
+  private Future<List<Traffic>> traffic(String proc) {
+    return scope
+        .client()
+        .ask(
+            Addresses.proc(proc),
+            Action.DESCRIBE_PROC,
+            new DescribeProc(false),
+            ProcState.class,
+            TIMEOUT)
+        .map(
+            state ->
+                state.traffic().stream()
+                    .filter(
+                        one ->
+                            scope.spec().kind() == MeshKind.PROCS
+                                || one.mesh().equals(scope.mesh()))
+                    .toList())
+        .recover(
+            failure ->
+                ErrorCode.of(failure).isPresent()
+                    ? Future.succeededFuture(List.of())
+                    : Future.failedFuture(failure));
+  }
+}

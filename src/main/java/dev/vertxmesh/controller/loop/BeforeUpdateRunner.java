@@ -1,0 +1,279 @@
+package dev.vertxmesh.controller.loop;
+
+import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.controller.event.EventPublisher;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.port.PlanLoop;
+import dev.vertxmesh.controller.port.PlanLoop.Intent;
+import dev.vertxmesh.model.Phase;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.BeforeUpdateMessages.LatestRun;
+import dev.vertxmesh.protocol.BeforeUpdateMessages.RunQuery;
+import dev.vertxmesh.protocol.BeforeUpdateMessages.RunState;
+import dev.vertxmesh.protocol.BeforeUpdateMessages.RunStatus;
+import dev.vertxmesh.protocol.BeforeUpdateMessages.Start;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.InternalNames;
+import dev.vertxmesh.reconciler.BeforeUpdate;
+import dev.vertxmesh.reconciler.Deployment;
+import dev.vertxmesh.reconciler.Desired;
+import dev.vertxmesh.registry.HostRecord;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Takes the stored {@link BeforeUpdate} of a deployment one step further at a time: it stores a
+ * host, has that host run it, and stores the outcome. It remembers nothing, so a successor takes
+ * the same steps.
+ */
+public final class BeforeUpdateRunner {
+
+  private static final Logger LOG = LoggerFactory.getLogger(BeforeUpdateRunner.class);
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
+  /** How long after its deadline a run has certainly been killed. */
+  private static final Duration MARGIN = Duration.ofSeconds(15);
+
+  private final MeshView mesh;
+  private final PlanLoop loop;
+  private final DeploymentCommands deployments;
+  private final EventPublisher publisher;
+  private final ControllerContext scope;
+  private long timer = Scheduler.NO_TIMER;
+  private int attempts;
+  private boolean busy;
+  private boolean cancelled;
+  private boolean closed;
+
+  public BeforeUpdateRunner(
+      MeshView mesh, PlanLoop loop, DeploymentCommands deployments, EventPublisher publisher) {
+    this.mesh = mesh;
+    this.loop = loop;
+    this.deployments = deployments;
+    this.publisher = publisher;
+    this.scope = mesh.scope();
+  }
+
+  static Optional<LatestRun> describe(ControllerContext scope, Deployment deployment) {
+    return deployment
+        .beforeUpdate()
+        .filter(BeforeUpdate::hasHost)
+        .map(
+            run ->
+                new LatestRun(
+                    name(scope, run),
+                    run.host(),
+                    deployment.stage() == Deployment.Stage.BEFORE_UPDATE));
+  }
+
+  private static String name(ControllerContext scope, BeforeUpdate run) {
+    String service = scope.spec().serviceName().orElseThrow();
+    return InternalNames.proc(service + "-before-update", 0, scope.epoch(), run.generation());
+  }
+
+  public void onPlan() {
+    Desired desired = mesh.desired();
+    if (desired.terminating()) {
+      cancel(desired);
+    } else if (!busy && mayAct()) {
+      desired.awaitingBeforeUpdate().ifPresent(this::step);
+    }
+  }
+
+  private boolean mayAct() {
+    return !closed && mesh.phase() == Phase.RUNNING && mesh.isStored() && mesh.noQuorum().isEmpty();
+  }
+
+  /** A stop ends the run. If this request is lost, its deadline does. */
+  private void cancel(Desired desired) {
+    if (!cancelled) {
+      cancelled = true;
+      desired.deployments().stream()
+          .filter(one -> one.stage() == Deployment.Stage.SUPERSEDED)
+          .flatMap(one -> describe(scope, one).stream())
+          .forEach(
+              run ->
+                  ask(
+                      run.host(),
+                      new RunQuery(
+                          scope.mesh(), run.run(), Optional.empty(), true, Duration.ZERO)));
+    }
+  }
+
+  private void step(Deployment waiting) {
+    busy = true;
+    BeforeUpdate run = waiting.beforeUpdate().orElseThrow();
+    Future.succeededFuture()
+        .compose(begin -> run.hasHost() ? follow(waiting, run) : chooseHost(waiting, run))
+        .onComplete(
+            done -> {
+              if (done.failed()) {
+                LOG.debug("{}: {} is tried again", scope.mesh(), run, done.cause());
+              }
+              if (!closed) {
+                timer = scope.after(done.failed() ? RETRY : Duration.ofMillis(1), this::resume);
+              }
+            });
+  }
+
+  private void resume() {
+    busy = false;
+    onPlan();
+  }
+
+  /** Only a host that has just answered is stored, because a silent one must be waited out. */
+  private Future<Void> chooseHost(Deployment waiting, BeforeUpdate run) {
+    long limit =
+        deployments.versionOf(waiting).service().orElseThrow().beforeUpdateLimit().toMillis();
+    return scope
+        .registry()
+        .hosts()
+        .list()
+        .map(this::candidates)
+        .map(hosts -> hosts.get(attempts++ % hosts.size()))
+        .compose(
+            host ->
+                ask(host, query(run, Optional.empty()))
+                    .compose(
+                        state -> {
+                          attempts = 0;
+                          long deadline = mesh.now() + limit;
+                          return edit(
+                              waiting,
+                              ofDesired(
+                                  desired ->
+                                      desired.runBeforeUpdate(host, state.hostStart(), deadline)));
+                        }));
+  }
+
+  /** A host with a replica has what the service needs; that of the controller has created it. */
+  private List<String> candidates(List<HostRecord> hosts) {
+    List<String> withReplica =
+        mesh.assignments().instances().stream()
+            .map(placed -> placed.instance().member().host())
+            .toList();
+    String own = scope.registry().membership().localNode();
+    return hosts.stream()
+        .filter(host -> !host.isOlder())
+        .sorted(
+            Comparator.comparing((HostRecord host) -> !withReplica.contains(host.name()))
+                .thenComparing(host -> !host.node().equals(own))
+                .thenComparing(HostRecord::name))
+        .map(HostRecord::name)
+        .toList();
+  }
+
+  private Future<Void> follow(Deployment waiting, BeforeUpdate run) {
+    boolean overdue = mesh.now() > run.deadline() + MARGIN.toMillis();
+    return ask(run.host(), query(run, Optional.empty()))
+        .compose(
+            state -> onState(waiting, run, state),
+            silence ->
+                overdue && mesh.mayJudge()
+                    ? fail(
+                        waiting,
+                        run,
+                        "the host has not answered within its time limit, so its outcome is unknown")
+                    : Future.failedFuture(silence));
+  }
+
+  private Future<Void> onState(Deployment waiting, BeforeUpdate run, RunState state) {
+    if (state.hostStart() != run.hostStart()) {
+      return fail(waiting, run, "the host has restarted, so it may have been interrupted");
+    }
+    if (state.status() == RunStatus.UNKNOWN) {
+      return start(waiting, run, state);
+    }
+    if (state.status() == RunStatus.SUCCEEDED) {
+      log(Level.INFO, "before-update has succeeded on host " + run.host());
+      return deployments.proceed(waiting).compose(next -> edit(waiting, next));
+    }
+    return state.status() == RunStatus.FAILED
+        ? fail(waiting, run, state.failure())
+        : Future.succeededFuture();
+  }
+
+  /**
+   * The host read its clock before this one is read, so its deadline is not after the stored one.
+   */
+  private Future<Void> start(Deployment waiting, BeforeUpdate run, RunState state) {
+    if (!mayAct()) {
+      return Future.succeededFuture();
+    }
+    SpawnMesh version = deployments.versionOf(waiting);
+    Start start =
+        new Start(
+            version.classPath().stream()
+                .filter(InternalNames::isUploadedJar)
+                .findFirst()
+                .orElseThrow(),
+            version.service().orElseThrow(),
+            run.hostStart(),
+            state.clock() + run.deadline() - mesh.now());
+    log(
+        Level.INFO,
+        "before-update starts on host " + run.host() + "; its log is " + name(scope, run));
+    return ask(run.host(), query(run, Optional.of(start))).mapEmpty();
+  }
+
+  private Future<Void> fail(Deployment waiting, BeforeUpdate run, String why) {
+    String cause =
+        "before-update failed on host %s, and nothing was deployed: %s".formatted(run.host(), why);
+    log(Level.WARN, cause.lines().findFirst().orElseThrow());
+    return edit(
+        waiting, ofDesired(desired -> desired.abandonDeployment(Deployment.Stage.FAILED, cause)));
+  }
+
+  private static UnaryOperator<Intent> ofDesired(UnaryOperator<Desired> change) {
+    return intent -> intent.with(change.apply(intent.desired()));
+  }
+
+  /** Changes nothing if the service was stopped meanwhile. */
+  private Future<Void> edit(Deployment waiting, UnaryOperator<Intent> change) {
+    if (closed) {
+      return Future.succeededFuture();
+    }
+    return loop.edit(
+        intent ->
+            !intent.desired().terminating()
+                    && intent
+                        .desired()
+                        .awaitingBeforeUpdate()
+                        .filter(open -> open.id().equals(waiting.id()))
+                        .isPresent()
+                ? change.apply(intent)
+                : intent);
+  }
+
+  private RunQuery query(BeforeUpdate run, Optional<Start> start) {
+    return new RunQuery(scope.mesh(), name(scope, run), start, false, PATIENCE);
+  }
+
+  private Future<RunState> ask(String host, RunQuery query) {
+    return scope
+        .client()
+        .ask(Addresses.host(host), Action.BEFORE_UPDATE, query, RunState.class, TIMEOUT);
+  }
+
+  private void log(Level level, String message) {
+    if (!closed) {
+      publisher.logLater(level, message);
+    }
+  }
+
+  public void close() {
+    closed = true;
+    scope.scheduler().cancel(timer);
+  }
+}

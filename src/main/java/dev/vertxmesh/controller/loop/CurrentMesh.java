@@ -1,0 +1,261 @@
+package dev.vertxmesh.controller.loop;
+
+import dev.vertxmesh.agent.LocalHealthMonitor;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.port.PlanLoop.Intent;
+import dev.vertxmesh.controller.stored.SavedMesh;
+import dev.vertxmesh.controller.stored.Versions;
+import dev.vertxmesh.model.Phase;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Restart;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.ServiceControl;
+import dev.vertxmesh.reconciler.Assignments;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Deployment;
+import dev.vertxmesh.reconciler.Desired;
+import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.reconciler.Observed.Drain;
+import dev.vertxmesh.reconciler.Observed.Takeover;
+import dev.vertxmesh.reconciler.Plan.Waiting;
+import dev.vertxmesh.reconciler.Policy;
+import dev.vertxmesh.reconciler.Shape;
+import dev.vertxmesh.reconciler.Stop;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Setting;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/** The state of one mesh. Only the plan loop and the lifecycle of the mesh change it. */
+public final class CurrentMesh implements MeshView {
+
+  /** Incarnations are reserved in blocks, so that a restart in place needs no write. */
+  static final long BLOCK = 100;
+
+  private final ControllerContext scope;
+  private final Policy policy;
+  private final LocalHealthMonitor health;
+  private final Predicate<Member> lost;
+
+  /** Turns the time of this node into that of the mesh. */
+  private final long clockOffset;
+
+  final Map<String, Drain> drains = new LinkedHashMap<>();
+  Versions versions;
+  Desired desired;
+  Assignments assignments;
+  List<Waiting> waiting = List.of();
+  Takeover takeover = new Takeover(Ranks.none(), 0);
+  long reserved;
+  long terminations;
+
+  /** How many things must complete before steps are sent and callers answered. */
+  int holds;
+
+  /** How many requests are being stored. */
+  int edits;
+
+  private Phase phase;
+  private boolean up;
+  private boolean exhausted;
+
+  /** Whether only this controller has ended, and another one continues the mesh. */
+  private boolean handedOver;
+
+  /** The mesh of a successor is running already. */
+  public CurrentMesh(
+      ControllerContext scope,
+      SavedMesh.State saved,
+      LocalHealthMonitor health,
+      Predicate<Member> lost) {
+    this.scope = scope;
+    this.policy = policyOf(scope);
+    this.health = health;
+    this.lost = lost;
+    this.clockOffset = saved.plan().clock() - scope.now().toMillis();
+    this.versions = saved.plan().versions();
+    this.desired = saved.plan().desired();
+    this.assignments = saved.plan().assignments();
+    this.reserved = saved.plan().reserved();
+    this.exhausted = saved.exhausted();
+    enter(scope.term().takeovers() > 0 ? Phase.RUNNING : Phase.STARTING);
+  }
+
+  private static Policy policyOf(ControllerContext scope) {
+    SpawnMesh spec = scope.spec();
+    Setting<Duration> stopDeadline =
+        scope.kind() == Policy.Kind.ACTORS
+            ? MeshSettings.ACTOR_STOP_TIMEOUT
+            : MeshSettings.PROC_STOP_MAX_IDLE;
+    return new Policy(
+        scope.kind(),
+        spec.restart().orElseGet(Restart::never),
+        spec.startsFirst(),
+        scope.resident(),
+        spec.persistent().orElse(false),
+        scope.settings().get(MeshSettings.REBALANCE),
+        scope.settings().get(stopDeadline).toMillis(),
+        scope.pollInterval().toMillis());
+  }
+
+  /** The state of a new mesh. */
+  public static SavedMesh.State first(SpawnMesh spec, Shape shape, SavedMesh.Members members) {
+    Desired desired = spec.serviceName().isPresent() ? ofService(spec, shape) : Desired.of(shape);
+    SavedMesh.Plan plan =
+        new SavedMesh.Plan(Versions.of(spec), desired, Assignments.of(desired.shape()), BLOCK, 0);
+    return new SavedMesh.State(0, plan, members, List.of(), false);
+  }
+
+  private static Desired ofService(SpawnMesh spec, Shape shape) {
+    Deployment first = Deployment.first(ServiceControl.FIRST_DEPLOYMENT, shape);
+    return spec.beforeUpdate().isPresent() ? Desired.afterBeforeUpdate(first) : Desired.of(first);
+  }
+
+  // Phases
+
+  public void enter(Phase next) {
+    phase = next;
+    up |= next == Phase.RUNNING;
+  }
+
+  public void setExhausted(boolean now) {
+    exhausted = now;
+  }
+
+  /** Ends this controller, but not its mesh. */
+  public void handOver() {
+    handedOver |= phase != Phase.ENDED;
+    phase = Phase.ENDED;
+  }
+
+  /** Refers a request to the successor, if there is one. Clients repeat it there. */
+  public void requireNotHandedOver() {
+    if (handedOver) {
+      throw referral();
+    }
+  }
+
+  public RuntimeException referral() {
+    return ErrorCode.STALE_EPOCH.because("another host takes over mesh " + scope.mesh());
+  }
+
+  /** Whether nothing runs, and nothing will unless somebody asks. */
+  public boolean isIdle() {
+    return !assignments.anyMatch(slot -> slot.current().isAlive() || slot.change().isPresent())
+        && assignments.leftovers().stream()
+            .map(Placed::instance)
+            .allMatch(one -> one.stop().isPresent() && isLost(one.member()))
+        && (desired.terminating()
+            || (desired.restarts().isEmpty()
+                && !desired.rollout().isRunning()
+                && desired.shape().size() > 0
+                && !isEditing()));
+  }
+
+  // Saving
+
+  SavedMesh.Plan save() {
+    return save(new Intent(desired, versions));
+  }
+
+  /** The state with which every successor stops the mesh. */
+  SavedMesh.Plan save(Stop stop, boolean byOwner) {
+    return save(new Intent(desired.terminate(stop, byOwner), versions));
+  }
+
+  SavedMesh.Plan save(Intent intent) {
+    return new SavedMesh.Plan(intent.versions(), intent.desired(), assignments, reserved, now());
+  }
+
+  // The view
+
+  @Override
+  public ControllerContext scope() {
+    return scope;
+  }
+
+  @Override
+  public Phase phase() {
+    return phase;
+  }
+
+  @Override
+  public boolean isUp() {
+    return up;
+  }
+
+  @Override
+  public boolean isExhausted() {
+    return exhausted;
+  }
+
+  @Override
+  public long now() {
+    return scope.now().toMillis() + clockOffset;
+  }
+
+  @Override
+  public Policy policy() {
+    return scope.isService() ? serviceRules().applyTo(policy) : policy;
+  }
+
+  @Override
+  public Versions versions() {
+    return versions;
+  }
+
+  @Override
+  public Desired desired() {
+    return desired;
+  }
+
+  @Override
+  public Assignments assignments() {
+    return assignments;
+  }
+
+  @Override
+  public List<Waiting> waiting() {
+    return waiting;
+  }
+
+  @Override
+  public Ranks unverified() {
+    return takeover.unverified();
+  }
+
+  @Override
+  public long terminations() {
+    return terminations;
+  }
+
+  @Override
+  public boolean isStored() {
+    return holds == 0;
+  }
+
+  @Override
+  public boolean isEditing() {
+    return edits > 0;
+  }
+
+  @Override
+  public boolean hasDrains() {
+    return !drains.isEmpty();
+  }
+
+  @Override
+  public boolean mayJudge() {
+    return health.mayJudge();
+  }
+
+  @Override
+  public boolean isLost(Member member) {
+    return lost.test(member);
+  }
+}

@@ -1,0 +1,331 @@
+package dev.vertxmesh.controller.loop;
+
+import dev.vertxmesh.controller.member.MemberObserver;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.port.PlanLoop;
+import dev.vertxmesh.controller.port.PlanLoop.Intent;
+import dev.vertxmesh.model.Phase;
+import dev.vertxmesh.protocol.ActionConsumer.Ack;
+import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
+import dev.vertxmesh.protocol.ControllerMessages.ScaleMesh;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.ServiceControl.ApplyService;
+import dev.vertxmesh.protocol.ServiceControl.ServiceQuery;
+import dev.vertxmesh.protocol.ServiceControl.ServiceState;
+import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Change.Reason;
+import dev.vertxmesh.reconciler.Deployment;
+import dev.vertxmesh.reconciler.Desired;
+import dev.vertxmesh.reconciler.Plan.Obstacle;
+import dev.vertxmesh.reconciler.Rollout;
+import dev.vertxmesh.reconciler.Shape;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
+
+/** The commands that store a {@link Deployment} in the proc mesh of a service, and follow it. */
+public final class DeploymentCommands {
+
+  private static final Duration LONGEST_SCALING = Duration.ofHours(2);
+
+  private final MeshView mesh;
+  private final PlanLoop loop;
+  private final MeshCommands commands;
+  private final MemberObserver observer;
+  private final ControllerContext scope;
+
+  public DeploymentCommands(
+      MeshView mesh, PlanLoop loop, MeshCommands commands, MemberObserver observer) {
+    this.mesh = mesh;
+    this.loop = loop;
+    this.commands = commands;
+    this.observer = observer;
+    this.scope = mesh.scope();
+  }
+
+  public Future<ServiceState> onQuery(ServiceQuery query) {
+    return loop.await(any -> state(query.deployment()).settled(), query.patience())
+        .map(over -> state(query.deployment()));
+  }
+
+  /** Stores a deployment, unless the service has changed since its sender has read it. */
+  public Future<Ack> onApply(ApplyService request) {
+    if (find(request.id()).isPresent()) {
+      return Future.succeededFuture(Ack.YES);
+    }
+    commands.requireStartable("deploy");
+    Desired seen = mesh.desired();
+    if (seen.generation() != request.generation()
+        || seen.rollout().target() != request.version()
+        || seen.awaitingBeforeUpdate().isPresent()) {
+      return Future.succeededFuture(new Ack(false));
+    }
+    if (request
+        .update()
+        .flatMap(RollMesh::service)
+        .flatMap(ServiceDefinition::beforeUpdate)
+        .isPresent()) {
+      String encoded = Json.toBuffer(request).toString();
+      return store(
+              seen,
+              request.replicas(),
+              (intent, shape) ->
+                  intent.with(
+                      intent.desired().deployAfterBeforeUpdate(request.id(), encoded, shape)))
+          .map(Ack::new);
+    }
+    return update(request)
+        .compose(change -> store(request.id(), seen, request.replicas(), change))
+        .map(Ack::new);
+  }
+
+  /** The version that a deployment will start once its before-update has succeeded. */
+  SpawnMesh versionOf(Deployment waiting) {
+    return waiting.isFirst()
+        ? mesh.spec()
+        : mesh.spec().with(requestOf(waiting).update().orElseThrow());
+  }
+
+  private static ApplyService requestOf(Deployment waiting) {
+    return Json.readNews(ApplyService.class, waiting.beforeUpdate().orElseThrow().request());
+  }
+
+  /** The edit that follows a before-update that has succeeded. */
+  Future<UnaryOperator<Intent>> proceed(Deployment waiting) {
+    if (waiting.isFirst()) {
+      return Future.succeededFuture(intent -> intent.with(intent.desired().startFirstDeployment()));
+    }
+    long requested = waiting.beforeUpdate().orElseThrow().generation();
+    return update(requestOf(waiting))
+        .map(
+            change ->
+                intent -> {
+                  Rollout.Terms latest = intent.desired().rollout().terms();
+                  return latest.id() > requested
+                      ? intent.with(
+                          intent
+                              .desired()
+                              .abandonDeployment(
+                                  Deployment.Stage.SUPERSEDED,
+                                  "before-update has run, but another update has begun: "
+                                      + latest.reason()))
+                      : deploy(intent, waiting.id(), waiting.shape(), change);
+                });
+  }
+
+  private Future<UnaryOperator<Intent>> update(ApplyService request) {
+    return request
+        .update()
+        .map(roll -> update(roll, mesh.spec().deployed(roll, request.updateOrder())))
+        .orElseGet(() -> Future.succeededFuture(UnaryOperator.identity()));
+  }
+
+  private Future<UnaryOperator<Intent>> update(RollMesh roll, SpawnMesh spec) {
+    return observer
+        .gateFor(spec)
+        .map(rules -> intent -> commands.forward(intent, roll, rules, any -> spec));
+  }
+
+  private Future<Boolean> store(
+      String id, Desired seen, int replicas, UnaryOperator<Intent> update) {
+    return store(seen, replicas, (intent, shape) -> deploy(intent, id, shape, update));
+  }
+
+  /** Completes with false if the desired state is no longer the one that was {@code seen}. */
+  private Future<Boolean> store(
+      Desired seen, int replicas, BiFunction<Intent, Shape, Intent> edit) {
+    AtomicBoolean accepted = new AtomicBoolean();
+    AtomicBoolean outdated = new AtomicBoolean();
+    UnaryOperator<Intent> check =
+        intent -> {
+          // Once it is stored it applies, whatever the reconciler has done meanwhile.
+          if (!accepted.get() && !isSame(intent.desired(), seen)) {
+            outdated.set(true);
+            throw ErrorCode.CONFLICT.because("the service has changed");
+          }
+          accepted.set(true);
+          return intent;
+        };
+    return commands
+        .shapeFor(seen.shape(), Optional.of("replicas"), replicas)
+        .compose(shape -> loop.edit(intent -> edit.apply(check.apply(intent), shape)))
+        .map(true)
+        .recover(
+            failure ->
+                outdated.get() ? Future.succeededFuture(false) : Future.failedFuture(failure));
+  }
+
+  private static boolean isSame(Desired one, Desired other) {
+    return one.generation() == other.generation()
+        && one.rollout().target() == other.rollout().target();
+  }
+
+  private static Intent deploy(
+      Intent intent, String id, Shape shape, UnaryOperator<Intent> update) {
+    Intent next = update.apply(intent);
+    Optional<Rollout> rollout =
+        Optional.of(next.desired().rollout())
+            .filter(one -> !one.equals(intent.desired().rollout()));
+    return new Intent(intent.desired().deploy(id, rollout, shape), next.versions());
+  }
+
+  /** Scales the service as a deployment that keeps the version, after the one that is open. */
+  public Future<?> scale(ScaleMesh request) {
+    commands.requireStartable("start more");
+    if (!request.dimension().orElse("replicas").equals("replicas")) {
+      throw ErrorCode.BAD_REQUEST.because(
+          "a service scales by replicas, not by " + request.dimension().get());
+    }
+    Duration deadline = Optional.ofNullable(request.deadline()).orElse(LONGEST_SCALING);
+    return scale(request.size(), scope.now().plus(deadline));
+  }
+
+  private Future<Void> scale(int replicas, Duration until) {
+    return loop.await(
+            any -> mesh.desired().openDeployment().isEmpty() || maySupersede(), left(until))
+        .compose(
+            free -> {
+              commands.requireStartable("start more");
+              if (!free) {
+                throw ErrorCode.CONFLICT.because(
+                    "'" + scope.mesh() + "' is being deployed: scale it when that has completed");
+              }
+              Desired seen = mesh.desired();
+              String id = "scale-" + seen.generation() + "-to-" + replicas;
+              return store(id, seen, replicas, UnaryOperator.identity())
+                  .compose(stored -> stored ? awaitScaled(id, until) : scale(replicas, until));
+            });
+  }
+
+  private Future<Void> awaitScaled(String id, Duration until) {
+    return loop.await(any -> state(Optional.of(id)).settled(), left(until))
+        .map(
+            over -> {
+              if (!over) {
+                throw commands.unfinished("scaling", mesh.assignments().ranks());
+              }
+              state(Optional.of(id))
+                  .failure()
+                  .ifPresent(
+                      failure -> {
+                        throw ErrorCode.FAILED.because(failure);
+                      });
+              return null;
+            });
+  }
+
+  private Duration left(Duration until) {
+    return Duration.ofMillis(Math.max(1, until.minus(scope.now()).toMillis()));
+  }
+
+  // What has become of a deployment
+
+  private Optional<Deployment> find(String id) {
+    return mesh.desired().deployments().stream().filter(one -> one.id().equals(id)).findFirst();
+  }
+
+  private ServiceState state(Optional<String> id) {
+    Desired desired = mesh.desired();
+    Optional<Deployment> found = id.flatMap(this::find);
+    boolean settled =
+        found
+            .map(this::isOver)
+            .orElseGet(
+                () ->
+                    id.isPresent()
+                        || mesh.phase() == Phase.ENDED
+                        || (mesh.phase() == Phase.RUNNING && (isAtRest() || maySupersede())));
+    return new ServiceState(
+        mesh.spec(),
+        desired.generation(),
+        desired.rollout().target(),
+        desired.rollout().state() == Rollout.State.COMPLETE,
+        desired.terminating() || mesh.phase() == Phase.ENDED,
+        found.isPresent(),
+        settled,
+        found.flatMap(this::failure),
+        desired.deployments().stream()
+            .flatMap(one -> BeforeUpdateRunner.describe(scope, one).stream())
+            .reduce((earlier, later) -> later));
+  }
+
+  private boolean isAtRest() {
+    return mesh.desired().openDeployment().isEmpty() && !isUpdating();
+  }
+
+  private boolean isUpdating() {
+    Rollout rollout = mesh.rollout();
+    return rollout.isRunning()
+        || mesh.assignments()
+            .anyMatch(
+                slot ->
+                    (slot.is(Reason.UPDATE) && !rollout.hasControl()) || slot.is(Reason.RESTORE));
+  }
+
+  private boolean maySupersede() {
+    return isBlocked() && mesh.desired().awaitingBeforeUpdate().isEmpty();
+  }
+
+  private boolean isBlocked() {
+    return mesh.waiting().stream().anyMatch(one -> one.obstacle() != Obstacle.TEMPORARY);
+  }
+
+  /**
+   * It is over once the replicas that it has replaced, removed or taken back have exited, and the
+   * actor mesh has followed.
+   */
+  private boolean isOver(Deployment deployment) {
+    List<Deployment> all = mesh.desired().deployments();
+    if (deployment.isOpen() || (deployment.isFirst() && mesh.phase() == Phase.STOPPING)) {
+      return false;
+    }
+    if (deployment.isFirst() && deployment.stage() == Deployment.Stage.FAILED) {
+      return mesh.phase() == Phase.ENDED;
+    }
+    if (deployment.stage() == Deployment.Stage.SUPERSEDED
+        || !all.get(all.size() - 1).equals(deployment)) {
+      return true;
+    }
+    boolean returning = deployment.stage() == Deployment.Stage.FAILED && isOwn(deployment);
+    return !(returning && isUpdating() && !isBlocked())
+        && (mesh.phase() != Phase.RUNNING
+            || observer.followers().generation() == mesh.desired().generation())
+        && mesh.desired().shape().ranks().containsAll(mesh.alive())
+        && mesh.assignments().leftovers().stream()
+            .map(Placed::instance)
+            .allMatch(old -> mesh.isLost(old.member()));
+  }
+
+  private boolean isOwn(Deployment deployment) {
+    return deployment.update() != 0 && mesh.rollout().terms().id() == deployment.update();
+  }
+
+  private Optional<String> failure(Deployment deployment) {
+    return switch (deployment.stage()) {
+      case BEFORE_UPDATE, UPDATING, SCALING, COMPLETE -> Optional.empty();
+      case SUPERSEDED -> Optional.of("the deployment has not completed: " + deployment.failure());
+      case FAILED -> Optional.of(explain(deployment));
+    };
+  }
+
+  private String explain(Deployment failed) {
+    Rollout rollout = mesh.rollout();
+    if (failed.update() == 0) {
+      return failed.failure();
+    }
+    return isOwn(failed) && rollout.state() != Rollout.State.COMPLETE
+        ? "the update has halted, "
+            + new RolloutProgress(mesh).describe()
+            + ": "
+            + rollout.failure()
+        : "the update was rolled back: " + failed.failure();
+  }
+}

@@ -1,0 +1,414 @@
+package dev.vertxmesh.controller.loop;
+
+import dev.vertxmesh.agent.Deadlines;
+import dev.vertxmesh.controller.event.EventPublisher;
+import dev.vertxmesh.controller.follow.MemberLookup;
+import dev.vertxmesh.controller.health.HealthGate;
+import dev.vertxmesh.controller.member.MeshMembers;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.PlanLoop;
+import dev.vertxmesh.controller.port.PlanLoop.Intent;
+import dev.vertxmesh.controller.stored.Versions;
+import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.MeshKind;
+import dev.vertxmesh.model.Phase;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.ControllerMessages.RestartRanks;
+import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
+import dev.vertxmesh.protocol.ControllerMessages.ScaleMesh;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.reconciler.Assignments;
+import dev.vertxmesh.reconciler.Assignments.Assignment;
+import dev.vertxmesh.reconciler.Change.Reason;
+import dev.vertxmesh.reconciler.Desired;
+import dev.vertxmesh.reconciler.Plan;
+import dev.vertxmesh.reconciler.Plan.Obstacle;
+import dev.vertxmesh.reconciler.Rollout;
+import dev.vertxmesh.reconciler.Shape;
+import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.reconciler.Stop;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.slf4j.event.Level;
+
+/**
+ * The commands that change a mesh. Each validates its request, stores a new desired state, and
+ * completes when the reconciler has reached it, or at its deadline.
+ */
+public final class MeshCommands {
+
+  private static final Duration LONGEST_SCALING = Duration.ofMinutes(10);
+  private static final Duration DEFAULT_WATCH = Duration.ofMinutes(2);
+
+  private final CurrentMesh mesh;
+  private final PlanLoop loop;
+  private final MeshMembers members;
+  private final EventPublisher publisher;
+  private final Succession succession;
+  private final ControllerContext scope;
+
+  public MeshCommands(
+      CurrentMesh mesh,
+      PlanLoop loop,
+      MeshMembers members,
+      EventPublisher publisher,
+      Succession succession) {
+    this.mesh = mesh;
+    this.loop = loop;
+    this.members = members;
+    this.publisher = publisher;
+    this.succession = succession;
+    this.scope = mesh.scope();
+  }
+
+  private Future<Void> edit(UnaryOperator<Desired> change) {
+    return loop.edit(intent -> intent.with(change.apply(intent.desired())));
+  }
+
+  void requireStartable(String purpose) {
+    requireRunning();
+    if (members.steps().whyNotKillable().isPresent()) {
+      throw ErrorCode.BAD_REQUEST.because(
+          "'" + scope.mesh() + "' did not start its ranks, and so cannot " + purpose);
+    }
+    requireQuorum();
+  }
+
+  private void requireQuorum() {
+    mesh.noQuorum()
+        .ifPresent(
+            reason -> {
+              throw ErrorCode.UNAVAILABLE.because(
+                  "'" + scope.mesh() + "' cannot change: " + reason);
+            });
+  }
+
+  private void requireRunning() {
+    mesh.requireNotHandedOver();
+    if (mesh.phase() != Phase.RUNNING) {
+      String is = mesh.phase() == Phase.ENDED ? "over" : "starting or stopping";
+      throw ErrorCode.CONFLICT.because("'" + scope.mesh() + "' is " + is);
+    }
+  }
+
+  private Ranks orAll(Ranks ranks) {
+    return ranks.isEmpty() ? mesh.assignments().ranks() : ranks;
+  }
+
+  RuntimeException unfinished(String what, Ranks ranks) {
+    String reason =
+        mesh.waiting().stream()
+            .filter(waiting -> waiting.ranks().intersects(ranks))
+            .map(waiting -> ": " + waiting.reason())
+            .findFirst()
+            .orElse("");
+    return ErrorCode.FAILED.because(
+        "the %s of %s, %s, has not completed in time, and continues%s"
+            .formatted(what, scope.mesh(), ranks.named(), reason));
+  }
+
+  private static void requireNone(List<Plan.Failure> failures, Reason reason, Ranks ranks) {
+    for (Plan.Failure failure : failures) {
+      if (failure.reason() == reason && failure.ranks().intersects(ranks)) {
+        throw ErrorCode.FAILED.because(failure.cause(), failure.events());
+      }
+    }
+  }
+
+  // Stop
+
+  public Future<?> stop(StopMesh request, boolean kill) {
+    if (kill && members.steps().whyNotKillable().isPresent()) {
+      throw ErrorCode.BAD_REQUEST.because(members.steps().whyNotKillable().get());
+    }
+    Ranks ranks = orAll(request.ranks());
+    Duration deadline = Optional.ofNullable(request.deadline()).orElseGet(mesh::stopDeadline);
+    Stop stop = new Stop(request.reason(), deadline.toMillis(), kill, false);
+    if (ranks.equals(mesh.assignments().ranks())) {
+      return succession.stop(stop, request.byOwner());
+    }
+    if (mesh.phase() == Phase.STARTING) {
+      throw ErrorCode.CONFLICT.because(
+          "'" + scope.mesh() + "' is still coming up; stop all of it, or wait");
+    }
+    requireQuorum();
+    publisher.logLater(Level.INFO, ranks.named() + ": running → stopping: " + stop.reason());
+    return edit(desired ->
+            desired.stop(
+                new Desired.StopRequest(
+                    ranks.intersect(desired.shape().ranks()), stop, request.byOwner())))
+        .compose(
+            stored ->
+                loop.await(
+                    any -> !mesh.alive().union(mesh.unverified()).intersects(ranks), deadline));
+  }
+
+  // Restart
+
+  public Future<?> restart(RestartRanks request) {
+    requireStartable("restart them");
+    Ranks ranks = orAll(request.ranks());
+    int turns = scope.isService() ? ranks.size() : 1;
+    Optional<Duration> given = Optional.ofNullable(request.deadline());
+    Duration deadline =
+        given.orElseGet(
+            () -> mesh.stopDeadline().plus(members.steps().startLimit()).multipliedBy(turns));
+    long stopDeadline = given.map(Deadlines::forAnswers).map(Duration::toMillis).orElse(0L);
+    publisher.logLater(Level.INFO, ranks.named() + ": restart: " + request.reason());
+    Supplier<Ranks> unfinished =
+        () -> mesh.desired().restarting().union(mesh.ranks(Slot::isPending)).intersect(ranks);
+    return edit(desired ->
+            desired.restart(
+                new Desired.RestartRequest(
+                    ranks.intersect(desired.shape().ranks()),
+                    mesh.assignments().incarnation(),
+                    request.reason(),
+                    stopDeadline)))
+        .compose(
+            stored ->
+                loop.await(
+                    failures -> {
+                      boolean over = unfinished.get().isEmpty();
+                      if (over) {
+                        requireNone(failures, Reason.REQUEST, ranks);
+                      }
+                      return over;
+                    },
+                    deadline))
+        .map(
+            over -> {
+              // The state shows ranks that are down, but not old instances that still run.
+              Ranks old =
+                  unfinished.get().intersect(mesh.ranks(slot -> slot.status() == Status.RUNNING));
+              if (!old.isEmpty()) {
+                throw unfinished("restart", old);
+              }
+              return null;
+            });
+  }
+
+  // Rolling update
+
+  public Future<?> roll(RollMesh request) {
+    requireStartable("start other versions");
+    if (scope.spec().kind() == MeshKind.ACTORS && request.ofProcs()) {
+      throw ErrorCode.BAD_REQUEST.because(
+          "'%s' consists of actors, which have the classes and the JVM of their procs: roll '%s', and they move along"
+              .formatted(scope.mesh(), scope.spec().on().orElse("")));
+    }
+    if (request.ofProcs() && mesh.spec().with(request).beforeUpdate().isPresent()) {
+      throw ErrorCode.BAD_REQUEST.because(
+          "'%s' has a before-update, which a roll would skip: use `mesh deploy`"
+              .formatted(scope.mesh()));
+    }
+    if (request.back()) {
+      requireEarlierVersion(mesh.rollout());
+    }
+    long[] id = {0};
+    return (request.back()
+            ? Future.succeededFuture(new HealthGate.Rules(Duration.ZERO, false))
+            : members.observer().gateFor(mesh.spec().with(request)))
+        .compose(
+            rules -> {
+              requireRunning();
+              publisher.logLater(Level.INFO, "a rolling update begins: " + request.reason());
+              return loop.edit(
+                  intent -> {
+                    id[0] = intent.desired().generation() + 1;
+                    return request.back()
+                        ? backward(intent, terms(id[0], request, rules))
+                        : forward(intent, request, rules, spec -> spec.with(request));
+                  });
+            })
+        .compose(stored -> loop.await(any -> hasEnded(id[0]), request.deadline()))
+        .recover(failure -> Future.failedFuture(request.back() ? notRepeatable(failure) : failure))
+        .map(
+            over -> {
+              requireRunning();
+              return null;
+            });
+  }
+
+  private void requireEarlierVersion(Rollout rollout) {
+    if (rollout.isReverted()) {
+      throw ErrorCode.CONFLICT.because(
+          "'%s' is back at version %s already, because its last update was rolled back: to go further back, deploy or roll to that version"
+              .formatted(scope.mesh(), rollout.lastGood()));
+    }
+    if (rollout.backTarget() == 0) {
+      throw ErrorCode.CONFLICT.because(
+          "'" + scope.mesh() + "' was not rolled: there is nothing to go back to");
+    }
+  }
+
+  private Rollout.Terms terms(long id, RollMesh request, HealthGate.Rules rules) {
+    Rollout.Comparison comparison =
+        new Rollout.Comparison(
+            request.accept().orElse(List.of()), request.watch().orElse(DEFAULT_WATCH).toMillis());
+    boolean compares = scope.isService() && !rules.minHealthy().isZero();
+    return new Rollout.Terms(
+        id,
+        request.reason(),
+        request.atMost(),
+        request.stopDeadline().map(Duration::toMillis).orElse(0L),
+        rules.minHealthy().toMillis(),
+        rules.reverts(),
+        Optional.of(comparison).filter(any -> compares));
+  }
+
+  private Intent backward(Intent intent, Rollout.Terms terms) {
+    Rollout rollout = intent.desired().rollout();
+    // Another rollback may have been stored since this one was checked.
+    requireEarlierVersion(rollout);
+    return intent.with(
+        intent.desired().roll(rollout.backward(mesh.assignments().incarnation(), terms)));
+  }
+
+  /** Adds the version that {@code revise} makes of the target, and begins the update to it. */
+  Intent forward(
+      Intent intent, RollMesh request, HealthGate.Rules rules, UnaryOperator<SpawnMesh> revise) {
+    Desired desired = intent.desired();
+    Rollout rollout = desired.rollout();
+    Rollout.Terms terms = terms(desired.generation() + 1, request, rules);
+    Assignments assignments = mesh.assignments();
+    Set<Integer> used =
+        new HashSet<>(List.of(rollout.target(), rollout.lastGood(), rollout.previous()));
+    for (Assignment one : assignments.slots()) {
+      used.add(one.slot().version());
+      used.add(one.slot().current().version());
+      one.slot().change().ifPresent(change -> used.add(change.version()));
+    }
+    SpawnMesh spec = revise.apply(intent.versions().get(rollout.target()).spec());
+    Versions versions = intent.versions().add(spec, used);
+    return new Intent(
+        desired.roll(rollout.forward(versions.latest(), assignments.incarnation(), terms)),
+        versions);
+  }
+
+  /** A failed update is reported once the ranks that it has touched are back, or blocked. */
+  private boolean hasEnded(long id) {
+    Rollout rollout = mesh.rollout();
+    if (rollout.terms().id() != id) {
+      throw ErrorCode.CONFLICT.because(
+          "the update of %s was superseded by another: %s"
+              .formatted(scope.mesh(), rollout.terms().reason()));
+    }
+    if (rollout.failure().isEmpty()) {
+      return !rollout.isRunning();
+    }
+    boolean busy =
+        rollout.isRunning()
+            || mesh.assignments()
+                .anyMatch(slot -> slot.is(Reason.UPDATE) || slot.is(Reason.RESTORE));
+    if (busy && mesh.waiting().stream().allMatch(one -> one.obstacle() == Obstacle.TEMPORARY)) {
+      return false;
+    }
+    String state =
+        rollout.state() == Rollout.State.COMPLETE
+            ? "was rolled back, and no rank has moved"
+            : "has halted, " + new RolloutProgress(mesh).describe();
+    throw ErrorCode.FAILED.because("the update " + state + ": " + rollout.failure());
+  }
+
+  /** A client repeats a request that is referred to a successor, and two rollbacks cancel out. */
+  private static Throwable notRepeatable(Throwable failure) {
+    return ErrorCode.of(failure).equals(Optional.of(ErrorCode.STALE_EPOCH))
+        ? ErrorCode.UNAVAILABLE.because(failure.getMessage() + ", and continues the rollback")
+        : failure;
+  }
+
+  // Scaling
+
+  public Future<?> scale(ScaleMesh request) {
+    Ranks before = mesh.assignments().announced().ranks();
+    return resize(request)
+        .map(
+            over -> {
+              if (!over) {
+                Ranks wanted = mesh.desired().shape().ranks();
+                throw unfinished("scaling", wanted.minus(before).union(mesh.alive().minus(wanted)));
+              }
+              return null;
+            });
+  }
+
+  /** Completes with whether the mesh has reached that size by the deadline. */
+  Future<Boolean> resize(ScaleMesh request) {
+    requireStartable("start more");
+    Shape present = mesh.desired().shape();
+    Shape resized = resized(present, request.dimension(), request.size());
+    Duration deadline = Optional.ofNullable(request.deadline()).orElse(LONGEST_SCALING);
+    Future<Void> stored =
+        resized.size() == present.size()
+            ? Future.succeededFuture()
+            : shapeFor(present, request.dimension(), request.size())
+                .compose(next -> edit(desired -> scale(desired, present, next)));
+    Ranks added = resized.ranks().minus(mesh.assignments().announced().ranks());
+    return stored
+        .compose(done -> loop.await(failures -> hasScaled(resized, added, failures), deadline))
+        .map(
+            over -> {
+              requireRunning();
+              return over;
+            });
+  }
+
+  /** Checks that the mesh can have that size, and places the ranks that it gains. */
+  Future<Shape> shapeFor(Shape present, Optional<String> label, int size) {
+    Shape resized = resized(present, label, size);
+    return resized.size() == present.size()
+        ? Future.succeededFuture(present)
+        : members.shape().homesFor(present, resized).map(resized::with);
+  }
+
+  private Shape resized(Shape present, Optional<String> label, int size) {
+    String dimension =
+        label
+            .or(() -> Optional.of(present.dimension()).filter(last -> !last.isEmpty()))
+            .orElseGet(present.extent()::largest);
+    boolean zero = size == 0 && dimension.equals("replicas");
+    Extent extent = present.extent().resized(dimension, zero ? 1 : size);
+    new MemberLookup(scope).requireAllowed(extent);
+    List<String> labels = extent.labels();
+    boolean inner =
+        labels.indexOf(dimension) >= labels.size() - scope.spec().extent().labels().size();
+    return new Shape(
+        extent,
+        zero ? 0 : extent.ranks(),
+        inner ? extent.ranks() : present.blockSize(),
+        present.homes(),
+        present.spread(),
+        dimension);
+  }
+
+  private Desired scale(Desired desired, Shape validated, Shape next) {
+    if (!desired.shape().equals(validated)) {
+      throw ErrorCode.CONFLICT.because("'" + scope.mesh() + "' was scaled meanwhile: try again");
+    }
+    return desired.scale(next);
+  }
+
+  private boolean hasScaled(Shape wanted, Ranks added, List<Plan.Failure> failures) {
+    Shape shape = mesh.desired().shape();
+    Assignments assignments = mesh.assignments();
+    boolean reached =
+        assignments.announced().equals(shape)
+            && assignments.extent().equals(shape.extent())
+            && shape.ranks().containsAll(mesh.alive());
+    boolean same = shape.size() == wanted.size() && shape.extent().equals(wanted.extent());
+    if (!same && (reached || failures.isEmpty())) {
+      requireNone(failures, Reason.SCALE, added);
+      throw ErrorCode.CONFLICT.because("'" + scope.mesh() + "' was scaled again meanwhile");
+    }
+    return reached;
+  }
+}

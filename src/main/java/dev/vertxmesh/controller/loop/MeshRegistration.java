@@ -1,0 +1,290 @@
+package dev.vertxmesh.controller.loop;
+
+import dev.vertxmesh.agent.RegistrationKeeper;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.model.Phase;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.Endpoint;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.ServiceMessages;
+import dev.vertxmesh.reconciler.Policy;
+import dev.vertxmesh.reconciler.Shape;
+import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.Records;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The entry of a mesh in the registry. The name is taken while the entry exists. */
+public final class MeshRegistration {
+
+  private static final Logger LOG = LoggerFactory.getLogger(MeshRegistration.class);
+  private static final Duration RETIRE_TIMEOUT = Duration.ofSeconds(30);
+
+  private final ControllerContext scope;
+
+  private final Records<MeshRecord> meshes;
+
+  /** What the entry contains once the writes under way are done. */
+  private MeshRecord written;
+
+  /** The record that was queued last. */
+  private MeshRecord latest;
+
+  private boolean removed;
+  private Future<Void> lastWrite = Future.succeededFuture();
+
+  private MeshRegistration(ControllerContext scope, MeshRecord first) {
+    this.scope = scope;
+    this.meshes = scope.registry().meshes();
+    this.written = first;
+    this.latest = first;
+  }
+
+  private static MeshRecord record(
+      ControllerContext scope,
+      Phase phase,
+      Shape shape,
+      List<String> members,
+      SpawnMesh version,
+      Instant startedAt) {
+    SpawnMesh spec = scope.spec();
+    String node = scope.registry().membership().localNode();
+    String runtime =
+        version.isStandalone() ? ServiceMessages.STANDALONE_TYPE : ServiceMessages.CLUSTERED_TYPE;
+    return new MeshRecord(
+        spec.mesh(),
+        spec.kind(),
+        scope.epoch(),
+        node,
+        spec.owner().map(SpawnMesh.Owner::address).orElse(scope.resident() ? "" : node),
+        shape.extent(),
+        spec.on().orElse(""),
+        members,
+        shape.size() / members.size(),
+        scope.isService() ? runtime : scope.kind() == Policy.Kind.PROCS ? "" : spec.type(),
+        phase.text(),
+        startedAt,
+        Optional.of(scope.term().takeovers()).filter(count -> scope.resident()),
+        spec.keyMapping(),
+        scope.resident() ? scope.quorum().clusterId() : Optional.empty());
+  }
+
+  public MeshRecord record() {
+    return written;
+  }
+
+  /** What the entry contains once the queued writes are done. */
+  MeshRecord latest() {
+    return latest;
+  }
+
+  /** Takes the name, also from a mesh that has ended; fails if a running mesh has it. */
+  public static Future<MeshRegistration> claim(
+      ControllerContext scope, Shape shape, List<String> members) {
+    MeshRecord first = record(scope, Phase.STARTING, shape, members, scope.spec(), Instant.now());
+    MeshRegistration entry = new MeshRegistration(scope, first);
+    return entry
+        .meshes
+        .claim(first)
+        .compose(ours -> ours ? Future.succeededFuture() : entry.claimFromEnded())
+        .map(entry);
+  }
+
+  /** Takes the entry from a controller that is gone; fails if another one was faster. */
+  public static Future<MeshRegistration> takeOver(ControllerContext scope, MeshRecord before) {
+    MeshRecord ours =
+        new MeshRecord(
+            before.name(),
+            before.kind(),
+            before.epoch(),
+            scope.registry().membership().localNode(),
+            before.owner(),
+            before.extent(),
+            before.on(),
+            before.members(),
+            before.perMember(),
+            before.type(),
+            before.status(),
+            before.startedAt(),
+            Optional.of(scope.term().takeovers()),
+            before.keyMapping(),
+            scope.quorum().clusterId());
+    return scope
+        .registry()
+        .meshes()
+        .put(ours)
+        .compose(
+            put ->
+                put
+                    ? Future.succeededFuture(new MeshRegistration(scope, ours))
+                    : Future.failedFuture("another host goes on with '" + scope.mesh() + "'"));
+  }
+
+  private Future<Void> claimFromEnded() {
+    return meshes
+        .get(scope.mesh())
+        .compose(this::retire)
+        .compose(retired -> meshes.claim(written))
+        .compose(ours -> ours ? Future.succeededFuture() : Future.failedFuture(taken("")));
+  }
+
+  private Future<Void> retire(Optional<MeshRecord> holder) {
+    if (holder.isEmpty()) {
+      return Future.succeededFuture();
+    }
+    MeshRecord mesh = holder.get();
+    if (!mesh.hasEnded()) {
+      return Future.failedFuture(
+          taken(": a mesh of " + mesh.kind().text() + " of that name is " + mesh.status()));
+    }
+    return scope
+        .client()
+        .tell(
+            Addresses.controller(mesh.name()),
+            Action.RETIRE,
+            new MeshQuery(mesh.name()),
+            RETIRE_TIMEOUT)
+        .recover(
+            failure ->
+                EventBusClient.isNobodyThere(failure)
+                    ? meshes.remove(mesh).mapEmpty()
+                    : Future.failedFuture(failure));
+  }
+
+  private RuntimeException taken(String detail) {
+    return ErrorCode.CONFLICT.because("the mesh name '" + scope.mesh() + "' is taken" + detail);
+  }
+
+  /** Keeps the entry, and the address of the controller, in the registry from now on. */
+  public RegistrationKeeper keep(Endpoint consumer, Consumer<String> onSuperseded) {
+    RegistrationKeeper keeper =
+        new RegistrationKeeper(
+            scope.scheduler(),
+            scope.client(),
+            scope.node().metrics(),
+            scope.settings(),
+            "the controller of " + scope.mesh(),
+            consumer,
+            () -> reconcile(onSuperseded),
+            scope.registry().membership()::watch);
+    keeper.begin();
+    return keeper;
+  }
+
+  /**
+   * Writes the entry again if it is missing or wrong.
+   *
+   * @param onSuperseded called if the entry belongs to a later epoch, which is left alone
+   * @return how many entries were corrected
+   */
+  private Future<Integer> reconcile(Consumer<String> onSuperseded) {
+    Future<Integer> done =
+        lastWrite
+            .compose(before -> meshes.get(scope.mesh()))
+            .compose(
+                found -> {
+                  if (removed || isWritten(found)) {
+                    return Future.succeededFuture(0);
+                  }
+                  if (found.filter(this::isLater).isPresent()) {
+                    onSuperseded.accept(
+                        "the registry has the controller of epoch " + found.get().epoch());
+                    return Future.succeededFuture(0);
+                  }
+                  return meshes.put(written).map(put -> put ? 1 : 0);
+                });
+    lastWrite = done.<Void>mapEmpty().otherwiseEmpty();
+    return done;
+  }
+
+  /**
+   * Whether the mesh continues under another controller, and was not replaced by a new one of the
+   * same name. True if this node cannot know that, because it is cut off.
+   */
+  public Future<Boolean> isTakenOver() {
+    if (!scope.resident() || !scope.quorum().holds()) {
+      return Future.succeededFuture(scope.resident());
+    }
+    return meshes
+        .get(scope.mesh())
+        .map(found -> found.filter(record -> record.epoch() > scope.epoch()).isEmpty())
+        .otherwise(true);
+  }
+
+  /** Two sides of a cut may both have gone on with a mesh: then the merged registry decides. */
+  private boolean isLater(MeshRecord found) {
+    int later = found.term().compareTo(scope.term());
+    return later > 0 || (later == 0 && !found.node().equals(written.node()));
+  }
+
+  private boolean isWritten(Optional<MeshRecord> found) {
+    return found
+        .filter(record -> record.term().equals(written.term()))
+        .filter(record -> record.node().equals(written.node()))
+        .filter(record -> record.clusterId().equals(written.clusterId()))
+        .filter(record -> record.status().equals(written.status()))
+        .filter(record -> record.members().equals(written.members()))
+        .filter(record -> record.perMember() == written.perMember())
+        .isPresent();
+  }
+
+  public Future<Void> write(Phase phase, Shape shape, List<String> members, SpawnMesh version) {
+    MeshRecord record = record(scope, phase, shape, members, version, written.startedAt());
+    if (record.equals(latest) || removed) {
+      return lastWrite;
+    }
+    latest = record;
+    // Also while the registry is gone: once it is back, this is what it gets.
+    lastWrite = lastWrite.onSuccess(before -> written = record);
+    return inTurn(() -> meshes.put(record), "the registry did not take '" + phase.text() + "'");
+  }
+
+  /** One write after another: the registry may reorder calls that are under way. */
+  private Future<Void> inTurn(Supplier<Future<Boolean>> write, String otherwise) {
+    lastWrite =
+        lastWrite.compose(
+            done ->
+                isRegistryGone()
+                    ? Future.succeededFuture()
+                    : write
+                        .get()
+                        .onFailure(failure -> onNotWritten(otherwise, failure))
+                        .otherwise(false)
+                        .mapEmpty());
+    return lastWrite;
+  }
+
+  /** The registry and all its entries are lost with the last host. */
+  private boolean isRegistryGone() {
+    try {
+      return !scope.registry().membership().hasData();
+    } catch (IllegalStateException left) {
+      LOG.debug("{}: this node has left the cluster", scope.mesh(), left);
+      return true;
+    }
+  }
+
+  private void onNotWritten(String otherwise, Throwable failure) {
+    if (isRegistryGone()) {
+      LOG.debug("{}: {}", scope.mesh(), otherwise, failure);
+    } else {
+      LOG.warn("{}: {}: {}", scope.mesh(), otherwise, failure.getMessage());
+    }
+  }
+
+  public Future<Void> remove() {
+    removed = true;
+    return inTurn(() -> meshes.remove(written), "the registry kept its entry");
+  }
+}

@@ -1,0 +1,153 @@
+package dev.vertxmesh.controller.loop;
+
+import dev.vertxmesh.controller.port.PlanLoop;
+import dev.vertxmesh.controller.port.PlanLoop.Intent;
+import dev.vertxmesh.controller.stored.Versions;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.reconciler.Observed.Drain;
+import dev.vertxmesh.reconciler.Observed.Report;
+import dev.vertxmesh.reconciler.Observed.Takeover;
+import dev.vertxmesh.reconciler.Stop;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+/** Collects what the next plan depends on, has that plan made, and keeps those who wait for it. */
+public final class PlanInput implements PlanLoop {
+
+  private final CurrentMesh mesh;
+  private final Succession succession;
+  private final Waiters waiters;
+  private final List<Report> reports = new ArrayList<>();
+  private Optional<Runnable> planner = Optional.empty();
+  private boolean running;
+  private boolean again;
+
+  public PlanInput(CurrentMesh mesh, Succession succession) {
+    this.mesh = mesh;
+    this.succession = succession;
+    this.waiters = new Waiters(mesh.scope().scheduler());
+  }
+
+  /** From now on {@code plan} runs after every input. */
+  void start(Runnable plan) {
+    planner = Optional.of(plan);
+    run();
+  }
+
+  @Override
+  public void run() {
+    again = true;
+    if (running || planner.isEmpty()) {
+      return;
+    }
+    running = true;
+    try {
+      while (again) {
+        again = false;
+        planner.get().run();
+      }
+    } finally {
+      running = false;
+    }
+  }
+
+  @Override
+  public void observe(List<Report> news) {
+    if (news.stream().anyMatch(report -> report.status().isTerminated())) {
+      mesh.terminations++;
+    }
+    reports.addAll(news);
+    run();
+  }
+
+  @Override
+  public void verify(Predicate<Member> member, List<Report> news) {
+    markVerified(member);
+    observe(news);
+  }
+
+  void markVerified(Predicate<Member> member) {
+    if (!mesh.unverified().isEmpty()) {
+      Ranks verified = mesh.ranks(slot -> member.test(slot.current().member()));
+      mesh.takeover = new Takeover(mesh.unverified().minus(verified), mesh.takeover.upTo());
+    }
+  }
+
+  /** Removes and returns what has been observed since the last plan. */
+  List<Report> takeReports() {
+    List<Report> news = new ArrayList<>(reports);
+    reports.clear();
+    return news;
+  }
+
+  @Override
+  public Future<Void> edit(UnaryOperator<Intent> change) {
+    mesh.edits++;
+    return succession
+        .commit(
+            () -> mesh.save(change.apply(new Intent(mesh.desired, mesh.versions))),
+            () -> {
+              Intent next = change.apply(new Intent(mesh.desired, mesh.versions));
+              mesh.desired = next.desired();
+              mesh.versions = next.versions();
+            })
+        .andThen(
+            done -> {
+              mesh.edits--;
+              run();
+            });
+  }
+
+  @Override
+  public void annotate(UnaryOperator<Versions> change) {
+    mesh.versions = change.apply(mesh.versions);
+    run();
+  }
+
+  /** Stops the mesh, whether or not that can be stored. A request has stored it before. */
+  public void terminate(Stop stop, boolean byOwner) {
+    mesh.desired = mesh.desired.terminate(stop, byOwner);
+    succession.onTerminating();
+    run();
+  }
+
+  @Override
+  public Future<Boolean> await(Condition condition, Duration deadline) {
+    Future<Boolean> reached = waiters.add(condition, deadline);
+    run();
+    return reached;
+  }
+
+  public Waiters waiters() {
+    return waiters;
+  }
+
+  @Override
+  public void hold(Future<?> precondition) {
+    if (!precondition.isComplete()) {
+      mesh.holds++;
+      precondition.onComplete(
+          done -> {
+            mesh.holds--;
+            run();
+          });
+    }
+  }
+
+  @Override
+  public void beginDrain(String host, Drain drain) {
+    mesh.drains.put(host, drain);
+  }
+
+  @Override
+  public void endDrains(BiPredicate<String, Drain> over) {
+    mesh.drains.entrySet().removeIf(one -> over.test(one.getKey(), one.getValue()));
+  }
+}

@@ -1,0 +1,195 @@
+package dev.vertxmesh.controller.loop;
+
+import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.controller.member.MemberObserver;
+import dev.vertxmesh.controller.member.MemberSteps;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.Reports;
+import dev.vertxmesh.controller.watch.LostNodes;
+import dev.vertxmesh.model.Phase;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.reconciler.Assignments;
+import dev.vertxmesh.reconciler.Observed;
+import dev.vertxmesh.reconciler.Observed.Report;
+import dev.vertxmesh.reconciler.Observed.Takeover;
+import dev.vertxmesh.reconciler.Plan;
+import dev.vertxmesh.reconciler.Policy;
+import dev.vertxmesh.reconciler.Reconciler;
+import dev.vertxmesh.reconciler.Rollout;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Runs the reconciler of one mesh, and carries its plans out: it publishes the events, stores the
+ * plan, and only then sends the steps.
+ */
+public final class PlanRunner {
+
+  private static final Duration STORE_RETRY = Duration.ofSeconds(1);
+
+  public interface Listener {
+
+    /** A plan was made from the assignments and the rollout {@code before}. */
+    void onPlan(Plan plan, Assignments before, Rollout rollout);
+
+    /** All that may be done about the plan is under way. */
+    void onCarriedOut();
+  }
+
+  private final CurrentMesh mesh;
+  private final PlanInput loop;
+  private final Succession succession;
+  private final MemberObserver observer;
+  private final LostNodes lost;
+  private final StepSender steps;
+  private final Listener listener;
+  private final ControllerContext scope;
+  private long timer = Scheduler.NO_TIMER;
+  private long timerDue = Plan.NEVER;
+  private boolean hadQuorum = true;
+
+  public PlanRunner(
+      CurrentMesh mesh,
+      PlanInput loop,
+      Succession succession,
+      MemberObserver observer,
+      LostNodes lost,
+      StepSender steps,
+      Listener listener) {
+    this.mesh = mesh;
+    this.loop = loop;
+    this.succession = succession;
+    this.observer = observer;
+    this.lost = lost;
+    this.steps = steps;
+    this.listener = listener;
+    this.scope = mesh.scope();
+  }
+
+  /**
+   * Prepares the first plan of a successor. Incarnations continue above the reserved ones. The
+   * number of takeovers adds to them, so that fencing tokens also differ if two successors have
+   * read the same record.
+   */
+  public void takeOver(MemberSteps members) {
+    Ranks unverified =
+        mesh.ranks(
+            slot ->
+                slot.current().member().exists() && (slot.current().isAlive() || slot.isPending()));
+    long skipped = (scope.term().takeovers() - 1) * CurrentMesh.BLOCK;
+    mesh.takeover = new Takeover(unverified, mesh.reserved);
+    mesh.assignments = mesh.assignments.after(mesh.reserved + skipped);
+    mesh.reserved = mesh.assignments.incarnation() + CurrentMesh.BLOCK;
+    // A start that may have been carried out is not sent again: a poll shows what became of it.
+    loop.observe(
+        mesh.assignments.instances().stream()
+            .filter(
+                one -> one.instance().status() == Status.NOT_EXIST && !members.isRepeatable(one))
+            .map(one -> Reports.of(one, Status.INITIALIZING))
+            .toList());
+  }
+
+  public void start() {
+    loop.start(this::reconcile);
+  }
+
+  private void reconcile() {
+    Assignments before = mesh.assignments;
+    Rollout rollout = mesh.rollout();
+    Policy rules = mesh.phase() == Phase.RUNNING ? mesh.policy() : mesh.policy().withoutRestarts();
+    Plan plan = Reconciler.reconcile(rules, mesh.desired, before, observed(), mesh.now());
+    mesh.desired = plan.desired();
+    mesh.assignments = plan.assignments();
+    mesh.waiting = plan.waiting();
+    if (rollout.failure().isEmpty() && !mesh.rollout().failure().isEmpty()) {
+      mesh.versions = mesh.versions.failed(rollout.target(), mesh.rollout().failure());
+    }
+    loop.waiters().add(plan.failures());
+    listener.onPlan(plan, before, rollout);
+    if (mesh.phase() == Phase.ENDED) {
+      return;
+    }
+    save(plan, before);
+    steps.update(plan.steps(), mesh.isStored() || mesh.desired.terminating());
+    observer.onPlan(plan);
+    wakeAt(plan.wakeUp());
+    if (mesh.isStored()) {
+      loop.waiters().check();
+    }
+    listener.onCarriedOut();
+  }
+
+  private Observed observed() {
+    List<Report> news = loop.takeReports();
+    news.addAll(lost.reports());
+    loop.markVerified(lost::contains);
+    loop.endDrains((host, drain) -> drain.until() < mesh.now());
+    return new Observed(
+        news,
+        lost.nodes(),
+        mesh.noQuorum(),
+        mesh.takeover,
+        observer.hosts(),
+        mesh.drains,
+        observer.targets(),
+        observer.check(),
+        scope.scheduler().jitter(),
+        observer.followers());
+  }
+
+  private void save(Plan plan, Assignments before) {
+    long incarnation = mesh.assignments.incarnation();
+    boolean exhausted = incarnation + CurrentMesh.BLOCK / 2 > mesh.reserved;
+    mesh.reserved = exhausted ? incarnation + CurrentMesh.BLOCK : mesh.reserved;
+    // After a time without quorum, the write shows whether another host has taken over.
+    boolean hasQuorum = mesh.noQuorum().isEmpty();
+    boolean returned = hasQuorum && !hadQuorum;
+    hadQuorum = hasQuorum;
+    if (plan.durable() || exhausted || returned) {
+      loop.hold(store());
+    } else if (!mesh.assignments.equals(before)) {
+      succession.changed();
+    }
+  }
+
+  /** Succeeds once the state is stored, or the mesh is no longer this controller's. */
+  private Future<?> store() {
+    return succession
+        .write()
+        .recover(
+            failure -> {
+              if (mesh.phase() == Phase.ENDED) {
+                return Future.succeededFuture();
+              }
+              Promise<Void> later = Promise.promise();
+              scope.after(STORE_RETRY, later::complete);
+              return later.future().compose(due -> store().mapEmpty());
+            });
+  }
+
+  private void wakeAt(long time) {
+    if (time != timerDue) {
+      scope.scheduler().cancel(timer);
+      timerDue = time;
+      timer =
+          time == Plan.NEVER
+              ? Scheduler.NO_TIMER
+              : scope.after(
+                  Duration.ofMillis(Math.max(1, time - mesh.now())),
+                  () -> {
+                    timerDue = Plan.NEVER;
+                    loop.run();
+                  });
+    }
+  }
+
+  /** Answers the waiting callers with the state as it is. */
+  public void close() {
+    scope.scheduler().cancel(timer);
+    steps.close();
+    loop.waiters().close();
+  }
+}

@@ -1,0 +1,75 @@
+package dev.vertxmesh.controller.loop;
+
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.stored.Versions;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.reconciler.Change.Reason;
+import dev.vertxmesh.reconciler.Change.Stage;
+import dev.vertxmesh.reconciler.Rollout;
+import dev.vertxmesh.service.ServiceText;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Says how far the rolling update of a mesh is. */
+public record RolloutProgress(MeshView mesh) {
+
+  /** As "half rolled: ranks 0-3 have class path v2, ranks 4-7 have class path v1". */
+  public String describe() {
+    Rollout rollout = mesh.rollout();
+    Ranks wanted = mesh.ranks(slot -> !slot.isResting());
+    if (rollout.isRunning()) {
+      Ranks updating = mesh.ranks(slot -> slot.is(Reason.UPDATE));
+      Ranks verifying = mesh.ranks(slot -> slot.is(Stage.VERIFYING));
+      String now =
+          updating.isEmpty()
+              ? ""
+              : (verifying.equals(updating) ? "; checking the health of " : "; updating ")
+                  + named(updating);
+      return "%s: %s of %s %s have %s%s"
+          .formatted(
+              rollout.failure().isEmpty() ? "rolling" : "rolling back",
+              having(rollout.target()).minus(updating).size(),
+              wanted.size(),
+              mesh.scope().isService() ? "replicas" : "ranks",
+              name(rollout.target()),
+              now);
+    }
+    List<Versions.Version> latestFirst = new ArrayList<>(mesh.versions().all());
+    Collections.reverse(latestFirst);
+    return latestFirst.stream()
+        .map(Versions.Version::number)
+        .filter(version -> !having(version).isEmpty())
+        .map(
+            version ->
+                named(having(version))
+                    + (having(version).size() == 1 ? " has " : " have ")
+                    + name(version))
+        .collect(Collectors.joining(", ", "half rolled: ", ""));
+  }
+
+  private Ranks having(int version) {
+    return mesh.ranks(slot -> !slot.isResting() && slot.version() == version);
+  }
+
+  /** A version by its class path or verticle, or by its number if those do not tell it apart. */
+  private String name(int number) {
+    Versions versions = mesh.versions();
+    String description = versions.get(number).describe();
+    if (mesh.scope().isService()) {
+      return "version " + number + " (" + description + ")";
+    }
+    int other =
+        number == mesh.rollout().target() ? mesh.rollout().lastGood() : mesh.rollout().target();
+    return description.isEmpty()
+            || (other != number && description.equals(versions.get(other).describe()))
+        ? "version " + number
+        : description;
+  }
+
+  /** The ranks of a service are its replicas. */
+  public String named(Ranks ranks) {
+    return mesh.scope().isService() ? ServiceText.named(ranks) : ranks.named();
+  }
+}

@@ -1,0 +1,129 @@
+package dev.vertxmesh.controller.loop;
+
+import dev.vertxmesh.controller.follow.ProcWatcher;
+import dev.vertxmesh.controller.follow.ServiceActors;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.MeshLifecycle;
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.model.Phase;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.ControllerMessages.RestartRanks;
+import dev.vertxmesh.protocol.ControllerMessages.ScaleMesh;
+import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
+import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.ServiceControl.FollowService;
+import dev.vertxmesh.protocol.ServiceControl.Followed;
+import dev.vertxmesh.protocol.Term;
+import dev.vertxmesh.reconciler.Desired;
+import dev.vertxmesh.service.Service;
+import dev.vertxmesh.service.Services;
+import io.vertx.core.Future;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+
+/**
+ * The actor mesh of a clustered service has no desired state of its own: it takes that from {@link
+ * ServiceActors}, and passes the commands of users on to the service.
+ */
+public final class ServiceFollower {
+
+  private final MeshView mesh;
+  private final MeshLifecycle lifecycle;
+  private final ProcWatcher procs;
+  private final MeshCommands commands;
+  private final ControllerContext scope;
+  private Term term = new Term(0, 0);
+  private long sequence;
+
+  public ServiceFollower(
+      MeshView mesh, MeshLifecycle lifecycle, ProcWatcher procs, MeshCommands commands) {
+    this.mesh = mesh;
+    this.lifecycle = lifecycle;
+    this.procs = procs;
+    this.commands = commands;
+    this.scope = mesh.scope();
+  }
+
+  public Future<Followed> onFollow(FollowService request) {
+    Term sender = new Term(request.epoch(), request.takeovers());
+    int order = sender.compareTo(term);
+    if (request.epoch() < procs.epoch()
+        || order < 0
+        || (order == 0 && request.sequence() < sequence)) {
+      return Future.succeededFuture(new Followed(false));
+    }
+    term = sender;
+    sequence = request.sequence();
+    return follow(request).map(Followed::new);
+  }
+
+  /** Takes one step, and completes with whether none was left. */
+  private Future<Boolean> follow(FollowService request) {
+    if (!request.exists() || request.epoch() != procs.epoch()) {
+      lifecycle.stop(request.reason(), request.stopDeadline());
+      return scope
+          .scheduler()
+          .within(request.patience(), "the stop", lifecycle.ended())
+          .map(!request.exists())
+          .otherwise(false);
+    }
+    if (mesh.phase() != Phase.RUNNING) {
+      return Future.succeededFuture(false);
+    }
+    Desired desired = mesh.desired();
+    Ranks wanted = Ranks.range(0, request.replicas());
+    Ranks stopped = request.stopped().intersect(wanted).intersect(desired.shape().ranks());
+    Ranks toStop = stopped.minus(desired.stopped());
+    Ranks toStart = desired.stopped().intersect(wanted).minus(stopped);
+    if (!toStop.isEmpty()) {
+      StopMesh stop =
+          new StopMesh(scope.mesh(), toStop, request.reason(), request.stopDeadline(), false);
+      return commands.stop(stop, false).compose(over -> isSettled(request));
+    }
+    if (!toStart.isEmpty()) {
+      return commands
+          .restart(new RestartRanks(scope.mesh(), toStart, "its replica was restarted", null))
+          .map(false);
+    }
+    return isSettled(request);
+  }
+
+  private Future<Boolean> isSettled(FollowService request) {
+    if (request.sequence() != sequence) {
+      return Future.succeededFuture(false);
+    }
+    ScaleMesh scale =
+        new ScaleMesh(
+            scope.mesh(),
+            Optional.of("replicas"),
+            request.replicas(),
+            request.reason(),
+            request.patience());
+    return commands
+        .resize(scale)
+        .map(reached -> reached && !mesh.alive().intersects(request.stopped()));
+  }
+
+  /**
+   * Passes a command on to the service. It stays here if the controller of the procs is of an
+   * earlier release, and a stop also does if they have stopped.
+   */
+  public Future<MeshState> forward(
+      boolean stops,
+      BiFunction<Services, Service, Future<MeshState>> verb,
+      Supplier<Future<MeshState>> here) {
+    Services services = new Services(new ServiceNode(scope));
+    return procs
+        .refresh()
+        .compose(listed -> services.find(scope.mesh()))
+        .compose(
+            found ->
+                found
+                    .filter(Service::follows)
+                    .filter(
+                        service -> !stops || !(procs.isOrphaned() || service.procs().hasEnded()))
+                    .map(service -> verb.apply(services, service))
+                    .orElseGet(here));
+  }
+}

@@ -1,0 +1,184 @@
+package dev.vertxmesh.controller.loop;
+
+import dev.vertxmesh.controller.member.MemberSteps;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.port.Reports;
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Subject;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Change.Reason;
+import dev.vertxmesh.reconciler.Policy;
+import dev.vertxmesh.reconciler.Slot;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Waits until all is prepared and every rank runs, or one has ended, or does not come up. */
+public final class StartupBarrier {
+
+  private static final int MOST_CAUSES = 10;
+
+  private final MeshView mesh;
+  private final MemberSteps members;
+  private final ControllerContext scope;
+
+  private final Promise<Void> passed = Promise.promise();
+  private final List<MeshEvent> refusals = new ArrayList<>();
+
+  private long idleTimer = -1;
+  private boolean prepared;
+
+  public StartupBarrier(MeshView mesh, MemberSteps members) {
+    this.mesh = mesh;
+    this.members = members;
+    this.scope = mesh.scope();
+  }
+
+  public Future<Void> passed() {
+    return passed.future();
+  }
+
+  public void prepared() {
+    prepared = true;
+    onChange();
+  }
+
+  public void onChange() {
+    scope.scheduler().cancel(idleTimer);
+    Ranks ended = ranks(Status::isTerminating).intersect(mesh.desired().shape().ranks());
+    if (passed.future().isComplete()) {
+      return;
+    }
+    if (prepared && !mesh.assignments().anyMatch(StartupBarrier::isAwaited)) {
+      passed.tryComplete();
+    } else if (!ended.isEmpty()) {
+      fail(
+          ErrorCode.FAILED.because(
+              "mesh '%s' did not come up: %s stopped while starting"
+                  .formatted(scope.mesh(), ended.named())));
+    } else {
+      restartIdleTimer();
+    }
+  }
+
+  /** The actor of a replica that is still standalone starts later, as a migration. */
+  private static boolean isAwaited(Slot slot) {
+    return slot.status() != Status.RUNNING
+        && slot.outcome() != Slot.Outcome.REMOVED
+        && !(slot.is(Reason.MIGRATE) && slot.current().incarnation() == 0);
+  }
+
+  private Ranks ranks(Predicate<Status> test) {
+    return mesh.ranks(slot -> test.test(slot.status()));
+  }
+
+  /** A member did not accept the request to start its ranks. */
+  void refused(Placed placed, Throwable failure) {
+    Subject subject = scope.subjectOf(placed.instance().member());
+    Cause cause = Cause.of(DetectedBy.START, EventBusClient.describe(failure));
+    MeshEvent event = MeshEvent.ended(subject, Status.FAILED, cause, Instant.now());
+    refusals.add(new MeshEvent(scope.mesh(), placed.ranks(), event));
+    fail(Reports.refusal(subject, failure));
+  }
+
+  public void fail(Throwable reason) {
+    passed.tryFail(reason);
+  }
+
+  /**
+   * Why the mesh did not come up: the causes of all ranks, if ranks or members failed.
+   *
+   * @param failures of ranks, also of those that ended while the rest was stopped
+   */
+  public Throwable explain(Throwable reason, List<MeshEvent> failures) {
+    List<MeshEvent> all = new ArrayList<>(refusals);
+    Ranks refused = refusals.stream().map(MeshEvent::ranks).reduce(Ranks.none(), Ranks::union);
+    failures.stream()
+        .filter(failure -> !failure.isForced() && !refused.containsAll(failure.ranks()))
+        .forEach(all::add);
+    List<MeshEvent> causes = together(all);
+    ErrorCode code = ErrorCode.of(reason).orElse(ErrorCode.FAILED);
+    return causes.isEmpty() || code == ErrorCode.CONFLICT
+        ? reason
+        : code.because(
+            "mesh '%s' did not come up: %s".formatted(scope.mesh(), describe(causes)), causes);
+  }
+
+  /** Failures with the same message are one, with all their ranks. */
+  static List<MeshEvent> together(List<MeshEvent> failures) {
+    Map<String, MeshEvent> byMessage = new LinkedHashMap<>();
+    failures.forEach(
+        failure -> byMessage.merge(failure.cause().message(), failure, StartupBarrier::together));
+    return List.copyOf(byMessage.values());
+  }
+
+  private static MeshEvent together(MeshEvent one, MeshEvent other) {
+    MeshEvent event = one.event();
+    Subject subject = event.subject();
+    if (!subject.equals(other.subject())) {
+      subject = new Subject(subject.kind(), one.mesh());
+    }
+    return new MeshEvent(
+        one.mesh(),
+        one.ranks().union(other.ranks()),
+        new MeshEvent(event.kind(), subject, event.status(), event.cause(), event.time()));
+  }
+
+  /** "ranks 0-3: java.lang.ClassNotFoundException: X; rank 4: proc p4: no memory". */
+  static String describe(List<MeshEvent> causes) {
+    String text =
+        causes.stream()
+            .limit(MOST_CAUSES)
+            .map(
+                cause -> {
+                  MeshEvent event = cause.event();
+                  boolean several = event.subject().name().equals(cause.mesh());
+                  return cause.ranks().named()
+                      + ": "
+                      + (several ? "" : event.subject() + ": ")
+                      + event.cause().message();
+                })
+            .collect(Collectors.joining("; "));
+    int more = causes.size() - MOST_CAUSES;
+    return more > 0 ? text + "; and " + more + " more causes" : text;
+  }
+
+  public void close() {
+    scope.scheduler().cancel(idleTimer);
+  }
+
+  private void restartIdleTimer() {
+    scope.scheduler().cancel(idleTimer);
+    idleTimer = scope.after(members.startLimit(), this::onIdle);
+  }
+
+  private void onIdle() {
+    boolean sent = mesh.waiting().isEmpty();
+    if (!mesh.mayJudge() || (sent && scope.kind() != Policy.Kind.ACTORS)) {
+      restartIdleTimer();
+      return;
+    }
+    Ranks missing = ranks(status -> status != Status.RUNNING);
+    fail(
+        ErrorCode.FAILED.because(
+            "mesh '%s' did not come up: nothing changed for %s ms; %s not run. Raise %s if they need longer"
+                .formatted(
+                    scope.mesh(),
+                    members.startLimit().toMillis(),
+                    missing.named() + (missing.size() == 1 ? " does" : " do"),
+                    scope.followsService() ? "--start-timeout" : scope.startLimit())));
+  }
+}

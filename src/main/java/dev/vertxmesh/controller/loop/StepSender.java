@@ -1,0 +1,264 @@
+package dev.vertxmesh.controller.loop;
+
+import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.controller.member.MemberSteps;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.MeshLifecycle;
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.port.PlanLoop;
+import dev.vertxmesh.controller.port.Reports;
+import dev.vertxmesh.controller.watch.Poller;
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.MeshEvent.Subject;
+import dev.vertxmesh.model.Phase;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Instance;
+import dev.vertxmesh.reconciler.Observed.Evidence;
+import dev.vertxmesh.reconciler.Observed.Report;
+import dev.vertxmesh.reconciler.Policy;
+import dev.vertxmesh.settings.DurationText;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sends the steps of plans, repeats them until they are acknowledged, and limits each start. */
+public final class StepSender {
+
+  private static final Logger LOG = LoggerFactory.getLogger(StepSender.class);
+  private static final Duration PAUSE = Duration.ofMillis(500);
+
+  private final MeshView mesh;
+  private final PlanLoop loop;
+  private final MeshLifecycle lifecycle;
+  private final MemberSteps members;
+  private final Poller poller;
+  private final StartupBarrier barrier;
+  private final ControllerContext scope;
+
+  private final Map<Instance, Step> steps = new LinkedHashMap<>();
+  private final Map<Long, Batch> batches = new LinkedHashMap<>();
+  private boolean closed;
+
+  /** The start or the stop of one instance. */
+  private static final class Step {
+    private final Duration since;
+    private Ranks wanted = Ranks.none();
+    private Ranks sent = Ranks.none();
+    private boolean unanswered;
+    private long retryTimer = Scheduler.NO_TIMER;
+
+    Step(Duration since) {
+      this.since = since;
+    }
+  }
+
+  /** The actors that start with one incarnation: some of them must come up in each interval. */
+  private record Batch(int starting, long timer) {}
+
+  public StepSender(
+      MeshView mesh,
+      PlanLoop loop,
+      MeshLifecycle lifecycle,
+      MemberSteps members,
+      Poller poller,
+      StartupBarrier barrier) {
+    this.mesh = mesh;
+    this.loop = loop;
+    this.lifecycle = lifecycle;
+    this.members = members;
+    this.poller = poller;
+    this.barrier = barrier;
+    this.scope = mesh.scope();
+  }
+
+  /** Takes the steps of the latest plan. New ones are only sent once the plan is stored. */
+  void update(List<Placed> planned, boolean stored) {
+    Map<Instance, Ranks> wanted = new LinkedHashMap<>();
+    for (Placed placed : planned) {
+      wanted.merge(key(placed.instance()), placed.ranks(), Ranks::union);
+    }
+    for (Instance instance : List.copyOf(steps.keySet())) {
+      Step step = steps.get(instance);
+      step.wanted = wanted.getOrDefault(instance, Ranks.none());
+      if (step.wanted.isEmpty()) {
+        scope.scheduler().cancel(steps.remove(instance).retryTimer);
+      }
+    }
+    if (stored && !closed) {
+      wanted.forEach(this::send);
+      limitStarts();
+    }
+  }
+
+  /** A stop is the same step whatever the status of its instance. */
+  private static Instance key(Instance instance) {
+    return new Instance(
+        instance.member(),
+        instance.version(),
+        instance.incarnation(),
+        Status.NOT_EXIST,
+        instance.stop());
+  }
+
+  private void send(Instance instance, Ranks ranks) {
+    if (mesh.isLost(instance.member())
+        || (instance.stop().isEmpty() && mesh.noQuorum().isPresent())) {
+      return;
+    }
+    Step step = steps.computeIfAbsent(instance, first -> new Step(scope.now()));
+    step.wanted = ranks;
+    Ranks unsent = ranks.minus(step.sent);
+    step.sent = ranks;
+    if (unsent.isEmpty()) {
+      return;
+    }
+    if (instance.stop().isPresent()) {
+      Placed placed = new Placed(unsent, instance);
+      members
+          .stop(placed)
+          .onComplete(news -> onStopped(placed, news), failure -> retry(step, placed, failure));
+      return;
+    }
+    for (Ranks part : members.startedTogether(unsent)) {
+      Placed placed = new Placed(part, instance);
+      members
+          .start(placed)
+          .onComplete(loop::observe, failure -> onNotStarted(step, placed, failure));
+    }
+  }
+
+  /** After a stop was acknowledged, a start can no longer arrive: a poll then shows the truth. */
+  private void onStopped(Placed placed, List<Report> news) {
+    Optional<Instance> known =
+        mesh.assignments().instances().stream()
+            .map(Placed::instance)
+            .filter(one -> one.incarnation() == placed.instance().incarnation())
+            .filter(one -> one.member().equals(placed.instance().member()))
+            .min(Comparator.comparing(Instance::status));
+    if (known.isEmpty()) {
+      // Its termination was reported first, and the acknowledgment would look like a new instance.
+      return;
+    }
+    loop.observe(news);
+    if (known.get().status() == Status.NOT_EXIST) {
+      poller.pollNow(scope.addressOf(placed.instance().member())::equals);
+    }
+  }
+
+  private void onNotStarted(Step step, Placed sent, Throwable failure) {
+    Placed placed = new Placed(sent.ranks().intersect(step.wanted), sent.instance());
+    if (placed.ranks().isEmpty() || closed) {
+      // A spawn fails with the first refusal, and names the others too.
+      if (!mesh.isUp() && ErrorCode.of(failure).orElse(ErrorCode.CONFLICT) != ErrorCode.CONFLICT) {
+        barrier.refused(sent, failure);
+      }
+      return;
+    }
+    boolean answered = ErrorCode.of(failure).isPresent();
+    boolean absent = EventBusClient.isNobodyThere(failure);
+    if (ErrorCode.of(failure).equals(Optional.of(ErrorCode.STALE_EPOCH))) {
+      lifecycle.onSuperseded(placed.instance().member().name() + " obeys a newer controller");
+    } else if (!answered && (!absent || step.unanswered) && !isOverdue(step)) {
+      step.unanswered = true;
+      retry(step, placed, failure);
+      return;
+    }
+    boolean certain = (answered || absent) && !step.unanswered;
+    Evidence evidence =
+        certain ? members.refusal(placed.instance().member(), failure) : Evidence.UNCONFIRMED;
+    if (mesh.phase() == Phase.STARTING) {
+      barrier.refused(placed, failure);
+    }
+    Subject subject = absent ? scope.subjectOf(placed.instance().member()) : mesh.subjectOf(placed);
+    Cause cause = Cause.of(DetectedBy.START, EventBusClient.describe(failure));
+    loop.observe(List.of(Reports.failed(placed, subject, cause, evidence)));
+  }
+
+  private boolean isOverdue(Step step) {
+    return scope.now().minus(step.since).compareTo(members.startLimit()) >= 0 && mesh.mayJudge();
+  }
+
+  private void retry(Step step, Placed placed, Throwable failure) {
+    LOG.debug(
+        "mesh {}, {}: {} did not acknowledge: {}",
+        scope.mesh(),
+        placed.ranks().named(),
+        placed.instance().member().name(),
+        EventBusClient.describe(failure));
+    if (step.wanted.isEmpty() || closed) {
+      return;
+    }
+    // All parts are repeated together; the agent ignores those that it has.
+    scope.scheduler().cancel(step.retryTimer);
+    step.retryTimer =
+        scope.after(
+            PAUSE,
+            () -> {
+              step.sent = Ranks.none();
+              loop.run();
+            });
+  }
+
+  // Actors that do not come up
+
+  /** Hosts limit the starts of procs themselves, and the startup barrier those of a spawn. */
+  private void limitStarts() {
+    if (scope.kind() != Policy.Kind.ACTORS || mesh.phase() != Phase.RUNNING) {
+      return;
+    }
+    Map<Long, Integer> counts = new LinkedHashMap<>();
+    starting()
+        .forEach(
+            one -> counts.merge(one.instance().incarnation(), one.ranks().size(), Integer::sum));
+    for (Long incarnation : List.copyOf(batches.keySet())) {
+      if (counts.getOrDefault(incarnation, 0) != batches.get(incarnation).starting()) {
+        scope.scheduler().cancel(batches.remove(incarnation).timer());
+      }
+    }
+    counts.forEach(
+        (incarnation, count) ->
+            batches.computeIfAbsent(
+                incarnation,
+                first ->
+                    new Batch(
+                        count, scope.after(members.startLimit(), () -> onIdle(incarnation)))));
+  }
+
+  private List<Placed> starting() {
+    return mesh.assignments().instances().stream()
+        .filter(one -> one.instance().isStarting() && !mesh.isLost(one.instance().member()))
+        .toList();
+  }
+
+  private void onIdle(long incarnation) {
+    batches.remove(incarnation);
+    Cause cause =
+        Cause.of(
+            DetectedBy.START,
+            "it did not start within "
+                + DurationText.spoken(members.startLimit())
+                + (scope.followsService() ? ": raise --start-timeout if it needs longer" : ""));
+    loop.observe(
+        starting().stream()
+            .filter(one -> one.instance().incarnation() == incarnation)
+            .filter(one -> mesh.mayJudge() && mesh.noQuorum().isEmpty())
+            .map(one -> Reports.failed(one, mesh.subjectOf(one), cause, Evidence.UNCONFIRMED))
+            .toList());
+  }
+
+  void close() {
+    closed = true;
+    steps.values().forEach(step -> scope.scheduler().cancel(step.retryTimer));
+    batches.values().forEach(batch -> scope.scheduler().cancel(batch.timer()));
+  }
+}

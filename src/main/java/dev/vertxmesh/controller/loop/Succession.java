@@ -1,0 +1,384 @@
+package dev.vertxmesh.controller.loop;
+
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.MeshLifecycle;
+import dev.vertxmesh.controller.stored.SavedMesh;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.reconciler.Stop;
+import dev.vertxmesh.registry.ControllerRecord;
+import dev.vertxmesh.registry.ControllerStore.Durability;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a controller has from the one before it, and leaves to the next. If there can be a next one,
+ * a majority of the hosts stores what that needs; changes that follow each other closely are one
+ * write.
+ *
+ * <p>A write that fails may have reached some hosts, where a successor would find it. So a refused
+ * change is overwritten, and the end of the mesh is written, until a majority has confirmed that.
+ */
+public final class Succession {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Succession.class);
+  private static final Duration TOGETHER = Duration.ofMillis(100);
+  private static final Duration FIRST_RETRY = Duration.ofMillis(500);
+  private static final Duration LONGEST_RETRY = Duration.ofSeconds(8);
+  private static final String UNCHANGED = ". Nothing has changed";
+  private static final long NONE = -1;
+
+  /** Completes the state of the reconciler with that of the other parts. */
+  public interface Snapshot {
+    SavedMesh with(long revision, SavedMesh.Plan plan);
+  }
+
+  private final CurrentMesh mesh;
+  private final MeshLifecycle lifecycle;
+  private final MeshRegistration registration;
+  private final Snapshot snapshot;
+  private final ControllerContext scope;
+  private long timer = NONE;
+  private long retryTimer = NONE;
+  private Duration retry = FIRST_RETRY;
+  private Promise<Void> known = Promise.promise();
+  private boolean closed;
+  private boolean failing;
+  private Future<?> lastWrite = Future.succeededFuture();
+
+  /** The next write, while it waits for the one before it. */
+  private Optional<Future<Void>> queued = Optional.empty();
+
+  /** The highest revision that a write may have left somewhere. */
+  private long revision;
+
+  /** Whether some hosts may have a change that was refused. */
+  private boolean unsettled;
+
+  /** Whether a majority has stored that the mesh terminates, so that it cannot return. */
+  private boolean stopStored;
+
+  /** Whether the mesh has ended, and only its deletion is left to write. */
+  private boolean ended;
+
+  public Succession(
+      CurrentMesh mesh,
+      MeshLifecycle lifecycle,
+      MeshRegistration registration,
+      Snapshot snapshot,
+      long revision) {
+    this.mesh = mesh;
+    this.lifecycle = lifecycle;
+    this.registration = registration;
+    this.snapshot = snapshot;
+    this.scope = mesh.scope();
+    this.revision = revision;
+  }
+
+  private ControllerRecord nextRecord(SavedMesh.Plan plan) {
+    return snapshot.with(++revision, plan).toRecord(scope.term());
+  }
+
+  /** A mesh that is still being spawned does not fail over. */
+  private boolean isStored() {
+    return scope.resident() && mesh.isUp() && !closed && !ended;
+  }
+
+  /** Something has changed that a successor should know; completes once it would. */
+  public Future<?> changed() {
+    if (!isStored()) {
+      return lastWrite;
+    }
+    if (timer == NONE) {
+      Promise<Void> next = Promise.promise();
+      known = next;
+      timer =
+          scope.after(
+              TOGETHER,
+              () -> {
+                timer = NONE;
+                inTurn(() -> withQuorum(() -> put(mesh.save(), Durability.MEMORY)))
+                    .onFailure(this::warn)
+                    .onComplete(done -> next.tryComplete());
+              });
+    }
+    return known.future();
+  }
+
+  /** Writes the state as it is when its turn comes. */
+  public Future<Void> write() {
+    if (!isStored()) {
+      return Future.succeededFuture();
+    }
+    if (queued.isPresent()) {
+      return queued.get();
+    }
+    boolean waits = !lastWrite.isComplete();
+    Future<Void> written =
+        inTurn(
+                () -> {
+                  queued = Optional.empty();
+                  return withQuorum(() -> putAnyhow(mesh::save));
+                })
+            .onFailure(this::warn);
+    queued = Optional.of(written).filter(any -> waits);
+    return written;
+  }
+
+  /** If the disks of a persistent mesh fail, memory has to do: ranks must still be restarted. */
+  private Future<Void> putAnyhow(Supplier<SavedMesh.Plan> state) {
+    return put(state.get(), Durability.DISK)
+        .recover(
+            failure -> {
+              if (!mesh.policy().persistent() || isFinal(failure)) {
+                return Future.failedFuture(failure);
+              }
+              warn(failure);
+              return put(state.get(), Durability.MEMORY);
+            });
+  }
+
+  /**
+   * Writes a state durably, and runs {@code apply} before anything else is written. If that fails,
+   * the change is withdrawn.
+   */
+  Future<Void> commit(Supplier<SavedMesh.Plan> state, Runnable apply) {
+    return inTurn(
+        () -> {
+          mesh.requireNotHandedOver();
+          return (isStored() ? propose(state.get()) : Future.<Void>succeededFuture())
+              .map(
+                  written -> {
+                    apply.run();
+                    return null;
+                  });
+        });
+  }
+
+  private Future<Void> propose(SavedMesh.Plan state) {
+    return scope
+        .quorum()
+        .require()
+        .recover(failure -> notStored(failure, UNCHANGED))
+        .compose(holds -> put(state, Durability.DISK).recover(this::withdraw));
+  }
+
+  /** Even without quorum the first attempt helps: it overwrites the hosts that are in reach. */
+  private Future<Void> withdraw(Throwable failure) {
+    if (isFinal(failure)) {
+      return Future.failedFuture(failure);
+    }
+    unsettled = true;
+    return putAnyhow(mesh::save)
+        .transform(
+            done -> {
+              settleLater();
+              return notStored(
+                  failure,
+                  unsettled
+                      ? ". The change is being withdrawn; if the controller fails over first, it"
+                          + " can still take effect: check with `mesh describe`"
+                      : UNCHANGED);
+            });
+  }
+
+  /** The actors of a service follow a stored deployment, which must wait instead of failing. */
+  private Future<Void> notStored(Throwable failure, String outcome) {
+    return Future.failedFuture(
+        ErrorCode.of(failure)
+            .filter(any -> !registration.latest().isService())
+            .orElse(ErrorCode.UNAVAILABLE)
+            .because(
+                "mesh '%s' cannot be stored: %s%s"
+                    .formatted(scope.mesh(), EventBusClient.describe(failure), outcome)));
+  }
+
+  /** Whether this controller can never write again: it was superseded, or its mesh was deleted. */
+  private static boolean isFinal(Throwable failure) {
+    return ErrorCode.of(failure)
+        .filter(code -> code == ErrorCode.STALE_EPOCH || code == ErrorCode.NOT_FOUND)
+        .isPresent();
+  }
+
+  private void settleLater() {
+    if (closed || retryTimer != NONE || !(unsettled || ended)) {
+      return;
+    }
+    retryTimer =
+        scope.after(
+            retry,
+            () -> {
+              retryTimer = NONE;
+              if (ended) {
+                inTurn(this::delete);
+              } else if (unsettled) {
+                write().onComplete(done -> settleLater());
+              }
+            });
+    retry = Collections.min(List.of(retry.multipliedBy(2), LONGEST_RETRY));
+  }
+
+  private Future<Void> withQuorum(Supplier<Future<Void>> write) {
+    return scope.quorum().require().compose(holds -> write.get());
+  }
+
+  private Future<Void> inTurn(Supplier<Future<Void>> write) {
+    Promise<Void> done = Promise.promise();
+    Future<?> before = lastWrite;
+    Promise<Void> turn = Promise.promise();
+    lastWrite = turn.future();
+    before
+        .transform(any -> write.get())
+        .onComplete(
+            written -> {
+              turn.complete();
+              done.handle(written);
+            });
+    return done.future();
+  }
+
+  private Future<Void> put(SavedMesh.Plan plan, Durability durability) {
+    if (scope.quorum().isForeign()) {
+      return scope.quorum().require();
+    }
+    return scope
+        .registry()
+        .controllers()
+        .put(registration.latest(), nextRecord(plan), durability)
+        .onFailure(this::onRefused)
+        .compose(
+            ours -> {
+              if (!ours) {
+                lifecycle.onSuperseded("other hosts have the state of a later controller");
+                throw ErrorCode.STALE_EPOCH.because("another host takes over mesh " + scope.mesh());
+              }
+              return scope.quorum().require();
+            })
+        .onSuccess(
+            confirmed -> {
+              if (durability == Durability.DISK) {
+                onDurable(plan);
+              }
+            });
+  }
+
+  private void onDurable(SavedMesh.Plan plan) {
+    if (unsettled) {
+      LOG.info("mesh {}: the refused change is withdrawn for good", scope.mesh());
+    }
+    unsettled = false;
+    failing = false;
+    retry = FIRST_RETRY;
+    stopStored |= plan.desired().terminating();
+  }
+
+  private void onRefused(Throwable failure) {
+    if (ErrorCode.of(failure).equals(Optional.of(ErrorCode.NOT_FOUND)) && !stopStored) {
+      stopStored = true;
+      close();
+      lifecycle.stop("it was stopped while some hosts were unreachable", mesh.stopDeadline());
+    }
+  }
+
+  /** Logs once, until a write has succeeded again. */
+  private void warn(Throwable failure) {
+    if (!failing) {
+      LOG.warn("mesh {}: its state was not stored: {}", scope.mesh(), failure.getMessage());
+    }
+    failing = true;
+  }
+
+  /** Stores that the mesh terminates, and then stops it. Completes once it has ended. */
+  Future<Void> stop(Stop stop, boolean byOwner) {
+    Promise<Void> stopped = Promise.promise();
+    Runnable apply = () -> lifecycle.stop(stop, byOwner).onComplete(stopped);
+    if (stopStored || !isStored()) {
+      apply.run();
+      return stopped.future().compose(over -> awaitStopStored());
+    }
+    return commit(() -> mesh.save(stop, byOwner), apply)
+        .recover(
+            failure ->
+                stopStored
+                    ? lifecycle.stop(stop, byOwner).onComplete(stopped)
+                    : Future.failedFuture(failure))
+        .compose(stored -> stopped.future())
+        .compose(over -> awaitStopStored());
+  }
+
+  /** A mesh that has ended by itself may return until that is stored. */
+  private Future<Void> awaitStopStored() {
+    Future<?> written = stopStored ? Future.succeededFuture() : lastWrite;
+    return written.map(
+        done -> {
+          // The hand-over writes the state as it was, so the successor has to get the stop too.
+          mesh.requireNotHandedOver();
+          if (!stopStored && scope.resident() && mesh.isUp()) {
+            throw ErrorCode.UNAVAILABLE.because(
+                "mesh '%s' has stopped here, but other hosts may keep it: check with `mesh describe`"
+                    .formatted(scope.mesh()));
+          }
+          if (mesh.isUp() && mesh.noQuorum().isPresent()) {
+            throw ErrorCode.UNAVAILABLE.because(
+                "the stop of mesh '%s' is stored, but its ranks on other hosts may still run: %s"
+                    .formatted(scope.mesh(), mesh.noQuorum().get()));
+          }
+          return null;
+        });
+  }
+
+  /** The desired state now terminates the mesh. */
+  void onTerminating() {
+    if (!stopStored) {
+      write();
+    }
+  }
+
+  /** The mesh has ended: nobody is to take it over. */
+  public Future<?> remove() {
+    if (isStored()) {
+      ended = true;
+      cancelChanged();
+      inTurn(this::delete);
+    }
+    return lastWrite;
+  }
+
+  /** A tombstone outranks every term, so it may only follow a stop that a majority has stored. */
+  private Future<Void> delete() {
+    Stop stop = new Stop("it has ended", mesh.stopDeadline().toMillis(), false, false);
+    Supplier<SavedMesh.Plan> last = () -> mesh.save(stop, true);
+    return (stopStored ? Future.<Void>succeededFuture() : putAnyhow(last))
+        .compose(
+            written ->
+                stopStored
+                    ? scope.registry().controllers().remove(nextRecord(last.get()))
+                    : Future.failedFuture("the disks of a majority do not have its end"))
+        .onFailure(
+            failure -> {
+              warn(failure);
+              if (!isFinal(failure)) {
+                settleLater();
+              }
+            })
+        .mapEmpty();
+  }
+
+  private void cancelChanged() {
+    scope.scheduler().cancel(timer);
+    known.tryComplete();
+  }
+
+  public void close() {
+    closed = true;
+    cancelChanged();
+    scope.scheduler().cancel(retryTimer);
+  }
+}

@@ -1,0 +1,94 @@
+package dev.vertxmesh.controller.member;
+
+import dev.vertxmesh.controller.follow.MemberLookup;
+import dev.vertxmesh.controller.follow.ProcWatcher;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.stored.SavedMesh;
+import dev.vertxmesh.model.MeshKind;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Region;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.MeshState.Place;
+import dev.vertxmesh.reconciler.Assignments.Assignment;
+import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.reconciler.Shape;
+import dev.vertxmesh.reconciler.Slot;
+import io.vertx.core.Future;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/** Actors on procs: each block of ranks belongs on one proc, which is its agent. */
+record ActorShape(MeshView mesh, ProcWatcher procs) implements MemberShape {
+
+  @Override
+  public SavedMesh.Members save() {
+    return new SavedMesh.Members(List.of(), procs.listed(), procs.epoch());
+  }
+
+  @Override
+  public Future<List<String>> homesFor(Shape present, Shape next) {
+    int blocks = next.size() / next.blockSize();
+    int before = present.size() / present.blockSize();
+    if (blocks <= before) {
+      return Future.succeededFuture(List.of());
+    }
+    ControllerContext scope = mesh.scope();
+    String below = scope.spec().on().orElseThrow();
+    return new MemberLookup(scope)
+        .meshBelow(below, MeshKind.PROCS)
+        .compose(
+            procMesh -> {
+              int all = procMesh.perMember() == 0 ? 0 : procMesh.members().size();
+              if (blocks > scope.spec().slice().map(Region::ranks).orElse(all)) {
+                throw ErrorCode.UNAVAILABLE.because(
+                    "it needs %s more procs than the %s that it has, and mesh '%s' has %s: scale that first"
+                        .formatted(blocks - before, before, below, all));
+              }
+              return procs.extend(procMesh);
+            })
+        .map(List.of());
+  }
+
+  @Override
+  public String agentOf(int rank, Slot slot) {
+    Member proc = slot.current().member();
+    int block = mesh.desired().shape().blockOf(rank);
+    return proc.exists() || block >= procs.targets().size()
+        ? proc.name()
+        : procs.targets().get(block).member().name();
+  }
+
+  @Override
+  public List<String> listing(Shape shape) {
+
+    return IntStream.range(0, shape.blocks())
+        .map(block -> block * shape.blockSize())
+        .mapToObj(rank -> agentOf(rank, mesh.assignments().slotOf(rank).orElseThrow()))
+        .toList();
+  }
+
+  @Override
+  public List<Place> places() {
+    Shape shape = mesh.desired().shape();
+    Map<String, Ranks> byProc = new HashMap<>();
+    for (Assignment one : mesh.assignments().slots()) {
+      for (Ranks left = one.ranks(); !left.isEmpty(); ) {
+        Ranks part =
+            one.slot().current().member().exists()
+                ? left
+                : left.intersect(shape.block(shape.blockOf(left.first())));
+        byProc.merge(agentOf(part.first(), one.slot()), part, Ranks::union);
+        left = left.minus(part);
+      }
+    }
+    return byProc.entrySet().stream()
+        .map(entry -> new Place(entry.getKey(), Addresses.proc(entry.getKey()), entry.getValue()))
+        .sorted(Comparator.comparing(place -> place.ranks().first()))
+        .toList();
+  }
+}

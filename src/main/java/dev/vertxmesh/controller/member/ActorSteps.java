@@ -1,0 +1,103 @@
+package dev.vertxmesh.controller.member;
+
+import dev.vertxmesh.controller.follow.ProcWatcher;
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.port.Reports;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Instance;
+import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.reconciler.Observed.Evidence;
+import dev.vertxmesh.reconciler.Observed.Report;
+import dev.vertxmesh.reconciler.Slot;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Has procs start and stop actors. */
+final class ActorSteps extends AgentSteps {
+
+  private final ProcWatcher procs;
+  private final Consumer<Member> beforeStart;
+
+  ActorSteps(MeshView mesh, ProcWatcher procs, Consumer<Member> beforeStart) {
+    super(mesh);
+    this.procs = procs;
+    this.beforeStart = beforeStart;
+  }
+
+  @Override
+  public Optional<Duration> startTimeout() {
+    return procs.startTimeout();
+  }
+
+  @Override
+  public List<Ranks> startedTogether(Ranks ranks) {
+    return ranks.runs().stream().map(run -> Ranks.range(run.start(), run.end())).toList();
+  }
+
+  @Override
+  public Future<List<Report>> start(Placed placed) {
+    Instance actor = placed.instance();
+    Member proc = actor.member();
+    beforeStart.accept(proc);
+    SpawnActors request =
+        SpawnActors.of(
+            specOf(actor),
+            scope.epoch(),
+            scope.address(),
+            scope.lease(),
+            mesh.assignments().extent(),
+            placed.ranks(),
+            actor.incarnation());
+    Optional<Slot> replaced = replacedInPlace(placed);
+    if (replaced.isEmpty()) {
+      return scope
+          .client()
+          .tell(scope.addressOf(proc), Action.SPAWN_ACTORS, request, attemptTimeout())
+          .map(List.of(Reports.of(placed, Status.INITIALIZING)));
+    }
+    long deadline = replaced.get().change().orElseThrow().stopDeadline();
+    return scope
+        .client()
+        .tell(
+            scope.addressOf(proc),
+            Action.REPLACE_ACTORS,
+            request.withStopDeadline(
+                deadline > 0 ? Duration.ofMillis(deadline) : mesh.stopDeadline()),
+            attemptTimeout())
+        .map(List.of(Reports.of(placed, Status.RUNNING)));
+  }
+
+  private Optional<Slot> replacedInPlace(Placed placed) {
+    return replacedBy(placed)
+        .filter(slot -> slot.current().member().equals(placed.instance().member()));
+  }
+
+  /** A proc does not report such an actor while it starts, and remembers the outcome. */
+  @Override
+  public boolean isRepeatable(Placed placed) {
+    return replacedInPlace(placed).isPresent();
+  }
+
+  @Override
+  public Future<List<Report>> stop(Placed placed) {
+    boolean kill = placed.instance().stop().orElseThrow().kill();
+    return sendStop(placed, kill ? Action.KILL_ACTORS : Action.STOP_ACTORS);
+  }
+
+  /** A proc that is shutting down, or has just exited, is replaced by its own mesh. */
+  @Override
+  public Evidence refusal(Member proc, Throwable failure) {
+    boolean leaves =
+        EventBusClient.isNobodyThere(failure)
+            || String.valueOf(failure.getMessage()).contains(" takes no actors: ");
+    return leaves && !proc.host().isEmpty() ? Evidence.UNAVAILABLE : Evidence.REFUSED;
+  }
+}

@@ -1,0 +1,89 @@
+package dev.vertxmesh.controller.member;
+
+import dev.vertxmesh.agent.Deadlines;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.port.Reports;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.AgentMessages.StopRanks;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Instance;
+import dev.vertxmesh.reconciler.Observed.Report;
+import dev.vertxmesh.reconciler.Policy;
+import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.reconciler.Stop;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/** What the steps of procs and of actors have in common. */
+abstract class AgentSteps implements MemberSteps {
+
+  final MeshView mesh;
+  final ControllerContext scope;
+
+  AgentSteps(MeshView mesh) {
+    this.mesh = mesh;
+    this.scope = mesh.scope();
+  }
+
+  /** The start timeout of a service that has one. */
+  abstract Optional<Duration> startTimeout();
+
+  @Override
+  public final Duration startLimit() {
+    return startTimeout().orElseGet(() -> scope.settings().get(scope.startLimit()));
+  }
+
+  /** The slot in which {@code placed} runs beside the current instance, if it does. */
+  final Optional<Slot> replacedBy(Placed placed) {
+    long incarnation = placed.instance().incarnation();
+    return mesh.assignments()
+        .slotOf(placed.ranks().first())
+        .filter(
+            slot ->
+                slot.replacement().filter(next -> next.incarnation() == incarnation).isPresent());
+  }
+
+  final SpawnMesh specOf(Instance instance) {
+    return mesh.versions().get(instance.version()).spec();
+  }
+
+  final Duration attemptTimeout() {
+    return Collections.min(List.of(ATTEMPT, startLimit()));
+  }
+
+  /** Sends a stop. An agent of the first release only takes one for all incarnations. */
+  final Future<List<Report>> sendStop(Placed placed, Action action) {
+    Instance instance = placed.instance();
+    Stop stop = instance.stop().orElseThrow();
+    Duration deadline =
+        stop.kill() ? Duration.ZERO : Deadlines.forThoseBelow(Duration.ofMillis(stop.deadline()));
+    StopRanks plain =
+        new StopRanks(scope.mesh(), scope.epoch(), placed.ranks(), stop.reason(), deadline);
+    StopRanks exact =
+        new StopRanks(
+            plain.mesh(),
+            plain.epoch(),
+            plain.ranks(),
+            plain.reason(),
+            deadline,
+            Optional.of(instance.incarnation()),
+            Optional.of(true).filter(yes -> stop.moving() && scope.kind() == Policy.Kind.PROCS));
+    String address = scope.addressOf(instance.member());
+    return scope
+        .client()
+        .tell(address, action, exact, ATTEMPT)
+        .recover(
+            failure ->
+                EventBusClient.isOlder(failure)
+                    ? scope.client().tell(address, action, plain, ATTEMPT)
+                    : Future.failedFuture(failure))
+        .map(List.of(Reports.of(placed, Status.INITIALIZING)));
+  }
+}

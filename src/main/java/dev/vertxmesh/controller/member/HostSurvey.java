@@ -1,0 +1,138 @@
+package dev.vertxmesh.controller.member;
+
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.HostMessages.HostState;
+import dev.vertxmesh.protocol.InternalNames;
+import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.reconciler.Observed.Host;
+import dev.vertxmesh.reconciler.Observed.Hosts;
+import dev.vertxmesh.registry.HostRecord;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Asks the hosts how they are, when a placement needs to know. */
+public final class HostSurvey {
+
+  private static final Logger LOG = LoggerFactory.getLogger(HostSurvey.class);
+  private static final Duration FRESH = Duration.ofMillis(1_500);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  private final ControllerContext scope;
+  private final List<String> allowed;
+  private List<Host> hosts = List.of();
+  private Optional<Duration> takenAt = Optional.empty();
+  private Future<List<Host>> pending = Future.succeededFuture();
+  private long invalidations;
+
+  /** Only the {@code allowed} hosts are asked; all if that is empty. */
+  public HostSurvey(ControllerContext scope, List<String> allowed) {
+    this.scope = scope;
+    this.allowed = allowed;
+  }
+
+  List<String> allowed() {
+    return allowed;
+  }
+
+  Hosts hosts() {
+    boolean fresh =
+        takenAt.filter(time -> scope.now().minus(time).compareTo(FRESH) < 0).isPresent();
+    return new Hosts(hosts, fresh);
+  }
+
+  /** Takes hosts that were not asked, because there is nothing to choose. */
+  void assume(List<HostRecord> records) {
+    hosts = records.stream().map(record -> unasked(record, true)).toList();
+  }
+
+  /** What is known, or being asked, may be outdated. */
+  void invalidate() {
+    invalidations++;
+    takenAt = Optional.empty();
+  }
+
+  boolean isPending() {
+    return !pending.isComplete();
+  }
+
+  /** Asks the hosts; {@code clock} gives the time of the mesh. */
+  Future<List<Host>> refresh(SpawnMesh spec, LongSupplier clock) {
+    long before = invalidations;
+    pending =
+        scope
+            .registry()
+            .hosts()
+            .list()
+            .map(
+                all ->
+                    all.stream()
+                        .filter(host -> allowed.isEmpty() || allowed.contains(host.name()))
+                        .filter(host -> host.maxProcs() > 0)
+                        .filter(host -> scope.registry().membership().isPresent(host.node()))
+                        .toList())
+            .compose(records -> ask(records, spec, clock))
+            .andThen(
+                (found, failure) -> {
+                  if (failure != null) {
+                    LOG.debug("{}: cannot list the hosts", scope.mesh(), failure);
+                  } else {
+                    hosts = found;
+                    takenAt = Optional.of(scope.now()).filter(now -> before == invalidations);
+                  }
+                });
+    return pending;
+  }
+
+  private Future<List<Host>> ask(List<HostRecord> records, SpawnMesh spec, LongSupplier clock) {
+    List<Future<Host>> answers = records.stream().map(record -> ask(record, spec, clock)).toList();
+    return Future.all(answers).map(done -> answers.stream().map(Future::result).toList());
+  }
+
+  private Future<Host> ask(HostRecord record, SpawnMesh spec, LongSupplier clock) {
+    MeshQuery query = new MeshQuery(scope.mesh());
+    return scope
+        .client()
+        .ask(record.address(), Action.DESCRIBE_HOST, query, HostState.class, TIMEOUT)
+        .map(state -> described(record, state, spec, clock.getAsLong()))
+        .otherwise(failure -> unasked(record, ErrorCode.of(failure).isPresent()));
+  }
+
+  private static Host described(HostRecord record, HostState state, SpawnMesh spec, long now) {
+    boolean equipped =
+        spec.classPath().stream()
+                .allMatch(
+                    entry ->
+                        InternalNames.isUploadedJar(entry)
+                            || state.classPathEntries().contains(entry))
+            && (spec.jvmOptions().isEmpty()
+                || state.jvmOptionsEntries().contains(spec.jvmOptions()));
+    return new Host(
+        Member.host(record.name(), record.node()),
+        (int) state.procs().stream().filter(proc -> !proc.status().isTerminating()).count(),
+        record.maxProcs(),
+        !state.stopping() && state.majority(),
+        state.drained().orElse(false),
+        equipped,
+        state.readyFor().map(time -> now - time.toMillis()));
+  }
+
+  private static Host unasked(HostRecord record, boolean accepting) {
+    return new Host(
+        Member.host(record.name(), record.node()),
+        0,
+        record.maxProcs(),
+        accepting,
+        false,
+        true,
+        Optional.empty());
+  }
+}

@@ -1,0 +1,71 @@
+package dev.vertxmesh.controller.member;
+
+import dev.vertxmesh.controller.health.HealthGate;
+import dev.vertxmesh.protocol.AgentMessages.StateReport;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.Endpoint;
+import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.reconciler.Observed.Check;
+import dev.vertxmesh.reconciler.Observed.Followers;
+import dev.vertxmesh.reconciler.Observed.Hosts;
+import dev.vertxmesh.reconciler.Observed.Target;
+import dev.vertxmesh.reconciler.Plan;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Optional;
+
+/** What the reconciler learns about the members of a mesh. */
+public interface MemberObserver {
+
+  /** What a round asks the agents. */
+  List<PollRequest> polls();
+
+  /** Reads the answer to a {@code poll}, or a report that an agent has sent by itself. */
+  void read(StateReport report, Optional<ReportReader.Poll> poll);
+
+  /** Where procs may run. */
+  default Hosts hosts() {
+    return Hosts.UNKNOWN;
+  }
+
+  /** Where the blocks of ranks belong, unless they are procs that the mesh starts. */
+  default List<Target> targets() {
+    return List.of();
+  }
+
+  /** A check is used for one plan only. */
+  default Check check() {
+    return Check.NONE;
+  }
+
+  default Followers followers() {
+    return Followers.NONE;
+  }
+
+  /** The health gate for a rolling update to {@code spec}. */
+  default Future<HealthGate.Rules> gateFor(SpawnMesh spec) {
+    return Future.succeededFuture(HealthGate.Rules.of(spec, List.of()));
+  }
+
+  /** Whether everything on a member of a lost node is known to have terminated. */
+  default boolean isGone(Member member) {
+    return false;
+  }
+
+  /** Asks for the reports that the mesh needs beside those of its members. */
+  default Future<?> prepare() {
+    return Future.succeededFuture();
+  }
+
+  /** Adds the handlers that only this kind of mesh has. */
+  void serve(Endpoint endpoint);
+
+  /** Starts the observations that {@code plan} waits for. */
+  default void onPlan(Plan plan) {}
+
+  default void onRound() {}
+
+  default void onMembership() {}
+
+  default void close() {}
+}

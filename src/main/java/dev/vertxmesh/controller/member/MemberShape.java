@@ -1,0 +1,27 @@
+package dev.vertxmesh.controller.member;
+
+import dev.vertxmesh.controller.stored.SavedMesh;
+import dev.vertxmesh.protocol.MeshState.Place;
+import dev.vertxmesh.reconciler.Shape;
+import dev.vertxmesh.reconciler.Slot;
+import io.vertx.core.Future;
+import java.util.List;
+
+/** Which members a mesh has, and which ranks each of them has. */
+public interface MemberShape {
+
+  /** What a successor needs beside the state of the reconciler. */
+  SavedMesh.Members save();
+
+  /** Checks that the mesh can have the {@code next} shape, and returns the homes of its blocks. */
+  Future<List<String>> homesFor(Shape present, Shape next);
+
+  /** The host or the proc at which a rank is reached. */
+  String agentOf(int rank, Slot slot);
+
+  /** The members that the registry lists for a shape, each for the same number of ranks. */
+  List<String> listing(Shape shape);
+
+  /** Which agent has which ranks. */
+  List<Place> places();
+}

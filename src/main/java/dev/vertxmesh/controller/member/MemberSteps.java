@@ -1,0 +1,41 @@
+package dev.vertxmesh.controller.member;
+
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.reconciler.Observed.Evidence;
+import dev.vertxmesh.reconciler.Observed.Report;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** How the members of a mesh start and stop instances. */
+public interface MemberSteps {
+
+  /** A request that is not answered by then is sent again. */
+  Duration ATTEMPT = Duration.ofSeconds(5);
+
+  /** Splits ranks into those that one request can start. */
+  List<Ranks> startedTogether(Ranks ranks);
+
+  /** Asks a member to start an instance; completes with what its answer shows. */
+  Future<List<Report>> start(Placed placed);
+
+  /** Asks a member to stop an instance; completes with what its answer shows. */
+  Future<List<Report>> stop(Placed placed);
+
+  /** Whether a successor may send this start again, although it may have been carried out. */
+  boolean isRepeatable(Placed placed);
+
+  /** What it means that {@code member} has certainly not started an instance. */
+  Evidence refusal(Member member, Throwable failure);
+
+  /** How long a start may make no progress. */
+  Duration startLimit();
+
+  /** Why the mesh cannot kill or start its ranks; empty if it can. */
+  default Optional<String> whyNotKillable() {
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,66 @@
+package dev.vertxmesh.controller.member;
+
+import dev.vertxmesh.controller.follow.ActorCheck;
+import dev.vertxmesh.controller.follow.ProcFollower;
+import dev.vertxmesh.controller.follow.ProcWatcher;
+import dev.vertxmesh.controller.follow.ServiceActors;
+import dev.vertxmesh.controller.health.HealthGate;
+import dev.vertxmesh.controller.health.ServiceHealth;
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.port.PlanLoop;
+import dev.vertxmesh.controller.stored.SavedMesh;
+import java.util.Optional;
+
+/**
+ * What differs between meshes of hosts, procs and actors.
+ *
+ * @param health present for the procs of a service
+ * @param procs present for actors: the procs under them
+ */
+public record MeshMembers(
+    MemberShape shape,
+    MemberObserver observer,
+    MemberSteps steps,
+    HealthGate gate,
+    Optional<ServiceHealth> health,
+    Optional<ProcWatcher> procs) {
+
+  public static MeshMembers of(MeshParts parts, SavedMesh.State state, HostSurvey survey) {
+    MeshView mesh = parts.mesh();
+    PlanLoop loop = parts.loop();
+    SavedMesh.Members saved = state.members();
+    Optional<String> service = mesh.scope().spec().serviceName();
+    Optional<ServiceHealth> health =
+        service.map(any -> new ServiceHealth(mesh, loop, parts.publisher(), parts.events()));
+    HealthGate gate = new HealthGate(mesh, health, state.baselines());
+    ReportReader reader = new ReportReader(mesh, loop, parts.events());
+    return switch (mesh.scope().kind()) {
+      case EXTERNAL -> {
+        WatchedMembers all = new WatchedMembers(mesh, loop, saved.targets());
+        yield new MeshMembers(all, all, all, gate, health, Optional.empty());
+      }
+      case PROCS -> {
+        ActorCheck check = new ActorCheck(mesh, loop, gate);
+        Optional<ServiceActors> actors =
+            service.map(
+                any -> new ServiceActors(mesh, loop, parts.lifecycle(), parts.events().meters()));
+        yield new MeshMembers(
+            new ProcShape(mesh, survey, check, actors),
+            new ProcObserver(mesh, loop, reader, survey, check, actors, health),
+            new ProcSteps(mesh, survey, actors),
+            gate,
+            health,
+            Optional.empty());
+      }
+      case ACTORS -> {
+        ProcWatcher procs = new ProcWatcher(mesh, loop, saved.procEpoch(), saved.targets());
+        ProcFollower follower = new ProcFollower(mesh, loop, parts.publisher(), procs);
+        ActorObserver observer =
+            new ActorObserver(mesh, loop, parts.lifecycle(), reader, procs, follower, gate);
+        ActorSteps steps = new ActorSteps(mesh, procs, observer::watch);
+        yield new MeshMembers(
+            new ActorShape(mesh, procs), observer, steps, gate, health, Optional.of(procs));
+      }
+    };
+  }
+}

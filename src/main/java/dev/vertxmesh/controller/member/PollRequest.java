@@ -1,0 +1,63 @@
+package dev.vertxmesh.controller.member;
+
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.reconciler.Assignments.Assignment;
+import dev.vertxmesh.reconciler.Member;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * What a round asks one agent.
+ *
+ * @param agent for people, as "proc NAME" or "host NAME"
+ * @param states whether its answer has the states of ranks; otherwise only the fact that it answers
+ *     counts
+ * @param decides whether the ranks are unreachable if it does not answer; not for the host of a
+ *     proc, which is asked itself
+ */
+public record PollRequest(
+    String agent,
+    String address,
+    String mesh,
+    boolean renews,
+    boolean states,
+    boolean decides,
+    Ranks ranks,
+    Duration timeout) {
+
+  /** Asks a host about the procs of {@code procMesh}. */
+  static PollRequest ofHost(String host, String procMesh, Ranks ranks, Duration timeout) {
+    return new PollRequest(
+        "host " + host, Addresses.host(host), procMesh, false, true, false, ranks, timeout);
+  }
+
+  public String name() {
+    return agent.substring(agent.indexOf(' ') + 1);
+  }
+
+  /** Asks a proc about {@code mesh}, and renews its lease. */
+  static PollRequest ofProc(
+      String id, String mesh, boolean states, boolean decides, Ranks ranks, Duration timeout) {
+    return new PollRequest(
+        "proc " + id, Addresses.proc(id), mesh, true, states, decides, ranks, timeout);
+  }
+
+  /** The ranks that each reachable member may be running. */
+  static Map<Member, Ranks> pollable(MeshView mesh) {
+    Map<Member, Ranks> members = new LinkedHashMap<>();
+    mesh.assignments()
+        .instances()
+        .forEach(one -> members.merge(one.instance().member(), one.ranks(), Ranks::union));
+    for (Assignment one : mesh.assignments().slots()) {
+      Ranks unverified = one.ranks().intersect(mesh.unverified());
+      if (!unverified.isEmpty()) {
+        members.merge(one.slot().current().member(), unverified, Ranks::union);
+      }
+    }
+    members.keySet().removeIf(mesh::isLost);
+    return members;
+  }
+}

@@ -1,0 +1,74 @@
+package dev.vertxmesh.controller.member;
+
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.port.PlanLoop;
+import dev.vertxmesh.model.Phase;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.ActionConsumer.Ack;
+import dev.vertxmesh.protocol.AgentMessages.LeaveHost;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.reconciler.Observed.Drain;
+import dev.vertxmesh.reconciler.Plan.Obstacle;
+import dev.vertxmesh.reconciler.Plan.Waiting;
+import io.vertx.core.Future;
+import java.time.Duration;
+
+/** Moves the procs of a mesh away from a host that asks for it. */
+record ProcDrains(MeshView mesh, PlanLoop loop, HostSurvey survey) {
+
+  /** Answered once the procs have left the host; refused if some could, and did not. */
+  Future<Ack> onLeaveHost(LeaveHost request) {
+    if (!mesh.policy().relocates() || !request.mesh().equals(mesh.scope().mesh())) {
+      return Future.succeededFuture(Ack.YES);
+    }
+    // The host must have the answer before its own deadline.
+    Duration patience = request.deadline().minus(request.deadline().dividedBy(20));
+    long now = mesh.now();
+    Drain drain =
+        new Drain(
+            request.reason(), now, now + patience.toMillis(), request.stopDeadline().toMillis());
+    loop.beginDrain(request.host(), drain);
+    survey.invalidate();
+    return loop.await(
+            failures -> remaining(request.host()).minus(blocked(false)).isEmpty(), patience)
+        .map(
+            over -> {
+              Ranks left = remaining(request.host()).minus(blocked(true));
+              if (!left.isEmpty() && mesh.phase() == Phase.RUNNING) {
+                throw ErrorCode.CONFLICT.because(
+                    "mesh %s, %s: %s".formatted(request.mesh(), left.named(), whyLeft(left)));
+              }
+              return Ack.YES;
+            })
+        .andThen(
+            done ->
+                loop.endDrains((host, one) -> host.equals(request.host()) && one.equals(drain)));
+  }
+
+  private Ranks remaining(String host) {
+    return mesh.ranks(
+        slot ->
+            slot.current().isAlive()
+                && slot.current().stop().isEmpty()
+                && slot.current().member().name().equals(host));
+  }
+
+  /** The ranks that have nowhere to go; if {@code alone}, only because there is no other host. */
+  private Ranks blocked(boolean alone) {
+    return mesh.waiting().stream()
+        .filter(
+            one ->
+                one.obstacle() == Obstacle.NO_HOST
+                    || (!alone && one.obstacle() == Obstacle.UNSUITABLE))
+        .map(Waiting::ranks)
+        .reduce(Ranks.none(), Ranks::union);
+  }
+
+  private String whyLeft(Ranks left) {
+    return mesh.waiting().stream()
+        .filter(one -> one.ranks().intersects(left))
+        .map(Waiting::reason)
+        .findFirst()
+        .orElse("the migration did not complete in time; try a longer deadline");
+  }
+}

@@ -1,0 +1,178 @@
+package dev.vertxmesh.controller.member;
+
+import dev.vertxmesh.controller.follow.ActorCheck;
+import dev.vertxmesh.controller.follow.ServiceActors;
+import dev.vertxmesh.controller.health.HealthGate;
+import dev.vertxmesh.controller.health.ServiceHealth;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.port.PlanLoop;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.AgentMessages.LeaveHost;
+import dev.vertxmesh.protocol.AgentMessages.StateReport;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.Endpoint;
+import dev.vertxmesh.protocol.ProcListing;
+import dev.vertxmesh.reconciler.Assignments.Assignment;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Instance;
+import dev.vertxmesh.reconciler.Observed.Check;
+import dev.vertxmesh.reconciler.Observed.Followers;
+import dev.vertxmesh.reconciler.Observed.Hosts;
+import dev.vertxmesh.reconciler.Plan;
+import dev.vertxmesh.reconciler.Slot;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Hosts report their procs; the procs themselves are polled only to renew their leases. */
+final class ProcObserver implements MemberObserver {
+
+  private static final Duration SURVEY_RETRY = Duration.ofSeconds(1);
+
+  private final MeshView mesh;
+  private final PlanLoop loop;
+  private final ControllerContext scope;
+  private final ReportReader reader;
+  private final HostSurvey survey;
+  private final ActorCheck actors;
+  private final Optional<ServiceActors> service;
+  private final Optional<ServiceHealth> health;
+
+  ProcObserver(
+      MeshView mesh,
+      PlanLoop loop,
+      ReportReader reader,
+      HostSurvey survey,
+      ActorCheck actors,
+      Optional<ServiceActors> service,
+      Optional<ServiceHealth> health) {
+    this.mesh = mesh;
+    this.loop = loop;
+    this.scope = mesh.scope();
+    this.reader = reader;
+    this.survey = survey;
+    this.actors = actors;
+    this.service = service;
+    this.health = health;
+  }
+
+  @Override
+  public void serve(Endpoint endpoint) {
+    endpoint
+        .on(Action.LIST_PROCS, ProcListing.Query.class, actors.publisher()::onQuery)
+        .on(Action.LEAVE_HOST, LeaveHost.class, new ProcDrains(mesh, loop, survey)::onLeaveHost);
+  }
+
+  @Override
+  public Future<HealthGate.Rules> gateFor(SpawnMesh spec) {
+    return actors.rules(spec);
+  }
+
+  @Override
+  public Hosts hosts() {
+    return survey.hosts();
+  }
+
+  @Override
+  public Check check() {
+    Check check = actors.take();
+    return health.map(own -> own.judge(check)).orElse(check);
+  }
+
+  @Override
+  public Followers followers() {
+    return service.map(ServiceActors::followers).orElse(Followers.NONE);
+  }
+
+  @Override
+  public void onRound() {
+    service.ifPresent(ServiceActors::onRound);
+  }
+
+  @Override
+  public void onPlan(Plan plan) {
+    actors.onPlan();
+
+    service.ifPresent(ServiceActors::onPlan);
+    health.ifPresent(ServiceHealth::onPlan);
+    if (plan.needsHosts() && !survey.hosts().fresh() && !survey.isPending()) {
+      survey
+          .refresh(mesh.spec(), mesh::now)
+          .onComplete(hosts -> loop.run(), failure -> scope.after(SURVEY_RETRY, loop::run));
+    }
+  }
+
+  @Override
+  public void onMembership() {
+    survey.invalidate();
+    service.ifPresent(ServiceActors::onMembership);
+  }
+
+  @Override
+  public List<PollRequest> polls() {
+    List<PollRequest> polls = new ArrayList<>();
+    Duration timeout = scope.stateTimeout();
+    PollRequest.pollable(mesh)
+        .forEach(
+            (host, ranks) ->
+                polls.add(PollRequest.ofHost(host.name(), scope.mesh(), ranks, timeout)));
+    // A lease begins with the JVM, which a host of an earlier release reports late.
+    long overdue = mesh.now() - scope.lease().toMillis() / 3;
+    for (Assignment one : mesh.assignments().slots()) {
+      Slot slot = one.slot();
+      boolean slow = slot.change().filter(change -> change.since() < overdue).isPresent();
+      // A standalone replica holds its lease while its application starts, which may take minutes.
+      boolean starts =
+          slot.current().status() == Status.INITIALIZING
+              && mesh.serviceRules().isStandalone(slot.current());
+      renew(one.ranks(), slot.current(), !starts, starts && slow, polls);
+      slot.replacement().ifPresent(next -> renew(one.ranks(), next, false, slow, polls));
+    }
+    for (Placed leftover : mesh.assignments().leftovers()) {
+      if (outlastsItsLease(leftover.instance())) {
+        renew(leftover.ranks(), leftover.instance(), false, false, polls);
+      }
+    }
+    return polls;
+  }
+
+  /** A replaced replica finishes its requests for as long as the stop timeout of its service. */
+  private boolean outlastsItsLease(Instance proc) {
+    return proc.stop().isPresent()
+        && !mesh.isLost(proc.member())
+        && mesh.spec().startsFirst()
+        && mesh.serviceRules().stopDeadline().isPresent();
+  }
+
+  private void renew(
+      Ranks ranks, Instance proc, boolean decides, boolean always, List<PollRequest> polls) {
+    boolean up = proc.status() == Status.RUNNING || proc.status() == Status.STOPPING;
+    if (!proc.isAlive() || !(up || always)) {
+      return;
+    }
+    for (int rank : ranks.stream().toArray()) {
+      String id = scope.procId(rank, proc.incarnation());
+      polls.add(
+          PollRequest.ofProc(
+              id, scope.mesh(), false, decides, Ranks.of(rank), scope.stateTimeout()));
+    }
+  }
+
+  @Override
+  public void read(StateReport report, Optional<ReportReader.Poll> poll) {
+    reader.read(report, poll);
+  }
+
+  @Override
+  public void close() {
+    actors.close();
+    service.ifPresent(ServiceActors::close);
+
+    health.ifPresent(ServiceHealth::close);
+  }
+}

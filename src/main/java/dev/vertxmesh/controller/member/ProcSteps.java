@@ -1,0 +1,141 @@
+package dev.vertxmesh.controller.member;
+
+import dev.vertxmesh.controller.follow.ServiceActors;
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.port.Reports;
+import dev.vertxmesh.model.Phase;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Instance;
+import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.reconciler.Observed.Evidence;
+import dev.vertxmesh.reconciler.Observed.Report;
+import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.settings.MeshSettings;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Has hosts start and stop procs. */
+final class ProcSteps extends AgentSteps {
+
+  /** On a host of an earlier release, a JVM starts and its actors move within one request. */
+  private static final Duration LONGEST_REPLACEMENT = Duration.ofMinutes(10);
+
+  private final HostSurvey survey;
+  private final Optional<ServiceActors> service;
+
+  ProcSteps(MeshView mesh, HostSurvey survey, Optional<ServiceActors> service) {
+    super(mesh);
+    this.survey = survey;
+    this.service = service;
+  }
+
+  @Override
+  public Optional<Duration> startTimeout() {
+    return service.flatMap(any -> mesh.serviceRules().startTimeout());
+  }
+
+  @Override
+  public Future<List<Report>> start(Placed placed) {
+    return service
+        .map(own -> own.admit(placed.instance(), startLimit()).compose(admitted -> launch(placed)))
+        .orElseGet(() -> launch(placed));
+  }
+
+  private Future<List<Report>> launch(Placed placed) {
+    Instance proc = placed.instance();
+    SpawnProcs request =
+        SpawnProcs.of(
+            specOf(proc),
+            scope.epoch(),
+            scope.address(),
+            scope.lease(),
+            mesh.assignments().extent(),
+            placed.ranks(),
+            proc.incarnation(),
+            settings());
+    String host = scope.addressOf(proc.member());
+    List<Report> accepted = List.of(Reports.of(placed, Status.INITIALIZING));
+    Supplier<Future<Void>> spawn =
+        () -> scope.client().tell(host, Action.SPAWN_PROCS, request, attemptTimeout());
+    Optional<Slot> replaced = replacedBy(placed);
+    if (replaced.isEmpty()) {
+      return spawn.get().map(accepted);
+    }
+    return scope
+        .client()
+        .tell(host, Action.SPAWN_BESIDE, request, attemptTimeout())
+        .recover(
+            failure -> {
+              if (!EventBusClient.isOlder(failure)) {
+                return Future.failedFuture(failure);
+              }
+              return replaced.get().current().member().equals(proc.member())
+                  ? scope.client().tell(host, Action.REPLACE_PROCS, request, LONGEST_REPLACEMENT)
+                  : spawn.get();
+            })
+        .map(accepted);
+  }
+
+  /** A host of an earlier release must get each replacement in a request of its own. */
+  @Override
+  public List<Ranks> startedTogether(Ranks ranks) {
+    return mesh.phase() == Phase.STARTING
+        ? List.of(ranks)
+        : ranks.stream().mapToObj(Ranks::of).toList();
+  }
+
+  /**
+   * Procs that may be started elsewhere exit at once when they resume after their lease. Those that
+   * are restarted also exit if an event loop is blocked, or memory has run out: the next actors
+   * would suffer from it too.
+   */
+  private Map<String, String> settings() {
+    Map<String, String> settings = new HashMap<>();
+    if (mesh.policy().relocates()) {
+      settings.put(MeshSettings.LEASE_GRACE.name(), "false");
+    }
+    if (mesh.policy().restart().isEnabled()) {
+      settings.put(MeshSettings.HANG_ACTION.name(), "end-proc");
+    }
+    String limit = MeshSettings.PROC_SPAWN_MAX_IDLE.name();
+    Optional.ofNullable(scope.settings().explicit().get(limit))
+        .ifPresent(text -> settings.put(limit, text));
+    settings.putAll(scope.spec().settings());
+    return settings;
+  }
+
+  @Override
+  public Future<List<Report>> stop(Placed placed) {
+    boolean kill = placed.instance().stop().orElseThrow().kill();
+    Action action = kill ? Action.KILL_PROCS : Action.STOP_PROCS;
+    return service
+        .map(own -> own.release(placed).compose(released -> sendStop(released, action)))
+        .orElseGet(() -> sendStop(placed, action));
+  }
+
+  /** A conflict is a host that is stopping or full. */
+  @Override
+  public Evidence refusal(Member host, Throwable failure) {
+    survey.invalidate();
+    ErrorCode code = ErrorCode.of(failure).orElse(ErrorCode.UNAVAILABLE);
+    return code == ErrorCode.UNAVAILABLE || code == ErrorCode.CONFLICT
+        ? Evidence.UNAVAILABLE
+        : Evidence.REFUSED;
+  }
+
+  @Override
+  public boolean isRepeatable(Placed placed) {
+    return false;
+  }
+}

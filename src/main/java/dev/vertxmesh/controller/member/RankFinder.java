@@ -1,0 +1,148 @@
+package dev.vertxmesh.controller.member;
+
+import dev.vertxmesh.controller.event.EventLog;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshKind;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
+import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
+import dev.vertxmesh.protocol.ControllerMessages.FoundRanks.Running;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.reconciler.Assignments.Assignment;
+import dev.vertxmesh.reconciler.Instance;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Tells senders where ranks run; of those that are restarting, once they do. */
+public final class RankFinder {
+
+  /** So many asks may wait for the restart of a rank. */
+  private static final int MOST_WAITING = 1_000;
+
+  private final MeshView mesh;
+  private final MemberShape shape;
+  private final EventLog log;
+  private final ControllerContext scope;
+  private final Set<Search> searches = new LinkedHashSet<>();
+
+  private static final class Search {
+    private final FindRanks query;
+    private final Promise<FoundRanks> found = Promise.promise();
+
+    /** The agent that its sender does not reach, until this controller does. */
+    private Optional<String> gone;
+
+    Search(FindRanks query) {
+      this.query = query;
+      this.gone = Optional.of(query.gone()).filter(agent -> !agent.isEmpty());
+    }
+  }
+
+  public RankFinder(MeshView mesh, MemberShape shape, EventLog log) {
+    this.mesh = mesh;
+    this.shape = shape;
+    this.log = log;
+    this.scope = mesh.scope();
+  }
+
+  public Future<FoundRanks> find(FindRanks query) {
+    mesh.requireOwn(query.mesh(), query.ranks());
+    Search search = new Search(query);
+    Optional<FoundRanks> known = look(search);
+    if (known.isPresent() || query.patience().isZero()) {
+      return Future.succeededFuture(known.orElseGet(() -> endsOf(query.ranks())));
+    }
+    if (waiting(query.ranks()) >= MOST_WAITING) {
+      throw ErrorCode.UNAVAILABLE.because("busy: too many asks wait for its restart");
+    }
+    searches.add(search);
+    search.gone.ifPresent(agent -> visit(search, agent));
+    long timer =
+        scope.after(query.patience(), () -> search.found.tryComplete(endsOf(query.ranks())));
+    return search
+        .found
+        .future()
+        .onComplete(
+            done -> {
+              scope.scheduler().cancel(timer);
+              searches.remove(search);
+            });
+  }
+
+  private long waiting(Ranks ranks) {
+    return searches.stream().filter(other -> other.query.ranks().intersects(ranks)).count();
+  }
+
+  /** If it answers, its ranks are there, and the sender may try again. */
+  private void visit(Search search, String agent) {
+    scope
+        .probe(Addresses.proc(agent), search.query.patience())
+        .onSuccess(
+            there -> {
+              search.gone = Optional.empty();
+              onChange();
+            });
+  }
+
+  public void onChange() {
+    for (Search search : List.copyOf(searches)) {
+      look(search).ifPresent(search.found::tryComplete);
+    }
+  }
+
+  /** What is known for certain of some ranks. */
+  private Optional<FoundRanks> look(Search search) {
+    List<Running> running = new ArrayList<>();
+    Ranks asked = search.query.ranks();
+    for (Assignment one : mesh.assignments().slots()) {
+      Instance current = one.slot().current();
+      if (current.isServing() && current.incarnation() > search.query.after()) {
+        Ranks ranks = one.ranks().intersect(asked);
+        for (Ranks left = ranks; !left.isEmpty(); ) {
+          Ranks part = scope.spec().kind() == MeshKind.ACTORS ? left : Ranks.of(left.first());
+          String agent = shape.agentOf(part.first(), one.slot());
+          if (search.gone.filter(agent::equals).isEmpty()) {
+            running.add(new Running(agent, part, current.incarnation()));
+          }
+          left = left.minus(part);
+        }
+      }
+    }
+    Ranks coming = coming(asked);
+    Ranks over = terminated(asked).minus(coming);
+    List<MeshEvent> ended = over.isEmpty() ? List.of() : log.ends(over);
+    return running.isEmpty() && ended.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new FoundRanks(running, ended, coming));
+  }
+
+  private Ranks coming(Ranks ranks) {
+    return mesh.pending().intersect(ranks);
+  }
+
+  private Ranks terminated(Ranks ranks) {
+    return mesh.ranks(slot -> slot.status().isTerminated()).intersect(ranks);
+  }
+
+  private FoundRanks endsOf(Ranks ranks) {
+    return new FoundRanks(List.of(), log.ends(terminated(ranks)), coming(ranks));
+  }
+
+  /** Whoever waits is to ask another host. */
+  public void refer(Throwable elsewhere) {
+    List.copyOf(searches).forEach(search -> search.found.tryFail(elsewhere));
+  }
+
+  /** Senders need not wait any more. */
+  public void close() {
+    List.copyOf(searches).forEach(search -> search.found.tryComplete(endsOf(search.query.ranks())));
+  }
+}

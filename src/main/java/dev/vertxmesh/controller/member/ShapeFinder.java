@@ -1,0 +1,209 @@
+package dev.vertxmesh.controller.member;
+
+import dev.vertxmesh.controller.follow.MemberLookup;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.stored.SavedMesh;
+import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.MeshKind;
+import dev.vertxmesh.model.Region;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.ProcListing;
+import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.reconciler.Observed.Target;
+import dev.vertxmesh.reconciler.Placer;
+import dev.vertxmesh.reconciler.Shape;
+import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.registry.MeshRecord;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Finds the members of a new mesh, or fails with a sentence that says what is missing. */
+public final class ShapeFinder {
+
+  /**
+   * Where a new mesh will run.
+   *
+   * @param listing its members, as the registry lists them
+   * @param survey what the hosts have answered, which the first plan uses
+   */
+  public record Found(
+      Shape shape, List<String> listing, SavedMesh.Members members, HostSurvey survey) {}
+
+  private final ControllerContext scope;
+  private final SpawnMesh spec;
+  private final MemberLookup lookup;
+
+  public ShapeFinder(ControllerContext scope) {
+    this.scope = scope;
+    this.spec = scope.spec();
+    this.lookup = new MemberLookup(scope);
+  }
+
+  public Future<Found> find() {
+    return switch (spec.kind()) {
+      case HOSTS -> hosts();
+      case PROCS -> spec.members().isEmpty() ? procs() : externalProcs();
+      case ACTORS -> actors(spec.on().orElseThrow());
+    };
+  }
+
+  private Future<Found> hosts() {
+    return (spec.members().isEmpty() ? lookup.hosts(spec.hosts()) : lookup.hosts(spec.members()))
+        .map(
+            hosts ->
+                watched(
+                    "hosts", hosts.stream().map(host -> Member.host(host.name(), host.node()))));
+  }
+
+  private Future<Found> externalProcs() {
+    return lookup
+        .procs(spec.members(), "it has exited, or has another id")
+        .map(
+            procs ->
+                watched(
+                    "procs",
+                    procs.stream()
+                        .map(
+                            proc ->
+                                new Member(proc.id(), "", proc.node(), 0, proc.incarnation()))));
+  }
+
+  private Found watched(String dimension, Stream<Member> members) {
+    List<Target> targets = members.map(Target::of).toList();
+    return onTargets(Extent.of(dimension, targets.size()), 1, targets, 0);
+  }
+
+  private Found onTargets(Extent extent, int each, List<Target> targets, long procEpoch) {
+    lookup.requireAllowed(extent);
+    Shape shape = new Shape(extent, extent.ranks(), each, List.of(), false, "");
+    return new Found(
+        shape,
+        targets.stream().limit(shape.blocks()).map(target -> target.member().name()).toList(),
+        new SavedMesh.Members(List.of(), targets, procEpoch),
+        new HostSurvey(scope, List.of()));
+  }
+
+  // Actors
+
+  private Future<Found> actors(String below) {
+    return lookup
+        .meshBelow(below, MeshKind.PROCS)
+        .compose(
+            procs ->
+                scope.followsService() && procs.serviceName().isPresent()
+                    ? ofService(procs)
+                    : actorsOn(procs));
+  }
+
+  /** The procs of a service need not run yet: it may be changing its runtime. */
+  private Future<Found> ofService(MeshRecord procMesh) {
+    String below = procMesh.name();
+    ProcListing.Query query = new ProcListing.Query(below, -1, 0, Duration.ZERO);
+    return scope
+        .client()
+        .ask(
+            Addresses.controller(below),
+            Action.LIST_PROCS,
+            query,
+            ProcListing.class,
+            MemberSteps.ATTEMPT)
+        .map(
+            listing -> {
+              if (listing.procs().size() < procMesh.extent().ranks()) {
+                throw ErrorCode.UNAVAILABLE.because("mesh '" + below + "' is being scaled");
+              }
+              List<Target> procs = listing.procs().stream().map(ProcListing.Proc::target).toList();
+              return onTargets(procMesh.extent(), 1, procs, listing.epoch());
+            });
+  }
+
+  private Future<Found> actorsOn(MeshRecord procMesh) {
+    Region slice = lookup.slice(procMesh);
+    Extent extent = slice.extent().concat(spec.extent());
+    String hint = "mesh '" + procMesh.name() + "' has lost it: spawn on others";
+    return lookup
+        .procs(MemberLookup.membersIn(slice, procMesh), hint)
+        .compose(records -> lookup.members(records, slice::baseRank))
+        .map(members -> members.stream().map(Target::of).toList())
+        .map(procs -> onTargets(extent, spec.extent().ranks(), procs, procMesh.epoch()));
+  }
+
+  // Procs
+
+  private Future<Found> procs() {
+    if (spec.on().isEmpty()) {
+      return lookup.hosts(spec.hosts()).compose(all -> procsOn(List.of(), Optional.empty(), all));
+    }
+    return lookup
+        .meshBelow(spec.on().get(), MeshKind.HOSTS)
+        .compose(
+            below -> {
+              Region slice = lookup.slice(below);
+              List<String> allowed = MemberLookup.membersIn(slice, below);
+              return lookup
+                  .hosts(allowed)
+                  .compose(hosts -> procsOn(allowed, Optional.of(slice.extent()), hosts));
+            });
+  }
+
+  private Future<Found> procsOn(
+      List<String> allowed, Optional<Extent> slice, List<HostRecord> hosts) {
+    HostSurvey survey = new HostSurvey(scope, allowed);
+    return (spec.replicas().isPresent()
+            ? spread(survey, spec.replicas().get())
+            : shapeOn(survey, slice, hosts))
+        .map(
+            shape -> {
+              lookup.requireAllowed(shape.extent());
+              List<String> ids =
+                  shape.ranks().stream().mapToObj(rank -> scope.procId(rank, 1)).toList();
+              return new Found(shape, ids, new SavedMesh.Members(allowed, List.of(), 0), survey);
+            });
+  }
+
+  private Future<Shape> shapeOn(HostSurvey survey, Optional<Extent> slice, List<HostRecord> hosts) {
+    Extent extent = slice.orElse(Extent.of("hosts", hosts.size())).concat(spec.extent());
+    int each = spec.extent().ranks();
+    Function<List<String>, Shape> shape =
+        homes -> new Shape(extent, extent.ranks(), each, homes, false, "");
+    if (spec.hosts() == 0) {
+      survey.assume(hosts);
+      return Future.succeededFuture(shape.apply(hosts.stream().map(HostRecord::name).toList()));
+    }
+    // A host without room is still asked if there are no others, because it can say why.
+    return survey
+        .refresh(spec, () -> 0)
+        .map(
+            all ->
+                Stream.concat(
+                        Placer.homes(all, List.of(), hosts.size(), each, true).stream(),
+                        all.stream().map(host -> host.member().name()))
+                    .distinct()
+                    .limit(hosts.size())
+                    .sorted()
+                    .toList())
+        .map(homes -> shape.apply(ProcShape.require(homes, hosts.size(), "hosts")));
+  }
+
+  private Future<Shape> spread(HostSurvey survey, int replicas) {
+    if (replicas == 0) {
+      throw ErrorCode.BAD_REQUEST.because(
+          "a new mesh needs at least 1 replica; it can be scaled to 0 afterwards");
+    }
+    Extent extent = Extent.of("replicas", replicas);
+    return survey
+        .refresh(spec, () -> 0)
+        .map(
+            all ->
+                ProcShape.require(
+                    Placer.homes(all, List.of(), replicas, 1, false), replicas, "procs"))
+        .map(homes -> new Shape(extent, replicas, 1, homes, true, ""));
+  }
+}

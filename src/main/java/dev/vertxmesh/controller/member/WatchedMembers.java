@@ -1,0 +1,200 @@
+package dev.vertxmesh.controller.member;
+
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.port.PlanLoop;
+import dev.vertxmesh.controller.port.Reports;
+import dev.vertxmesh.controller.stored.SavedMesh;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshKind;
+import dev.vertxmesh.model.RankReport;
+import dev.vertxmesh.model.RankReport.ResourceState;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ActionConsumer.Ack;
+import dev.vertxmesh.protocol.AgentMessages.LeaveHost;
+import dev.vertxmesh.protocol.AgentMessages.StateReport;
+import dev.vertxmesh.protocol.AgentMessages.StreamStates;
+import dev.vertxmesh.protocol.Endpoint;
+import dev.vertxmesh.protocol.InternalNames;
+import dev.vertxmesh.protocol.MeshState.Place;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.reconciler.Observed.Evidence;
+import dev.vertxmesh.reconciler.Observed.Report;
+import dev.vertxmesh.reconciler.Observed.Target;
+import dev.vertxmesh.reconciler.Shape;
+import dev.vertxmesh.reconciler.Slot;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Hosts, or procs that an application has started. They ran before the mesh, and keep running when
+ * it stops. Each is one rank; a host reports itself, and a proc only has to answer.
+ */
+final class WatchedMembers implements MemberShape, MemberObserver, MemberSteps {
+
+  private final MeshView mesh;
+  private final PlanLoop loop;
+  private final ControllerContext scope;
+  private final List<Target> targets;
+  private final boolean hosts;
+
+  /** A host runs again after a drain, so only this number orders its states. */
+  private final Map<String, Long> generations = new HashMap<>();
+
+  WatchedMembers(MeshView mesh, PlanLoop loop, List<Target> targets) {
+    this.mesh = mesh;
+    this.loop = loop;
+    this.scope = mesh.scope();
+    this.targets = targets;
+    this.hosts = scope.spec().kind() == MeshKind.HOSTS;
+  }
+
+  // Shape
+
+  @Override
+  public SavedMesh.Members save() {
+    return new SavedMesh.Members(List.of(), targets, 0);
+  }
+
+  @Override
+  public Future<List<String>> homesFor(Shape present, Shape next) {
+    return Future.succeededFuture(List.of());
+  }
+
+  @Override
+  public String agentOf(int rank, Slot slot) {
+    return targets.get(rank).member().name();
+  }
+
+  @Override
+  public List<String> listing(Shape shape) {
+    return targets.stream().map(target -> target.member().name()).toList();
+  }
+
+  @Override
+  public List<Place> places() {
+    List<Place> places = new ArrayList<>();
+    for (Target target : targets) {
+      Member member = target.member();
+      places.add(new Place(member.name(), scope.addressOf(member), Ranks.of(places.size())));
+    }
+    return places;
+  }
+
+  // Observation
+
+  @Override
+  public void serve(Endpoint endpoint) {
+    endpoint.on(Action.LEAVE_HOST, LeaveHost.class, request -> Future.succeededFuture(Ack.YES));
+  }
+
+  @Override
+  public List<Target> targets() {
+    return targets;
+  }
+
+  @Override
+  public boolean isGone(Member member) {
+    return true;
+  }
+
+  @Override
+  public List<PollRequest> polls() {
+    List<PollRequest> polls = new ArrayList<>();
+    PollRequest.pollable(mesh).forEach((member, ranks) -> polls.add(poll(member, ranks)));
+    return polls;
+  }
+
+  private PollRequest poll(Member member, Ranks ranks) {
+    String agent = scope.subjectOf(member).name();
+    String about = hosts ? InternalNames.hostItself(member.name()) : scope.mesh();
+    return new PollRequest(
+        agent, scope.addressOf(member), about, false, hosts, true, ranks, scope.stateTimeout());
+  }
+
+  @Override
+  public void read(StateReport report, Optional<ReportReader.Poll> poll) {
+    for (Placed placed : mesh.assignments().instances()) {
+      if (report.mesh().equals(InternalNames.hostItself(placed.instance().member().name()))) {
+        loop.observe(read(placed, report));
+      }
+    }
+  }
+
+  private List<Report> read(Placed host, StateReport report) {
+    List<Report> reports = new ArrayList<>();
+    for (RankReport one : report.states()) {
+      ResourceState state = one.state();
+      if (generations.merge(report.mesh(), state.generation(), Math::max) == state.generation()) {
+        Optional<MeshEvent> end = Reports.end(state, () -> mesh.subjectOf(host));
+        Status status = end.map(MeshEvent::status).orElse(state.status());
+        reports.add(Reports.of(host, status, end, Evidence.REPORTED));
+      }
+    }
+    return reports;
+  }
+
+  // Steps
+
+  @Override
+  public List<Ranks> startedTogether(Ranks ranks) {
+    return List.of(ranks);
+  }
+
+  @Override
+  public Future<List<Report>> start(Placed placed) {
+    if (!hosts) {
+      return Future.succeededFuture(List.of(Reports.of(placed, Status.RUNNING)));
+    }
+    Member host = placed.instance().member();
+    StreamStates request = new StreamStates(InternalNames.hostItself(host.name()), scope.address());
+    return scope
+        .client()
+        .ask(
+            scope.addressOf(host),
+            Action.STREAM_STATES,
+            request,
+            StateReport.class,
+            scope.stateTimeout())
+        .map(report -> read(placed, report));
+  }
+
+  @Override
+  public Future<List<Report>> stop(Placed placed) {
+    String reason = placed.instance().stop().orElseThrow().reason();
+    return Future.succeededFuture(
+        List.of(Reports.stopped(placed, mesh.subjectOf(placed), "no longer watched: " + reason)));
+  }
+
+  @Override
+  public boolean isRepeatable(Placed placed) {
+    return true;
+  }
+
+  @Override
+  public Evidence refusal(Member member, Throwable failure) {
+    return Evidence.REFUSED;
+  }
+
+  @Override
+  public Duration startLimit() {
+    return scope.settings().get(scope.startLimit());
+  }
+
+  @Override
+  public Optional<String> whyNotKillable() {
+    String why =
+        hosts
+            ? "'%s' is a mesh of hosts, which cannot be killed; stop it, which leaves them running, or drain them, which stops their procs"
+            : "the procs of '%s' were started by an application; stop them there, or stop the mesh, which leaves them running";
+    return Optional.of(why.formatted(scope.mesh()));
+  }
+}

@@ -1,0 +1,227 @@
+package dev.vertxmesh.controller.port;
+
+import dev.vertxmesh.agent.AgentMetrics;
+import dev.vertxmesh.agent.LocalHealth;
+import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Subject;
+import dev.vertxmesh.model.MeshKind;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.AgentMessages.GetStates;
+import dev.vertxmesh.protocol.AgentMessages.GetStates.Renewal;
+import dev.vertxmesh.protocol.AgentMessages.StateReport;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.InternalNames;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.protocol.ServiceMessages;
+import dev.vertxmesh.protocol.Term;
+import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.reconciler.Policy;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Setting;
+import dev.vertxmesh.settings.Settings;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** What the parts of a controller share; {@code spec} is for what no update changes. */
+public record ControllerContext(
+    ControllerNode node,
+    Transport client,
+    Settings settings,
+    SpawnMesh spec,
+    Optional<Handler<MeshEvent>> owner,
+    Term term,
+    boolean resident,
+    MeshQuorum quorum,
+    AgentMetrics.ControllerMetrics meters) {
+
+  /**
+   * What is to be controlled.
+   *
+   * @param resident whether the mesh outlives this node, because another host takes over
+   */
+  public record Order(
+      SpawnMesh spec, Settings settings, Optional<Handler<MeshEvent>> owner, boolean resident) {
+
+    private static final String SETTING_PREFIX = "mesh.";
+
+    /** Reads a verticle's configuration: the mesh, and settings beside it. */
+    public static Order from(Optional<MeshKind> kind, JsonObject config) {
+      Map<String, String> settings = new HashMap<>();
+      JsonObject order = new JsonObject();
+      kind.ifPresent(one -> order.put("kind", one.text()));
+      config.forEach(
+          entry -> {
+            if (entry.getKey().startsWith(SETTING_PREFIX)) {
+              settings.put(entry.getKey(), String.valueOf(entry.getValue()));
+            } else {
+              order.put(entry.getKey(), entry.getValue());
+            }
+          });
+      Settings resolved = Settings.ofVerticle(settings);
+      return new Order(Json.read(SpawnMesh.class, order), resolved, Optional.empty(), false);
+    }
+  }
+
+  /** For a mesh whose name is not claimed yet. */
+  public static ControllerContext of(ControllerNode node, Order order, Term term) {
+    return new ControllerContext(
+        node,
+        node.transport(term.takeovers()),
+        order.settings(),
+        order.spec(),
+        order.owner(),
+        term,
+        order.resident(),
+        new MeshQuorum(node.quorum()),
+        AgentMetrics.ControllerMetrics.NONE);
+  }
+
+  /** The same, counted by the meters of the node from now on. */
+  public ControllerContext counted() {
+    return new ControllerContext(
+        node,
+        client,
+        settings,
+        spec,
+        owner,
+        term,
+        resident,
+        quorum,
+        node.metrics().mesh(mesh(), spec.owner().isEmpty() && owner.isEmpty()));
+  }
+
+  public Scheduler scheduler() {
+    return node.scheduler();
+  }
+
+  public Duration now() {
+    return scheduler().now();
+  }
+
+  public MeshRegistry registry() {
+    return node.registry();
+  }
+
+  public long epoch() {
+    return term.epoch();
+  }
+
+  public String mesh() {
+    return spec.mesh();
+  }
+
+  public String address() {
+    return Addresses.controller(mesh());
+  }
+
+  public Duration lease() {
+    return spec.lease().orElseGet(() -> settings.get(MeshSettings.ORPHAN_TIMEOUT));
+  }
+
+  /** The time between two polls: as requested, but at most a third of the lease. */
+  public Duration pollInterval() {
+    return withinLease(
+        spec.poll().orElseGet(() -> settings.get(MeshSettings.SUPERVISION_POLL_FREQUENCY)));
+  }
+
+  /** How long an agent may take to report the states of hosts or procs. */
+  public Duration stateTimeout() {
+    return withinLease(settings.get(MeshSettings.PROC_STATE_MAX_IDLE));
+  }
+
+  /** Does {@code task} after {@code delay}, unless the timer that is returned is cancelled. */
+  public long after(Duration delay, Runnable task) {
+    return scheduler().after(delay, task);
+  }
+
+  /** The limits of local health; failures are reported at most a quarter of the lease later. */
+  public LocalHealth.Limits healthLimits() {
+    LocalHealth.Limits limits = LocalHealth.Limits.of(settings);
+    return lease().isZero() ? limits : limits.holdAtMost(lease().dividedBy(4));
+  }
+
+  public Renewal renewal() {
+    return new Renewal(epoch(), lease());
+  }
+
+  /**
+   * The given time, but at most a third of the lease, so that one lost answer does not end a lease.
+   */
+  public Duration withinLease(Duration time) {
+    // Called for each question; Duration.dividedBy is slow.
+    Duration third = Duration.ofNanos(lease().toNanos() / 3);
+    return lease().isZero() || third.compareTo(time) > 0 ? time : third;
+  }
+
+  // Members
+
+  /** Whether this is the proc mesh of a service. */
+  public boolean isService() {
+    return spec.serviceName().isPresent();
+  }
+
+  /** The service of which this is the proc mesh or the actor mesh. */
+  public Optional<String> service() {
+    return spec.serviceName().or(() -> Optional.of(mesh()).filter(name -> followsService()));
+  }
+
+  /** Whether this is the actor mesh of a service. */
+  public boolean followsService() {
+    return spec.type().equals(ServiceDefinition.ACTOR_TYPE)
+        && spec.on().equals(Optional.of(ServiceMessages.procMesh(mesh())));
+  }
+
+  public Policy.Kind kind() {
+    return switch (spec.kind()) {
+      case HOSTS -> Policy.Kind.EXTERNAL;
+      case PROCS -> spec.members().isEmpty() ? Policy.Kind.PROCS : Policy.Kind.EXTERNAL;
+      case ACTORS -> Policy.Kind.ACTORS;
+    };
+  }
+
+  /** The id of a proc of this mesh; a rank that has never started has that of its first. */
+  public String procId(int rank, long incarnation) {
+    return InternalNames.proc(mesh(), rank, epoch(), Math.max(1, incarnation));
+  }
+
+  public String addressOf(Member member) {
+    return membersAreHosts() ? Addresses.host(member.name()) : Addresses.proc(member.name());
+  }
+
+  public Subject subjectOf(Member member) {
+    return membersAreHosts() ? Reports.host(member.name()) : Reports.proc(member.name());
+  }
+
+  private boolean membersAreHosts() {
+    return spec.kind() == MeshKind.HOSTS || kind() == Policy.Kind.PROCS;
+  }
+
+  /** Whether the host of {@code member} has left: what answers under that name is another one. */
+  public boolean hasLeft(Member member) {
+    return !member.host().isEmpty()
+        && !member.node().isEmpty()
+        && !registry().membership().isPresent(member.node());
+  }
+
+  /** The setting that limits the start of an instance. */
+  public Setting<Duration> startLimit() {
+    return kind() == Policy.Kind.ACTORS
+        ? MeshSettings.ACTOR_SPAWN_MAX_IDLE
+        : MeshSettings.PROC_SPAWN_MAX_IDLE;
+  }
+
+  /** Asks an agent for the states of this mesh, and renews no lease. */
+  public Future<StateReport> probe(String agent, Duration timeout) {
+    GetStates query = new GetStates(mesh(), Optional.empty());
+    return client.ask(agent, Action.GET_STATES, query, StateReport.class, timeout);
+  }
+}

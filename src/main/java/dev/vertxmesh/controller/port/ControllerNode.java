@@ -1,0 +1,38 @@
+package dev.vertxmesh.controller.port;
+
+import dev.vertxmesh.agent.AgentMetrics;
+import dev.vertxmesh.agent.LocalHub;
+import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.settings.Settings;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import java.util.Optional;
+
+/**
+ * Everything that a controller uses of the node it runs on. The simulation runs the same
+ * controllers on a node of its own.
+ */
+public interface ControllerNode {
+
+  Scheduler scheduler();
+
+  /** A transport whose requests carry the number of failovers of the sending controller. */
+  Transport transport(long takeovers);
+
+  MeshRegistry registry();
+
+  Quorum quorum();
+
+  AgentMetrics metrics();
+
+  /** The hub of the subscribers on this node, if there are any. */
+  Optional<LocalHub> hub();
+
+  /** Spawns a mesh whose controller runs here, and completes once every rank runs. */
+  Future<MeshState> spawn(SpawnMesh spec, Settings settings, Optional<Handler<MeshEvent>> owner);
+}

@@ -1,0 +1,61 @@
+package dev.vertxmesh.controller.port;
+
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.registry.Quorum;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The quorum as it applies to one controller. A host that is cut off may join a cluster that was
+ * formed separately; the quorum of that one does not count for the meshes that it brings along.
+ */
+public final class MeshQuorum {
+
+  private final Quorum quorum;
+  private Optional<String> clusterId;
+
+  public MeshQuorum(Quorum quorum) {
+    this.quorum = quorum;
+    this.clusterId = quorum.clusterIds().stream().findFirst();
+  }
+
+  /** The cluster of the mesh: that of this node, unless the node has left it without the others. */
+  public Optional<String> clusterId() {
+    List<String> ids = quorum.clusterIds();
+    if (clusterId.filter(id -> Quorum.isForeign(id, ids)).isEmpty()) {
+      clusterId = ids.isEmpty() ? Optional.empty() : Optional.of(ids.get(0));
+    }
+    return clusterId;
+  }
+
+  public boolean isForeign() {
+    return clusterId.isPresent() && Quorum.isForeign(clusterId.get(), quorum.clusterIds());
+  }
+
+  public boolean holds() {
+    return quorum.holds() && !isForeign();
+  }
+
+  String reason() {
+    return isForeign() ? "this host has left cluster " + clusterId.orElseThrow() : quorum.reason();
+  }
+
+  /** Fails unless this node has quorum. */
+  public Future<Void> require() {
+    return holds()
+        ? Future.succeededFuture()
+        : Future.failedFuture(ErrorCode.UNAVAILABLE.because("no quorum, " + reason()));
+  }
+
+  /** Fails unless a majority confirms this node: what a minority has written is lost in a merge. */
+  public Future<Void> confirm() {
+    return quorum
+        .confirm()
+        .compose(
+            confirmed ->
+                confirmed && !isForeign()
+                    ? Future.succeededFuture()
+                    : Future.failedFuture("no quorum, " + reason()));
+  }
+}

@@ -1,0 +1,36 @@
+package dev.vertxmesh.controller.port;
+
+import dev.vertxmesh.registry.ControllerStore;
+import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.registry.Members;
+import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.ProcRecord;
+import dev.vertxmesh.registry.Records;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** The registry and the membership of the cluster, as controllers use them. */
+public interface MeshRegistry {
+
+  Members membership();
+
+  /** All nodes of the cluster, including the procs that are attached to its members. */
+  Future<Set<String>> nodes();
+
+  Records<HostRecord> hosts();
+
+  Records<ProcRecord> procs();
+
+  Records<MeshRecord> meshes();
+
+  /** An epoch above all earlier ones. */
+  Future<Long> nextEpoch();
+
+  /** What a failover needs. */
+  ControllerStore controllers();
+
+  /** Sends a request to the controller of {@code mesh}, and repeats it after a failover. */
+  <T> Future<T> askController(String mesh, Duration patience, Supplier<Future<T>> ask);
+}

@@ -1,0 +1,155 @@
+package dev.vertxmesh.controller.port;
+
+import dev.vertxmesh.controller.stored.Versions;
+import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.MeshEvent.Subject;
+import dev.vertxmesh.model.Phase;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.reconciler.Assignments;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Desired;
+import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.reconciler.Observed.Target;
+import dev.vertxmesh.reconciler.Plan.Waiting;
+import dev.vertxmesh.reconciler.Policy;
+import dev.vertxmesh.reconciler.Rollout;
+import dev.vertxmesh.reconciler.Slot;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * What the parts of a controller can read of their mesh. Nothing here changes it, and the values
+ * are immutable. Each call gives the present state, so a callback never acts on an outdated one.
+ */
+public interface MeshView {
+
+  ControllerContext scope();
+
+  Phase phase();
+
+  /** Whether the spawn has succeeded. */
+  boolean isUp();
+
+  /**
+   * Whether all ranks of a resident mesh are down, and some were given up. To its users it has
+   * ended, but it stays, so that a restart or an update can revive it.
+   */
+  boolean isExhausted();
+
+  /** The time of the mesh, in milliseconds. It continues across a failover. */
+  long now();
+
+  Policy policy();
+
+  Versions versions();
+
+  Desired desired();
+
+  Assignments assignments();
+
+  List<Waiting> waiting();
+
+  /** The ranks whose members have not answered since the takeover. */
+  Ranks unverified();
+
+  /** Rises whenever an instance terminates: a report from before then may be outdated. */
+  long terminations();
+
+  /** Whether the latest plan may be acted on. */
+  boolean isStored();
+
+  /** Whether a command is being stored. */
+  boolean isEditing();
+
+  boolean hasDrains();
+
+  /** Whether the node of {@code member} has left the cluster or lost its quorum. */
+  boolean isLost(Member member);
+
+  /** Whether this node has run in time, so that silence counts as a failure. */
+  boolean mayJudge();
+
+  /** Why nothing may be started: the other side of a partition may take this mesh over. */
+  default Optional<String> noQuorum() {
+    MeshQuorum quorum = scope().quorum();
+    return !scope().resident() || quorum.holds()
+        ? Optional.empty()
+        : Optional.of("no quorum: " + quorum.reason());
+  }
+
+  /** The specification of the desired version and shape. */
+  default SpawnMesh spec() {
+    return versions().spec(desired());
+  }
+
+  default Rollout rollout() {
+    return desired().rollout();
+  }
+
+  default ServiceRules serviceRules() {
+    return new ServiceRules(versions(), rollout());
+  }
+
+  default Duration stopDeadline() {
+    return Duration.ofMillis(policy().stopDeadline());
+  }
+
+  default Ranks ranks(Predicate<Slot> test) {
+    return assignments().ranks(test);
+  }
+
+  /** The ranks that may have a running instance on a node that is not lost. */
+  default Ranks alive() {
+    return assignments().instances().stream()
+        .filter(placed -> !isLost(placed.instance().member()))
+        .map(Placed::ranks)
+        .reduce(Ranks.none(), Ranks::union);
+  }
+
+  /** The ranks that do not serve now, and will. */
+  default Ranks pending() {
+    return phase() == Phase.ENDED ? Ranks.none() : ranks(Slot::isPending);
+  }
+
+  /** The members that run instances, may do so, or are among the {@code targets}. */
+  default Stream<Member> members(List<Target> targets) {
+    return Stream.of(
+            assignments().slots().stream().map(one -> one.slot().current().member()),
+            assignments().instances().stream().map(placed -> placed.instance().member()),
+            targets.stream().map(Target::member))
+        .flatMap(members -> members)
+        .filter(Member::exists)
+        .distinct();
+  }
+
+  /** Names instances in an event. */
+  default Subject subjectOf(Placed placed) {
+    int rank = placed.ranks().first();
+    Extent extent = assignments().extent();
+    return switch (scope().kind()) {
+      case EXTERNAL -> scope().subjectOf(placed.instance().member());
+      case PROCS -> Reports.proc(scope().procId(rank, placed.instance().incarnation()));
+      case ACTORS -> {
+        String place = rank < extent.ranks() ? " " + extent.place(rank) : "";
+        yield new Subject(Subject.Kind.ACTOR, scope().mesh() + "[" + rank + "]" + place);
+      }
+    };
+  }
+
+  /** Rejects a request that is meant for another mesh, or names ranks that this one lacks. */
+  default void requireOwn(String name, Ranks ranks) {
+    String own = scope().mesh();
+    if (!name.equals(own) && !scope().spec().serviceName().equals(Optional.of(name))) {
+      throw ErrorCode.BAD_REQUEST.because(
+          "this is the controller of '" + own + "', not of '" + name + "'");
+    }
+    if (!assignments().ranks().containsAll(ranks)) {
+      throw ErrorCode.BAD_REQUEST.because("ranks " + ranks + " are not all in mesh '" + name + "'");
+    }
+  }
+}

@@ -1,0 +1,58 @@
+package dev.vertxmesh.controller.port;
+
+import dev.vertxmesh.controller.stored.Versions;
+import dev.vertxmesh.reconciler.Desired;
+import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.reconciler.Observed.Drain;
+import dev.vertxmesh.reconciler.Observed.Report;
+import dev.vertxmesh.reconciler.Plan;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+/** The input of the reconciler: observations, changes of the desired state, and waiting callers. */
+public interface PlanLoop {
+
+  /** What a command changes. */
+  record Intent(Desired desired, Versions versions) {
+
+    public Intent with(Desired next) {
+      return new Intent(next, versions);
+    }
+  }
+
+  /** May throw to fail the caller. It gets the failures since the caller began to wait. */
+  interface Condition {
+    boolean holds(List<Plan.Failure> failures);
+  }
+
+  /** Makes a plan. Never re-entered: what a plan triggers is part of the next one. */
+  void run();
+
+  void observe(List<Report> news);
+
+  /** Observes all that {@code member} runs, or that it runs nothing any more. */
+  void verify(Predicate<Member> member, List<Report> news);
+
+  /**
+   * Stores a change of the desired state, and then applies it. It is applied to the state as it is
+   * by then, because the reconciler continues meanwhile.
+   */
+  Future<Void> edit(UnaryOperator<Intent> change);
+
+  /** Changes what is known about the versions; it is stored with the next plan that is. */
+  void annotate(UnaryOperator<Versions> change);
+
+  /** Completes with true once {@code condition} holds, or with false at the deadline. */
+  Future<Boolean> await(Condition condition, Duration deadline);
+
+  /** Sends no steps and answers no callers until {@code precondition} has completed. */
+  void hold(Future<?> precondition);
+
+  void beginDrain(String host, Drain drain);
+
+  void endDrains(BiPredicate<String, Drain> over);
+}

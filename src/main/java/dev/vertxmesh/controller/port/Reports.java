@@ -1,0 +1,85 @@
+package dev.vertxmesh.controller.port;
+
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Subject;
+import dev.vertxmesh.model.RankReport.ResourceState;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Instance;
+import dev.vertxmesh.reconciler.Observed.Evidence;
+import dev.vertxmesh.reconciler.Observed.Report;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Creates the reports about instances that no agent has written. */
+public final class Reports {
+
+  private Reports() {}
+
+  /** The instance has reached a status in which it is alive. */
+  public static Report of(Placed placed, Status status) {
+    return of(placed, status, Optional.empty(), Evidence.REPORTED);
+  }
+
+  public static Report of(
+      Placed placed, Status status, Optional<MeshEvent> end, Evidence evidence) {
+    Instance instance = placed.instance();
+    return new Report(
+        placed.ranks(), instance.member(), instance.incarnation(), status, end, evidence);
+  }
+
+  public static Report failed(Placed placed, Subject subject, Cause cause, Evidence evidence) {
+    MeshEvent end = MeshEvent.ended(subject, Status.FAILED, cause, Instant.now());
+    return of(placed, Status.FAILED, Optional.of(end), evidence);
+  }
+
+  /** The instance has stopped as the controller wanted it. */
+  public static Report stopped(Placed placed, Subject subject, String message) {
+    Cause cause = Cause.of(DetectedBy.REQUEST, message);
+    MeshEvent end = MeshEvent.ended(subject, Status.STOPPED, cause, Instant.now());
+    return of(placed, Status.STOPPED, Optional.of(end), Evidence.REPORTED);
+  }
+
+  /** The instance is gone, and nobody saw how. That is no failure if it was asked to stop. */
+  public static Report vanished(Placed placed, Subject subject, String message) {
+    return placed.instance().stop().isPresent()
+        ? stopped(placed, subject, placed.instance().stop().get().reason())
+        : failed(placed, subject, Cause.of(DetectedBy.POLL, message), Evidence.REPORTED);
+  }
+
+  /** The event of a termination, made up if the agent gave none; empty while the ranks run. */
+  public static Optional<MeshEvent> end(ResourceState state, Supplier<Subject> subject) {
+    Status status = state.status();
+    if (!status.isTerminated() && status != Status.NOT_EXIST) {
+      return Optional.empty();
+    }
+    Status verdict = status == Status.NOT_EXIST ? Status.STOPPED : status;
+    return state
+        .event()
+        .or(
+            () -> {
+              String message = "its status is " + status.text() + "; it may have been killed";
+              Cause cause = Cause.of(DetectedBy.POLL, message);
+              return Optional.of(MeshEvent.ended(subject.get(), verdict, cause, Instant.now()));
+            });
+  }
+
+  public static Subject host(String name) {
+    return new Subject(Subject.Kind.HOST, "host " + name);
+  }
+
+  public static Subject proc(String id) {
+    return new Subject(Subject.Kind.PROC, "proc " + id);
+  }
+
+  public static RuntimeException refusal(Subject agent, Throwable failure) {
+    return ErrorCode.of(failure)
+        .orElse(ErrorCode.UNAVAILABLE)
+        .because(agent + " cannot take part: " + EventBusClient.describe(failure));
+  }
+}

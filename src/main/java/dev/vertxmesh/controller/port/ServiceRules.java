@@ -1,0 +1,66 @@
+package dev.vertxmesh.controller.port;
+
+import dev.vertxmesh.agent.Deadlines;
+import dev.vertxmesh.controller.stored.Versions;
+import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.reconciler.Instance;
+import dev.vertxmesh.reconciler.Policy;
+import dev.vertxmesh.reconciler.Rollout;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What the versions of a service ask of its controller. During an update two versions run, and the
+ * more cautious of their options holds.
+ */
+public record ServiceRules(Versions versions, Rollout rollout) {
+
+  public Policy applyTo(Policy policy) {
+    Set<Integer> stopFirst =
+        versions.all().stream()
+            .filter(version -> !version.spec().startsFirst())
+            .map(Versions.Version::number)
+            .collect(Collectors.toSet());
+    return policy.forService(
+        stopFirst,
+        inUse().noneMatch(stopFirst::contains),
+        stopDeadline().map(Duration::toMillis).orElse(policy.stopDeadline()));
+  }
+
+  public Optional<Duration> startTimeout() {
+    return longest(ServiceDefinition::startTimeout);
+  }
+
+  /** The deadline of a stop that leaves the requests their stop timeout. */
+  public Optional<Duration> stopDeadline() {
+    return longest(ServiceDefinition::stopTimeout).map(Deadlines::toAnswerFor);
+  }
+
+  private Optional<Duration> longest(Function<ServiceDefinition, Optional<Duration>> option) {
+    return inUse()
+        .flatMap(number -> versions.get(number).spec().service().flatMap(option).stream())
+        .max(Comparator.naturalOrder());
+  }
+
+  /** The numbers of the target, and of the last good version or the control. */
+  public Stream<Integer> inUse() {
+    return Stream.of(
+        rollout.target(), rollout.hasControl() ? rollout.previous() : rollout.lastGood());
+  }
+
+  public boolean isStandalone(Instance proc) {
+    return isStandalone(proc.version());
+  }
+
+  /** False also for version 0, which a rank has before its first start. */
+  public boolean isStandalone(int number) {
+    return versions.all().stream()
+        .filter(version -> version.number() == number)
+        .anyMatch(version -> version.spec().isStandalone());
+  }
+}

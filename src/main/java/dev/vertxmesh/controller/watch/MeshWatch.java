@@ -1,0 +1,184 @@
+package dev.vertxmesh.controller.watch;
+
+import dev.vertxmesh.agent.LocalHealthMonitor;
+import dev.vertxmesh.controller.event.EventPublisher;
+import dev.vertxmesh.controller.event.RankEvents;
+import dev.vertxmesh.controller.member.MeshMembers;
+import dev.vertxmesh.controller.member.MeshParts;
+import dev.vertxmesh.controller.member.PollRequest;
+import dev.vertxmesh.controller.member.ReportReader;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.MeshLifecycle;
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.port.PlanLoop;
+import dev.vertxmesh.controller.stored.SavedMesh.Subscriber;
+import dev.vertxmesh.model.Phase;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.AgentMessages.StateReport;
+import dev.vertxmesh.protocol.MeshState.Place;
+import dev.vertxmesh.reconciler.Policy;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.slf4j.event.Level;
+
+/** Watches the agents and the nodes of one mesh, and passes on what it finds. */
+public final class MeshWatch implements Poller.Listener, NodeMonitor.Listener {
+
+  private final MeshView mesh;
+  private final PlanLoop loop;
+  private final MeshLifecycle lifecycle;
+  private final MeshMembers members;
+  private final EventPublisher publisher;
+  private final RankEvents events;
+  private final ControllerContext scope;
+  private final LocalHealthMonitor health;
+  private final Poller poller;
+  private final LostNodes lost;
+  private Optional<NodeMonitor> nodes = Optional.empty();
+  private boolean suspended;
+
+  public MeshWatch(MeshParts parts, MeshMembers members, LocalHealthMonitor health) {
+    this.mesh = parts.mesh();
+    this.loop = parts.loop();
+    this.lifecycle = parts.lifecycle();
+    this.publisher = parts.publisher();
+    this.events = parts.events();
+    this.members = members;
+    this.scope = mesh.scope();
+    this.health = health;
+    this.poller = new Poller(scope, health, this::polls, this);
+    this.lost = new LostNodes(mesh, loop, members.observer(), poller);
+  }
+
+  public Poller poller() {
+    return poller;
+  }
+
+  public LostNodes lost() {
+    return lost;
+  }
+
+  // Nodes
+
+  /** Begins to watch the cluster; the polls begin separately. */
+  public void start() {
+    nodes =
+        Optional.of(new NodeMonitor(mesh, loop, members.observer(), health, poller, lost, this));
+    health.start();
+  }
+
+  /** Finds the nodes that have left since the predecessor of this controller stored its state. */
+  public void catchUp() {
+    Stream.concat(lost.used(), publisher.subscribers().all().stream().map(Subscriber::node))
+        .filter(id -> !id.isEmpty() && !scope.registry().membership().isPresent(id))
+        .distinct()
+        .toList()
+        .forEach(this::onNodeEnded);
+    lost.review();
+  }
+
+  @Override
+  public void onNodeEnded(String node) {
+    publisher.nodeEnded(node);
+    if (lost.used().anyMatch(node::equals)) {
+      lost.add(node);
+      loop.run();
+    }
+  }
+
+  @Override
+  public void onClusterChanged() {
+    lifecycle.onClusterChanged();
+  }
+
+  // Agents
+
+  /** Without quorum the leases of ranks that the other side may restart have to expire. */
+  private boolean isSuspended() {
+    Policy policy = mesh.policy();
+    Optional<String> reason =
+        mesh.noQuorum().filter(any -> policy.relocates() && !policy.startFirst());
+    if (reason.isPresent() != suspended) {
+      suspended = reason.isPresent();
+      publisher.logLater(
+          Level.WARN,
+          reason
+              .map(why -> "suspended, and its leases expire: " + why)
+              .orElse("no longer suspended"));
+    }
+    return suspended;
+  }
+
+  private List<PollRequest> polls() {
+    return isSuspended() ? List.of() : members.observer().polls();
+  }
+
+  @Override
+  public void onRound(Duration late) {
+    if (!late.isZero()) {
+      lost.frozen(late);
+    }
+    if (mesh.phase() != Phase.STARTING && !mesh.isExhausted()) {
+      publisher.heartbeat();
+    }
+    nodes.ifPresent(NodeMonitor::onRound);
+    members.observer().onRound();
+    loop.run();
+  }
+
+  @Override
+  public Ranks ended(PollRequest request) {
+    if (!request.mesh().equals(scope.mesh())) {
+      return Ranks.none();
+    }
+    return mesh.ranks(
+            slot ->
+                !slot.current().isAlive()
+                    && slot.change().isEmpty()
+                    && scope.addressOf(slot.current().member()).equals(request.address()))
+        .minus(request.ranks());
+  }
+
+  @Override
+  public Consumer<StateReport> reader(PollRequest request) {
+    ReportReader.Poll poll = new ReportReader.Poll(mesh.assignments(), mesh.terminations());
+    return report -> members.observer().read(report, Optional.of(poll));
+  }
+
+  @Override
+  public void onUnreachable(PollRequest request, Throwable failure) {
+    events.onUnreachable(request.agent(), request.ranks(), servedBy(request), failure);
+  }
+
+  @Override
+  public void onReachable(PollRequest request) {
+    events.onReachable(request.agent(), servedBy(request));
+  }
+
+  /** The ranks that are unreachable if the polled agent is. */
+  private Ranks servedBy(PollRequest request) {
+    return members.shape().places().stream()
+        .filter(place -> request.decides() && place.address().equals(request.address()))
+        .map(Place::ranks)
+        .reduce(Ranks.none(), Ranks::union);
+  }
+
+  @Override
+  public void onSuperseded(String why) {
+    lifecycle.onSuperseded(why);
+  }
+
+  /** The mesh has ended. Subscribers are still dropped when their nodes leave. */
+  public void stop() {
+    poller.stop();
+    health.stop();
+    lost.close();
+  }
+
+  public void close() {
+    nodes.ifPresent(NodeMonitor::close);
+  }
+}

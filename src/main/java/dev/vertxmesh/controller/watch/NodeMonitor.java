@@ -1,0 +1,223 @@
+package dev.vertxmesh.controller.watch;
+
+import dev.vertxmesh.agent.LocalHealthMonitor;
+import dev.vertxmesh.controller.member.MemberObserver;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.port.PlanLoop;
+import dev.vertxmesh.model.Phase;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.AttachMessages;
+import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.registry.Members;
+import dev.vertxmesh.registry.Membership.MembershipChange;
+import dev.vertxmesh.registry.Membership.Registration;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Detects that nodes of the cluster have ended. */
+final class NodeMonitor {
+
+  private static final Logger LOG = LoggerFactory.getLogger(NodeMonitor.class);
+
+  private final MeshView mesh;
+  private final PlanLoop loop;
+  private final MemberObserver observer;
+  private final LocalHealthMonitor health;
+  private final Poller poller;
+  private final LostNodes lost;
+  private final Listener listener;
+  private final ControllerContext scope;
+
+  private final Members membership;
+  private final Departures departures;
+  private final Registration watch;
+  private final Registration quorumWatch;
+  private boolean hadQuorum = true;
+
+  interface Listener {
+
+    void onNodeEnded(String node);
+
+    /** The members of the cluster, or its quorum, have changed. */
+    void onClusterChanged();
+  }
+
+  /**
+   * Decides whether a node that left the cluster has ended. If this node was frozen or cut off, or
+   * more than half of the others leave at once, a node counts as ended only if it does not answer
+   * afterwards.
+   */
+  static final class Departures {
+
+    private final Set<String> inDoubt = new LinkedHashSet<>();
+    private Set<String> members;
+
+    public Departures(Set<String> members) {
+      this.members = Set.copyOf(members);
+    }
+
+    /**
+     * The observer sees other members than before.
+     *
+     * @return the nodes that have ended
+     */
+    public Set<String> update(Set<String> present, boolean trusted) {
+      Set<String> gone = new HashSet<>(members);
+      gone.removeAll(present);
+      int others = members.size() - 1;
+      members = Set.copyOf(present);
+      inDoubt.removeAll(present);
+      if (trusted && (gone.size() == 1 || 2 * gone.size() <= others)) {
+        return gone;
+      }
+      inDoubt.addAll(gone);
+      return Set.of();
+    }
+
+    /** A node is missing that was not seen to leave. */
+    public void doubt(String node) {
+      inDoubt.add(node);
+    }
+
+    /** The nodes to ask now whether they still run; none until this node is healthy again. */
+    public Set<String> toAsk(boolean trusted) {
+      return trusted ? Set.copyOf(inDoubt) : Set.of();
+    }
+
+    /**
+     * A node did not answer.
+     *
+     * @return whether it has ended: not if it is back, or this node is not healthy
+     */
+    public boolean unanswered(String node, boolean trusted) {
+      return trusted && inDoubt.remove(node);
+    }
+  }
+
+  NodeMonitor(
+      MeshView mesh,
+      PlanLoop loop,
+      MemberObserver observer,
+      LocalHealthMonitor health,
+      Poller poller,
+      LostNodes lost,
+      Listener listener) {
+    this.mesh = mesh;
+    this.loop = loop;
+    this.observer = observer;
+    this.health = health;
+    this.poller = poller;
+    this.lost = lost;
+    this.listener = listener;
+    this.scope = mesh.scope();
+    this.membership = scope.registry().membership();
+    this.departures = new Departures(Set.copyOf(membership.nodes()));
+    this.watch = membership.watch(this::onChange);
+    this.quorumWatch = scope.resident() ? scope.node().quorum().watch(this::review) : () -> {};
+  }
+
+  /** Hosts may have returned or been fenced, or this one may have regained its quorum. */
+  private void review() {
+    if (mesh.phase() == Phase.ENDED) {
+      return;
+    }
+    boolean hasQuorum = mesh.noQuorum().isEmpty();
+    lost.review();
+    if (hasQuorum && !hadQuorum) {
+      poller.pollNow(address -> true);
+    }
+    hadQuorum = hasQuorum;
+    listener.onClusterChanged();
+    loop.run();
+  }
+
+  /** Also finds the nodes that had left before the mesh learned that it uses them. */
+  void onRound() {
+    lost.review();
+    lost.used()
+        .filter(node -> !lost.nodes().contains(node) && !membership.isPresent(node))
+        .forEach(departures::doubt);
+    askThoseInDoubt();
+  }
+
+  private void onChange(MembershipChange change) {
+    if (change.kind() != MembershipChange.Kind.LEFT) {
+      // The leases on a node that is back must be renewed soon.
+      poller.retryAll();
+    }
+    if (change.kind() == MembershipChange.Kind.MERGED) {
+      health.merged();
+    }
+    Set<String> present;
+    try {
+      present = Set.copyOf(membership.nodes());
+    } catch (IllegalStateException left) {
+      LOG.debug("{}: this node has left the cluster", scope.mesh(), left);
+      return;
+    }
+    if (change.kind() == MembershipChange.Kind.LEFT
+        && AttachMessages.isAttached(change.node())
+        && health.maySeeDepartures()) {
+      listener.onNodeEnded(change.node());
+    }
+    departures.update(present, health.maySeeDepartures()).forEach(listener::onNodeEnded);
+    askThoseInDoubt();
+    if (!AttachMessages.isAttached(change.node())) {
+      observer.onMembership();
+      review();
+    }
+  }
+
+  /** Asks the agents of nodes that left while this node was not healthy, once it has recovered. */
+  private void askThoseInDoubt() {
+    for (String node : departures.toAsk(health.maySeeDepartures())) {
+      membersOn(node)
+          .findFirst()
+          .map(one -> one.host().isEmpty() ? scope.addressOf(one) : Addresses.host(one.host()))
+          .ifPresentOrElse(
+              agent ->
+                  scope
+                      .probe(agent, scope.stateTimeout())
+                      .onComplete(answer -> checkWhoAnswered(node), failure -> onUnanswered(node)),
+              () -> onUnanswered(node));
+    }
+  }
+
+  private Stream<Member> membersOn(String node) {
+    return mesh.members(observer.targets()).filter(member -> member.node().equals(node));
+  }
+
+  /** A host on another node may have taken over the name, and with it the address. */
+  private void checkWhoAnswered(String node) {
+    membersOn(node)
+        .filter(member -> !member.host().isEmpty())
+        .findAny()
+        .ifPresent(
+            member ->
+                scope
+                    .registry()
+                    .hosts()
+                    .get(member.host())
+                    .onSuccess(
+                        found ->
+                            found
+                                .filter(host -> !host.node().equals(AttachMessages.memberOf(node)))
+                                .ifPresent(successor -> onUnanswered(node))));
+  }
+
+  private void onUnanswered(String node) {
+    if (departures.unanswered(node, health.maySeeDepartures())) {
+      listener.onNodeEnded(node);
+    }
+  }
+
+  void close() {
+    watch.close();
+    quorumWatch.close();
+  }
+}

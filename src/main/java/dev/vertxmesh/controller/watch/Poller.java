@@ -1,0 +1,252 @@
+package dev.vertxmesh.controller.watch;
+
+import dev.vertxmesh.agent.LocalHealthMonitor;
+import dev.vertxmesh.agent.PeriodicTask;
+import dev.vertxmesh.controller.member.PollRequest;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.AgentMessages.GetStates;
+import dev.vertxmesh.protocol.AgentMessages.StateReport;
+import dev.vertxmesh.protocol.AgentMessages.StreamStates;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.MeshState.LeaseStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Polls the agents in rounds, which find lost reports, renew the leases, and are the heartbeat.
+ * While this node's own timers are late, no missing answer counts.
+ */
+public final class Poller {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Poller.class);
+
+  private final ControllerContext scope;
+  private final Duration interval;
+  private final LocalHealthMonitor health;
+  private final Supplier<List<PollRequest>> requests;
+  private final Listener listener;
+  private final PolledAgents agents;
+  private final PeriodicTask rounds;
+
+  /** Rises when the answers to earlier polls no longer count. */
+  private long generation;
+
+  private long stalls;
+
+  public interface Listener {
+
+    /**
+     * A round begins.
+     *
+     * @param late how long this node was frozen before it; zero if it was not
+     */
+    void onRound(Duration late);
+
+    /** The ranks that are known to have ended, as the agent that is asked numbers them. */
+    Ranks ended(PollRequest request);
+
+    /** Called when a poll is sent; returns what reads its answer. */
+    Consumer<StateReport> reader(PollRequest request);
+
+    void onUnreachable(PollRequest request, Throwable failure);
+
+    void onReachable(PollRequest request);
+
+    void onSuperseded(String why);
+  }
+
+  public Poller(
+      ControllerContext scope,
+      LocalHealthMonitor health,
+      Supplier<List<PollRequest>> requests,
+      Listener listener) {
+    this.scope = scope;
+    this.interval = scope.pollInterval();
+    this.health = health;
+    this.requests = requests;
+    this.listener = listener;
+    this.agents = new PolledAgents(interval, scope.lease());
+    this.rounds =
+        new PeriodicTask(
+            scope.scheduler(), () -> scope.scheduler().coalesced(interval), this::round);
+  }
+
+  public void start() {
+    agents.begin(Set.of(), scope.now());
+    rounds.start();
+  }
+
+  /** Begins with a round, and has the agents of an earlier controller report to this one. */
+  public void resume() {
+    Duration now = scope.now();
+    start();
+    requests.get().forEach(this::streamAgain);
+    round(now, now);
+  }
+
+  public void stop() {
+    rounds.stop();
+    scope.meters().round(false, Duration.ZERO);
+    discardPending();
+  }
+
+  /** The number of rounds that began later than a whole interval. */
+  public long stalls() {
+    return stalls;
+  }
+
+  public Optional<LeaseStatus> lease() {
+    List<LeaseStatus.Left> left =
+        requests.get().stream()
+            .filter(PollRequest::renews)
+            .map(
+                request ->
+                    new LeaseStatus.Left(
+                        request.name(), agents.leaseLeft(request.agent(), scope.now())))
+            .toList();
+    return scope.lease().isZero() || left.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new LeaseStatus(scope.lease(), left));
+  }
+
+  /** Answers to polls that are under way no longer count. */
+  public void discardPending() {
+    generation++;
+  }
+
+  /** The cluster has changed: agents that did not answer are asked again in the next round. */
+  void retryAll() {
+    agents.retryAll();
+  }
+
+  /** Polls the agents whose addresses pass {@code test}, without waiting for the next round. */
+  public void pollNow(Predicate<String> test) {
+    for (PollRequest request : rounds.isRunning() ? requests.get() : List.<PollRequest>of()) {
+      if (test.test(request.address())) {
+        agents.retry(request.agent());
+        agents.ask(request.agent(), scope.now());
+        streamAgain(request);
+        ask(request, scope.now());
+      }
+    }
+  }
+
+  private void round(Duration due, Duration now) {
+    Duration late = now.minus(due);
+    boolean stalled = late.compareTo(interval) > 0;
+    if (stalled) {
+      stalls++;
+      LOG.warn(
+          "controller of {} stalled: a round began {} s late (interval {} s)",
+          scope.mesh(),
+          late.toMillis() / 1000.0,
+          interval.toMillis() / 1000.0);
+    }
+    listener.onRound(stalled ? late : Duration.ZERO);
+    List<PollRequest> all = requests.get();
+    scope.meters().round(stalled, leaseAge(all, now));
+    health.sight(silent(all, now), all.size());
+    for (PollRequest request : all) {
+      if (agents.ask(request.agent(), now)) {
+        ask(request, now);
+      }
+    }
+    agents.begin(all.stream().map(PollRequest::agent).collect(Collectors.toSet()), now);
+  }
+
+  private Duration leaseAge(List<PollRequest> all, Duration now) {
+    return all.stream()
+        .filter(PollRequest::renews)
+        .map(request -> scope.lease().minus(agents.leaseLeft(request.agent(), now)))
+        .max(Duration::compareTo)
+        .orElse(Duration.ZERO);
+  }
+
+  private int silent(List<PollRequest> all, Duration now) {
+    Duration late = health.limits().late();
+    Duration patience = late.compareTo(interval) > 0 ? late : interval;
+    return (int)
+        all.stream().filter(request -> agents.isSilent(request.agent(), patience, now)).count();
+  }
+
+  private void ask(PollRequest request, Duration askedAt) {
+    long askedIn = generation;
+    Consumer<StateReport> reader = listener.reader(request);
+    GetStates message =
+        new GetStates(
+            request.mesh(),
+            Optional.of(scope.renewal()).filter(own -> request.renews() || fences(request)),
+            Optional.of(listener.ended(request)).filter(ranks -> !ranks.isEmpty()));
+    scope
+        .client()
+        .ask(request.address(), Action.GET_STATES, message, StateReport.class, request.timeout())
+        .onSuccess(
+            report -> {
+              answered(request, askedAt);
+              if (request.states() && askedIn == generation) {
+                reader.accept(report);
+              }
+            })
+        .onFailure(failure -> failed(request, failure, askedIn, askedAt));
+  }
+
+  /** A renewal also makes a host refuse the predecessors of this controller. */
+  private boolean fences(PollRequest request) {
+    return request.states() && request.mesh().equals(scope.mesh()) && scope.term().takeovers() > 0;
+  }
+
+  private void answered(PollRequest request, Duration askedAt) {
+    scope.meters().answered(scope.now().minus(askedAt));
+    if (request.renews()) {
+      agents.renewed(request.agent(), askedAt);
+    }
+    if (agents.answered(request.agent())) {
+      listener.onReachable(request);
+      streamAgain(request);
+    }
+  }
+
+  /** It may no longer know that this controller wants its reports. */
+  private void streamAgain(PollRequest request) {
+    StreamStates stream = new StreamStates(request.mesh(), scope.address());
+    scope
+        .client()
+        .tell(request.address(), Action.STREAM_STATES, stream, request.timeout())
+        .onFailure(
+            failure -> LOG.debug("{}: no reports of {}", scope.mesh(), request.agent(), failure));
+  }
+
+  private void failed(PollRequest request, Throwable failure, long askedIn, Duration askedAt) {
+    scope.meters().unanswered();
+    if (ErrorCode.of(failure).filter(ErrorCode.STALE_EPOCH::equals).isPresent()) {
+      listener.onSuperseded(request.agent() + " obeys a newer controller");
+      return;
+    }
+    if (EventBusClient.isTimeout(failure) && !health.isInTime()) {
+      agents.excuse(request.agent());
+      return;
+    }
+    boolean gone = EventBusClient.isNobodyThere(failure);
+    Duration now = scope.now();
+    if (agents.missed(request.agent(), askedAt, gone, now) && askedIn == generation) {
+      listener.onUnreachable(request, failure);
+    } else {
+      LOG.debug(
+          "{}: {} does not answer: {}",
+          scope.mesh(),
+          request.agent(),
+          EventBusClient.describe(failure));
+    }
+  }
+}

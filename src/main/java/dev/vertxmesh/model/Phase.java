@@ -1,0 +1,23 @@
+package dev.vertxmesh.model;
+
+import java.util.Locale;
+
+/** How far a mesh is in its lifecycle. */
+public enum Phase {
+  STARTING,
+  RUNNING,
+  STOPPING,
+  ENDED;
+
+  private final String text = name().toLowerCase(Locale.ROOT);
+
+  /** The name in the registry, the HTTP API and the log. */
+  public String text() {
+    return text;
+  }
+
+  /** Whether {@code status} names this phase. */
+  public boolean is(String status) {
+    return text.equals(status);
+  }
+}

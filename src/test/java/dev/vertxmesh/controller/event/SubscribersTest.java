@@ -1,0 +1,91 @@
+package dev.vertxmesh.controller.event;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.controller.stored.SavedMesh.Subscriber;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.ControllerMessages.Form;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+class SubscribersTest {
+
+  private static final Subscriber HUB =
+      new Subscriber("mesh.hub.a", "a", Form.HUB, Ranks.none(), 3);
+  private static final Subscriber PLAIN = new Subscriber("page", "b", Form.PLAIN, Ranks.of(1), 1);
+
+  private final Subscribers ledger = new Subscribers(2);
+
+  private int seconds;
+
+  /** A notice that is sent now, and not answered within a second. */
+  private Optional<Subscriber> miss(String address) {
+    return ledger.timedOut(address, Duration.ofSeconds(seconds), Duration.ofSeconds(++seconds));
+  }
+
+  @BeforeEach
+  void subscribe() {
+    ledger.add(HUB);
+    ledger.add(PLAIN);
+  }
+
+  @Test
+  @DisplayName("one without a handler is removed at once, and only that one")
+  void removed() {
+    assertThat(ledger.remove("page")).contains(PLAIN);
+    assertThat(ledger.remove("page")).isEmpty();
+    assertThat(ledger.all()).containsExactly(HUB);
+  }
+
+  @Test
+  @DisplayName("one that does not answer several times in a row is removed")
+  void silent() {
+    assertThat(miss("page")).isEmpty();
+    ledger.acknowledged("page");
+    assertThat(miss("page")).isEmpty();
+    assertThat(miss("page")).contains(PLAIN);
+    assertThat(miss("page")).isEmpty();
+    assertThat(ledger.all()).containsExactly(HUB);
+  }
+
+  @Test
+  @DisplayName("notices that were under way together are one miss")
+  void pause() {
+    Duration answersWereDue = Duration.ofSeconds(5);
+    for (int notice = 0; notice < 4; notice++) {
+      assertThat(ledger.timedOut("page", Duration.ofSeconds(notice), answersWereDue)).isEmpty();
+    }
+    assertThat(ledger.timedOut("page", answersWereDue, Duration.ofSeconds(10))).contains(PLAIN);
+  }
+
+  @Test
+  @DisplayName("one that subscribes again begins without misses")
+  void subscribesAgain() {
+    miss("page");
+    ledger.add(PLAIN);
+    assertThat(miss("page")).isEmpty();
+    ledger.remove("page");
+    ledger.add(PLAIN);
+    assertThat(miss("page")).isEmpty();
+  }
+
+  @Test
+  @DisplayName("those of a node that left are removed")
+  void nodeLeft() {
+    assertThat(ledger.nodeLeft("a")).containsExactly(HUB);
+    assertThat(ledger.nodeLeft("a")).isEmpty();
+    assertThat(ledger.all()).containsExactly(PLAIN);
+  }
+
+  @Test
+  @DisplayName("the same address is one subscriber; the count is of handlers")
+  void count() {
+    assertThat(ledger.count()).isEqualTo(4);
+    ledger.add(new Subscriber("mesh.hub.a", "a", Form.HUB, Ranks.none(), 5));
+    assertThat(ledger.count()).isEqualTo(6);
+    assertThat(ledger.all()).hasSize(2);
+  }
+}

@@ -1,0 +1,61 @@
+package dev.vertxmesh.controller.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Set;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+@DisplayName("whether a node that left the cluster has ended")
+class NodeMonitorTest {
+
+  private final NodeMonitor.Departures departures =
+      new NodeMonitor.Departures(Set.of("me", "a", "b", "c", "d"));
+
+  @Test
+  @DisplayName("usually it has, and that is said once")
+  void believed() {
+    assertThat(departures.update(Set.of("me", "b", "c", "d"), true)).containsExactly("a");
+    assertThat(departures.update(Set.of("me", "b", "c", "d"), true)).isEmpty();
+    assertThat(departures.update(Set.of("me", "b", "c"), true)).containsExactly("d");
+    assertThat(departures.toAsk(true)).isEmpty();
+  }
+
+  @Test
+  @DisplayName("the other one of two nodes has ended as well")
+  void theOnlyOther() {
+    assertThat(new NodeMonitor.Departures(Set.of("me", "a")).update(Set.of("me"), true))
+        .containsExactly("a");
+  }
+
+  @Test
+  @DisplayName("an observer that was frozen asks nobody until it is trusted; who is back has not")
+  void frozen() {
+    assertThat(departures.update(Set.of("me", "c", "d"), false)).isEmpty();
+    assertThat(departures.toAsk(false)).isEmpty();
+    assertThat(departures.unanswered("a", false)).isFalse();
+
+    assertThat(departures.update(Set.of("me", "a", "c", "d"), true)).isEmpty();
+
+    assertThat(departures.toAsk(true)).containsExactly("b");
+    assertThat(departures.unanswered("a", true)).as("it is back").isFalse();
+    assertThat(departures.unanswered("b", true)).isTrue();
+    assertThat(departures.unanswered("b", true)).as("said once").isFalse();
+  }
+
+  @Test
+  @DisplayName("more than half of the others at once: they are asked first")
+  void mostAtOnce() {
+    assertThat(departures.update(Set.of("me", "d"), true)).isEmpty();
+    assertThat(departures.toAsk(true)).containsOnly("a", "b", "c").hasSize(3);
+    assertThat(departures.unanswered("a", true)).isTrue();
+  }
+
+  @Test
+  @DisplayName("who left again after it was back is judged anew")
+  void leavesAgain() {
+    departures.update(Set.of("me", "b", "c", "d"), false);
+    departures.update(Set.of("me", "a", "b", "c", "d"), false);
+    assertThat(departures.update(Set.of("me", "b", "c", "d"), true)).containsExactly("a");
+  }
+}

@@ -1,0 +1,177 @@
+package dev.vertxmesh.controller.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+class PolledAgentsTest {
+
+  private final PolledAgents agents =
+      new PolledAgents(Duration.ofSeconds(1), Duration.ofSeconds(60));
+
+  private static Duration at(long seconds) {
+    return Duration.ofSeconds(seconds);
+  }
+
+  @Test
+  @DisplayName("one question at a time; who answers may be asked again at once")
+  void oneQuestionAtATime() {
+    assertThat(agents.ask("a", at(0))).isTrue();
+    assertThat(agents.ask("a", at(5))).isFalse();
+    assertThat(agents.ask("b", at(5))).isTrue();
+    assertThat(agents.answered("a")).isFalse();
+    assertThat(agents.ask("a", at(5))).isTrue();
+  }
+
+  /** It is asked, and does not answer. */
+  private boolean misses(boolean gone, long seconds) {
+    assertThat(agents.ask("a", at(seconds))).isTrue();
+    return agents.missed("a", at(seconds), gone, at(seconds));
+  }
+
+  @Test
+  @DisplayName("out of reach is told once, back in reach once")
+  void toldOnce() {
+    assertThat(misses(false, 0)).isTrue();
+    assertThat(misses(false, 1)).isFalse();
+    assertThat(agents.answered("a")).isTrue();
+    assertThat(agents.answered("a")).isFalse();
+    assertThat(misses(false, 2)).isTrue();
+  }
+
+  @Test
+  @DisplayName("asked less and less often, never less than a third of the lease")
+  void backOffIsBounded() {
+    List<Long> waits = new ArrayList<>();
+    long asked = 0;
+    agents.ask("a", at(0));
+    for (int round = 0; round < 40; round++) {
+      agents.missed("a", at(asked), false, at(asked));
+      long next = asked;
+      while (!agents.ask("a", at(next))) {
+        next++;
+      }
+      waits.add(next - asked);
+      asked = next;
+    }
+    assertThat(waits).startsWith(1L, 2L, 4L, 8L, 16L, 20L, 20L).endsWith(20L);
+  }
+
+  @Test
+  @DisplayName("a bound below the interval is the interval")
+  void smallBound() {
+    PolledAgents tight = new PolledAgents(Duration.ofSeconds(3), Duration.ofSeconds(3));
+    tight.ask("a", at(0));
+    tight.missed("a", at(0), false, at(0));
+    assertThat(tight.ask("a", at(2))).isFalse();
+    assertThat(tight.ask("a", at(3))).isTrue();
+  }
+
+  @Test
+  @DisplayName("a clock may begin below zero")
+  void clockBelowZero() {
+    assertThat(agents.ask("a", at(-100))).isTrue();
+    agents.missed("a", at(-100), false, at(-100));
+    assertThat(agents.ask("a", at(-99))).isTrue();
+    agents.answered("a");
+    assertThat(agents.ask("a", at(-99))).isTrue();
+  }
+
+  @Test
+  @DisplayName("after a change of the cluster, those that did not answer are asked at once")
+  void retryAll() {
+    misses(false, 0);
+    misses(false, 1);
+    assertThat(agents.ask("a", at(2))).isFalse();
+    agents.retryAll();
+    assertThat(agents.ask("a", at(2))).isTrue();
+    agents.retryAll();
+    assertThat(agents.ask("a", at(3))).as("while a question is under way").isTrue();
+    assertThat(agents.missed("a", at(2), false, at(4))).as("which says nothing now").isFalse();
+    assertThat(agents.ask("a", at(4))).as("while the next one is").isFalse();
+  }
+
+  @Test
+  @DisplayName("a host that stands still for half of its lease, and leaves the cluster, keeps it")
+  void pause() {
+    PolledAgents usual = new PolledAgents(at(10), at(60));
+    long asked = -1;
+    for (long now = 0; now < 200; now++) {
+      boolean away = now > 0 && now <= 41;
+      if (asked >= 0 && now == asked + 20) {
+        usual.missed("a", at(asked), false, at(now));
+        asked = -1;
+      }
+      if (now == 42) {
+        usual.retryAll();
+      }
+      if (now % 10 == 0 && usual.ask("a", at(now))) {
+        if (away) {
+          asked = now;
+        } else {
+          usual.answered("a");
+          usual.renewed("a", at(now));
+        }
+      }
+      assertThat(usual.leaseLeft("a", at(now))).as("after %d s", now).isPositive();
+    }
+  }
+
+  @Test
+  @DisplayName("the order carries the first lease")
+  void first() {
+    agents.begin(Set.of(), at(100));
+    assertThat(agents.leaseLeft("w0", at(110))).isEqualTo(at(50));
+  }
+
+  @Test
+  @DisplayName("an agent whose ranks start later gets its first lease then, each time")
+  void startedLater() {
+    agents.begin(Set.of(), at(100));
+    agents.ask("w0", at(101));
+    agents.begin(Set.of("w0"), at(120));
+    assertThat(agents.leaseLeft("w0", at(130))).isEqualTo(at(30));
+    assertThat(agents.leaseLeft("w1", at(130))).isEqualTo(at(50));
+    agents.begin(Set.of("w1"), at(140));
+    assertThat(agents.leaseLeft("w0", at(150))).isEqualTo(at(50));
+  }
+
+  @Test
+  @DisplayName("a renewal counts from when it was sent, for its own agent")
+  void renewed() {
+    agents.begin(Set.of(), at(100));
+    agents.renewed("w0", at(130));
+    assertThat(agents.leaseLeft("w0", at(135))).isEqualTo(at(55));
+    assertThat(agents.leaseLeft("w1", at(135))).isEqualTo(at(25));
+  }
+
+  @Test
+  @DisplayName("an answer that comes late takes nothing back")
+  void late() {
+    agents.renewed("w0", at(30));
+    agents.renewed("w0", at(20));
+    assertThat(agents.leaseLeft("w0", at(30))).isEqualTo(at(60));
+  }
+
+  @Test
+  @DisplayName("what has lapsed is zero, and not less")
+  void lapsed() {
+    agents.renewed("w0", at(30));
+    assertThat(agents.leaseLeft("w0", at(91))).isZero();
+  }
+
+  @Test
+  @DisplayName("an address without a handler counts the second time: its host may say why before")
+  void gone() {
+    assertThat(misses(true, 0)).isFalse();
+    assertThat(misses(true, 1)).isTrue();
+    assertThat(misses(true, 3)).as("told already").isFalse();
+    agents.answered("a");
+    assertThat(misses(true, 4)).isFalse();
+  }
+}
