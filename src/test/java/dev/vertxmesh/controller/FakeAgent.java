@@ -44,11 +44,9 @@ public abstract class FakeAgent {
   private final Map<String, Map<Integer, ResourceState>> meshes = new HashMap<>();
   private final Map<String, Set<String>> receivers = new HashMap<>();
   private final List<GetStates> asked = new ArrayList<>();
-  private final List<StopRanks> kills = new ArrayList<>();
   private final List<StopRanks> stops = new ArrayList<>();
   private final List<Runnable> heldAnswers = new ArrayList<>();
   private Optional<RuntimeException> refusal = Optional.empty();
-  private Optional<RuntimeException> answersWith = Optional.empty();
   private boolean mute;
   private boolean holding;
   private boolean startsRanks = true;
@@ -112,11 +110,6 @@ public abstract class FakeAgent {
     refusal = Optional.of(why.because(message));
   }
 
-  /** Refuses every question about states. */
-  public final synchronized void refusesQuestions(ErrorCode why, String message) {
-    answersWith = Optional.of(why.because(message));
-  }
-
   /** Accepts spawns, and starts nothing by itself. */
   public final synchronized void startsNothing() {
     startsRanks = false;
@@ -137,7 +130,6 @@ public abstract class FakeAgent {
   final synchronized void behaves() {
     mute = false;
     stopsRanks = true;
-    answersWith = Optional.empty();
     givesHeldAnswers();
   }
 
@@ -164,11 +156,6 @@ public abstract class FakeAgent {
   /** Reports that end, and waits until who is told has taken it in. */
   public final void says(String mesh, Ranks ranks, MeshEvent event) {
     TestCluster.await(report(mesh, ranks, event.status(), Optional.of(event)));
-  }
-
-  /** Changes the state without a word; only a question brings it to light. */
-  public final void becomes(String mesh, Ranks ranks, MeshEvent event) {
-    change(mesh, ranks, event.status(), Optional.of(event));
   }
 
   /** Reports the failure of one rank, and waits until who is told has taken it in. */
@@ -201,15 +188,6 @@ public abstract class FakeAgent {
         .filter(question -> question.mesh().equals(mesh))
         .flatMap(question -> question.renewal().stream())
         .toList();
-  }
-
-  /** The ranks that the latest question about the mesh left out, because their end is known. */
-  public final synchronized Ranks leftOut(String mesh) {
-    return asked.stream()
-        .filter(question -> question.mesh().equals(mesh))
-        .reduce((earlier, later) -> later)
-        .flatMap(GetStates::ended)
-        .orElseGet(Ranks::none);
   }
 
   /** The stops that it was asked for. */
@@ -260,17 +238,6 @@ public abstract class FakeAgent {
         });
   }
 
-  final synchronized Future<?> onKill(StopRanks request) {
-    kills.add(request);
-    stop(request.mesh(), live(request.mesh(), request.ranks()));
-    return Future.succeededFuture(Ack.YES);
-  }
-
-  /** What it was asked to kill. */
-  final synchronized List<StopRanks> kills() {
-    return List.copyOf(kills);
-  }
-
   void stop(String mesh, Ranks ranks) {
     if (!ranks.isEmpty()) {
       MeshEvent event = end(Subject.Kind.ACTOR, mesh, Status.STOPPED, "asked to stop");
@@ -292,13 +259,7 @@ public abstract class FakeAgent {
 
   private synchronized Future<?> onGetStates(GetStates question) {
     asked.add(question);
-    return unlessMute(
-        () -> {
-          if (answersWith.isPresent()) {
-            return Future.failedFuture(answersWith.get());
-          }
-          return answer(question.mesh());
-        });
+    return unlessMute(() -> answer(question.mesh()));
   }
 
   private Future<StateReport> answer(String mesh) {

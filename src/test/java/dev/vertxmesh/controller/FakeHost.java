@@ -11,11 +11,9 @@ import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.StopAll;
 import dev.vertxmesh.protocol.AgentMessages.StopRanks;
-import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.InternalNames;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,7 +27,6 @@ public final class FakeHost extends FakeAgent {
   private final ProcStart procStart;
   private final List<SpawnProcs> spawns = new ArrayList<>();
   private final List<StopAll> ends = new ArrayList<>();
-  private final Promise<Void> replacement = Promise.promise();
 
   /** Makes a worker reachable. */
   interface ProcStart {
@@ -42,9 +39,7 @@ public final class FakeHost extends FakeAgent {
     this.door =
         agentDoor(Addresses.host(name))
             .on(Action.SPAWN_PROCS, SpawnProcs.class, this::onSpawnProcs)
-            .on(Action.REPLACE_PROCS, SpawnProcs.class, this::onReplaceProcs)
             .on(Action.STOP_PROCS, StopRanks.class, this::onStop)
-            .on(Action.KILL_PROCS, StopRanks.class, this::onKill)
             .on(Action.STOP_HOST, StopAll.class, this::onStopHost);
     holds(itself(), Ranks.of(0));
   }
@@ -71,31 +66,10 @@ public final class FakeHost extends FakeAgent {
 
   /** Reports the end of a process that nobody asked for, by the rules of real hosts. */
   public void sawExit(String procMesh, int rank, String proc, int code) {
-    sawEnd(procMesh, rank, proc, code, false);
-  }
-
-  /** Reports the end of a process that was asked to end. */
-  public void sawAskedExit(String procMesh, int rank, String proc, int code) {
-    sawEnd(procMesh, rank, proc, code, true);
-  }
-
-  /** Reports the end of a proc that this host has ended, to be stopped or drained itself. */
-  public void movesOut(String procMesh, int rank, String proc) {
-    Cause cause = Cause.of(Cause.DetectedBy.REQUEST, "it was stopped (its host is stopping)");
-    Subject subject = new Subject(Subject.Kind.PROC, "proc " + proc);
-    says(
-        procMesh,
-        Ranks.of(rank),
-        MeshEvent.ended(subject, Status.STOPPED, cause, Instant.parse("2026-01-02T03:04:05Z"))
-            .followedBy(MeshEvent.Next.MOVING));
-  }
-
-  private void sawEnd(String procMesh, int rank, String proc, int code, boolean asked) {
     Exit exit = new Exit(code);
     String how = exit.signal().isPresent() ? "was " + exit : exit.toString();
-    String message = asked ? "the process was asked to end and " + how : "the process " + how;
-    Status status = asked || exit.isClean() ? Status.STOPPED : Status.FAILED;
-    Cause cause = Cause.exit(message, exit, List.of("its last line"));
+    Status status = exit.isClean() ? Status.STOPPED : Status.FAILED;
+    Cause cause = Cause.exit("the process " + how, exit, List.of("its last line"));
     Subject subject = new Subject(Subject.Kind.PROC, "proc " + proc);
     says(
         procMesh,
@@ -111,16 +85,6 @@ public final class FakeHost extends FakeAgent {
         request.ranks(),
         request.incarnation(),
         () -> request.ranks().stream().forEach(rank -> start(request, rank)));
-  }
-
-  /** Answers the pending request to replace a proc, as a host of an earlier release does. */
-  public void failsReplacement(String reason) {
-    replacement.fail(ErrorCode.FAILED.because(reason));
-  }
-
-  private synchronized Future<?> onReplaceProcs(SpawnProcs request) {
-    spawns.add(request);
-    return replacement.future();
   }
 
   private void start(SpawnProcs request, int rank) {

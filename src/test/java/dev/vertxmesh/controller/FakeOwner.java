@@ -18,7 +18,6 @@ public final class FakeOwner {
   private final String address;
   private final MessageConsumer<Object> consumer;
   private final List<JsonObject> bodies = new CopyOnWriteArrayList<>();
-  private volatile boolean acknowledges = true;
 
   FakeOwner(Vertx vertx, String address) {
     this.address = address;
@@ -35,24 +34,12 @@ public final class FakeOwner {
 
   private void take(Message<Object> message) {
     bodies.add((JsonObject) message.body());
-    if (acknowledges) {
-      message.reply(new JsonObject());
-    }
+    message.reply(new JsonObject());
   }
 
   /** Where it listens. */
   public String address() {
     return address;
-  }
-
-  /** Receives, and acknowledges nothing from now on. */
-  public void goesMute() {
-    acknowledges = false;
-  }
-
-  /** Acknowledges again. */
-  public void speaks() {
-    acknowledges = true;
   }
 
   /** The ids of what came, repeats included. */

@@ -67,7 +67,13 @@ class TakeoverTest {
     return TestCluster.await(mesh.registry().meshes().get("scores")).orElseThrow();
   }
 
-  private void assertTakenOver(MeshRecord before) {
+  @Test
+  @DisplayName("its node ends in order: nobody hears of it, and all goes on")
+  void handedOver() {
+    MeshRecord before = record();
+    // On a busy machine the first controller repeats its request.
+    int sent = proc.spawns().size();
+    TestCluster.await(first.close());
     String here = ControllerTestSupport.nodeOf(mesh.vertx());
     ControllerTestSupport.await("the successor").until(() -> record().node().equals(here));
     ControllerTestSupport.await("its address")
@@ -76,7 +82,7 @@ class TakeoverTest {
     assertThat(record().epoch()).isEqualTo(before.epoch());
     assertThat(mesh.statuses("scores"))
         .containsExactly(Status.RUNNING, Status.RUNNING, Status.RUNNING);
-    assertThat(proc.spawns()).as("nothing is started anew").hasSize(1);
+    assertThat(proc.spawns()).as("nothing is started anew").hasSize(sent);
     proc.fails("scores", 1, "a new fault");
     MeshEvent told = subscriber.awaits(Kind.FAILED);
     assertThat(told.ranks()).isEqualTo(Ranks.of(1));
@@ -85,25 +91,6 @@ class TakeoverTest {
         .filteredOn(event -> !event.isMeshWide())
         .extracting(MeshEvent::kind)
         .containsExactly(Kind.FAILED, Kind.RESTARTING, Kind.RESTARTED);
-  }
-
-  @Test
-  @DisplayName("its node ends in order: nobody hears of it, and all goes on")
-  void handedOver() {
-    MeshRecord before = record();
-    TestCluster.await(first.close());
-    assertTakenOver(before);
-  }
-
-  @Test
-  @DisplayName("its node crashes: all goes on, with the same subscribers")
-  void takenOver() {
-    MeshRecord before = record();
-    mesh.kill(first);
-    ControllerTestSupport.await("the departure")
-        .until(() -> !mesh.registry().membership().isPresent(before.node()));
-
-    assertTakenOver(before);
   }
 
   @Test

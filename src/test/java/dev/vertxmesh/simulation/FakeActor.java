@@ -103,7 +103,7 @@ final class FakeActor {
   }
 
   private void onDeployed() {
-    if (instance.status() != Status.INITIALIZING) {
+    if (instance.status() != Status.INITIALIZING || proc.world.faults.hangsAtStart.test(instance)) {
       return;
     }
     if (instance.cannotStart()) {
@@ -118,7 +118,11 @@ final class FakeActor {
   }
 
   void fail() {
-    end(Status.FAILED, Cause.of(DetectedBy.ESCAPE, "an exception escaped"));
+    fail("an exception escaped");
+  }
+
+  void fail(String message) {
+    end(Status.FAILED, Cause.of(DetectedBy.ESCAPE, message));
   }
 
   void stop(ActorStop stop) {

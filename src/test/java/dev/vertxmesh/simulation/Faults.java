@@ -21,6 +21,9 @@ final class Faults {
   /** The actors whose health path fails now. */
   Predicate<Instance> failsHealth = actor -> false;
 
+  /** The actors that never complete their start. */
+  Predicate<Instance> hangsAtStart = actor -> false;
+
   private final World world;
   private final Network network;
 

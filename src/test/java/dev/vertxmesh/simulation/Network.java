@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Carries packets between machines, and knows who listens at each address. */
 final class Network {
@@ -34,6 +36,13 @@ final class Network {
     static final Noise NONE = new Noise(0, 0, 0);
   }
 
+  /** A request at its endpoint, which has not handled it yet. */
+  record Request(String address, Action action, Object body, Supplier<Future<?>> handler) {
+    Future<?> handle() {
+      return handler.get();
+    }
+  }
+
   private record Link(Machine from, Machine to) {}
 
   final Timeline timeline;
@@ -45,6 +54,9 @@ final class Network {
 
   /** Gets the body of each request, and its answer. */
   BiConsumer<Object, Future<?>> onSent = (body, answer) -> {};
+
+  /** Gets each request that arrives, and returns its answer. */
+  Function<Request, Future<?>> onReceived = Request::handle;
 
   private final Map<Link, Block> blocks = new HashMap<>();
   private final Map<String, List<SimulatedEndpoint>> endpoints = new HashMap<>();

@@ -51,6 +51,11 @@ final class SimulatedEndpoint implements Endpoint {
     return this;
   }
 
+  /** Rejects {@code action} from now on, as an earlier release does. */
+  void remove(Action action) {
+    routes.remove(action);
+  }
+
   @Override
   public Future<Void> open() {
     open = true;
@@ -79,7 +84,11 @@ final class SimulatedEndpoint implements Endpoint {
   /** A request that arrives after the endpoint was closed is lost, as on the event bus. */
   void receive(Action action, Object body, long takeovers, Handler<AsyncResult<?>> reply) {
     if (open) {
-      dispatch(action, body, takeovers)
+      transport
+          .network()
+          .onReceived
+          .apply(
+              new Network.Request(address, action, body, () -> dispatch(action, body, takeovers)))
           .onComplete(
               done ->
                   reply.handle(

@@ -30,6 +30,11 @@ final class Spec {
     return new Spec(mesh, "actors").with("on", POOL).type(Version.good(1));
   }
 
+  /** So many of the hosts that run already. */
+  static Spec hosts(String mesh, int hosts) {
+    return new Spec(mesh, "hosts").without("restart").with("hosts", hosts);
+  }
+
   Spec with(String field, Object value) {
     json.put(field, value);
     return this;
@@ -51,6 +56,16 @@ final class Spec {
   /** Sets how many ranks there are on each host or proc. */
   Spec each(String dimension, int size) {
     return with("extent", dimension + "=" + size);
+  }
+
+  /** Sets an owner that must renew the mesh within {@code leaseMillis}, unless that is 0. */
+  Spec ownedBy(Inbox owner, int leaseMillis) {
+    return with(
+        "owner", new JsonObject().put("address", owner.address).put("lease-ms", leaseMillis));
+  }
+
+  Spec ownedBy(Inbox owner) {
+    return ownedBy(owner, 0);
   }
 
   Spec startFirst() {
