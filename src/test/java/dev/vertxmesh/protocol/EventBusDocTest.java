@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
@@ -37,13 +36,6 @@ class EventBusDocTest {
   private static final String INTERNAL = "docs/agent-messages.md";
   private static final int WIDTH = 140;
   private static final Set<String> OF_USERS = Set.of("config", "settings", "value");
-
-  /** Examples of messages that applications never see; their records explain their fields. */
-  private static final Pattern NOT_PUBLIC =
-      Pattern.compile(
-          "get-states|report.*|wait-status|stream-states|spawn-(procs|actors)"
-              + "|stop-(ranks|moving|all-moving)|(list|follow)-procs|follow-progress|leave-host"
-              + "|take-over|proc-bootstrap|hang-report");
 
   /** The examples that show an event in full; the others abbreviate it. */
   private static final Set<String> WITH_EVENT = Set.of("notice", "notices");
@@ -69,6 +61,19 @@ class EventBusDocTest {
         .filteredOn(block -> block.name().equals(name))
         .extracting(Block::text)
         .containsOnly(golden);
+  }
+
+  @Test
+  @DisplayName("each example is on a page: as a block, or as a link to its golden file")
+  void examplesAreThere() {
+    List<String> shown = shownExamples();
+    String text = textOfPages();
+    assertThat(MessageExamples.all())
+        .map(MessageExamples.Example::name)
+        .filteredOn(name -> !shown.contains(name))
+        .filteredOn(
+            name -> !text.contains("](../src/test/resources/golden/wire/" + name + ".json)"))
+        .isEmpty();
   }
 
   @Test
@@ -101,11 +106,10 @@ class EventBusDocTest {
   }
 
   @Test
-  @DisplayName("each field of each public message is explained")
+  @DisplayName("each field of each message is explained")
   void fields() {
     Set<String> fields = new TreeSet<>();
     MessageExamples.all().stream()
-        .filter(example -> !NOT_PUBLIC.matcher(example.name()).matches())
         .forEach(example -> collect(Json.toJson(example.message()), fields));
     assertNamed(fields);
   }
@@ -133,6 +137,10 @@ class EventBusDocTest {
 
   private static Stream<MarkdownPage> pages() {
     return Stream.of(CONTRACT, INTERNAL).map(MarkdownPage::of);
+  }
+
+  private static String textOfPages() {
+    return pages().map(MarkdownPage::text).collect(Collectors.joining());
   }
 
   private static List<Block> examplesOnPages() {
@@ -200,7 +208,7 @@ class EventBusDocTest {
   }
 
   private static void assertNamed(Collection<String> words) {
-    String page = pages().map(MarkdownPage::text).collect(Collectors.joining());
+    String page = textOfPages();
     assertThat(words).isNotEmpty().filteredOn(word -> !page.contains("`" + word + "`")).isEmpty();
   }
 
