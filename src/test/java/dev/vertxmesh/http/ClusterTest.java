@@ -4,6 +4,7 @@ import static dev.vertxmesh.node.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.vertxmesh.http.TrafficReport.RouteRow;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Status;
@@ -24,6 +25,10 @@ import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.verdict.Evidence;
+import dev.vertxmesh.verdict.Evidence.Route;
+import dev.vertxmesh.verdict.Latencies;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -34,6 +39,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
@@ -128,6 +135,78 @@ class ClusterTest {
           .atMost(Duration.ofMinutes(1))
           .until(() -> Collections.indexOfSubList(List.copyOf(wanted), List.of(false, false)) > 0);
     }
+  }
+
+  @Test
+  @DisplayName("the traffic of a stopped service is forgotten once another has its name")
+  void forgetsTraffic() {
+    try (TestCluster nodes = TestCluster.of(1)) {
+      Vertx vertx = nodes.node(0);
+      Registry registry = Registry.of(vertx);
+      AtomicReference<String> route = new AtomicReference<>("GET /old");
+      await(
+          ActionConsumer.at(vertx, Addresses.proc("replica"))
+              .on(Action.DESCRIBE_PROC, DescribeProc.class, question -> serving(route.get()))
+              .open());
+      await(
+          registry.enter(
+              new ProcRecord("replica", "shop-procs", 0, 1, "alpha", "n", "p", 18, Instant.EPOCH)));
+      Cluster cluster = new Cluster(vertx, null);
+      TrafficRecorder recorder = new TrafficRecorder(vertx, cluster);
+      Context context = vertx.getOrCreateContext();
+      Supplier<List<String>> routes =
+          () ->
+              await(
+                      Future.<TrafficReport>future(
+                          report ->
+                              context.runOnContext(
+                                  now -> recorder.report("shop", 5).onComplete(report))))
+                  .evidence()
+                  .stream()
+                  .flatMap(recent -> recent.routes().stream())
+                  .map(RouteRow::name)
+                  .toList();
+      await(registry.meshes().list());
+      assertThat(cluster.epochOf("shop")).isZero();
+      MeshRecord first = enterShop(registry, cluster, 1);
+      assertThat(routes.get()).containsExactly("GET /old");
+
+      await(registry.meshes().remove(first));
+      Awaitility.await().until(() -> cluster.epochOf("shop") == 0);
+      assertThat(routes.get()).as("while the registry lacks it").containsExactly("GET /old");
+
+      route.set("GET /new");
+      enterShop(registry, cluster, 2);
+      assertThat(routes.get()).containsExactly("GET /new");
+    }
+  }
+
+  private static MeshRecord enterShop(Registry registry, Cluster cluster, long epoch) {
+    JsonObject json = Json.toJson(FakeCluster.STANDALONE_SHOP).put("epoch", epoch);
+    MeshRecord procs =
+        Json.readNews(MeshRecord.class, json.put("node", registry.membership().localNode()));
+    await(registry.meshes().put(procs));
+    Awaitility.await().until(() -> cluster.epochOf("shop") == epoch);
+    return procs;
+  }
+
+  private static Future<ProcState> serving(String route) {
+    Route requests = new Route(route, 9, 0, 0, 0, 0, Latencies.NONE);
+    Evidence evidence = new Evidence(1_000, List.of(requests), List.of(), List.of());
+    Traffic traffic =
+        new Traffic(
+            "shop",
+            List.of(80),
+            List.of(),
+            9,
+            0,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(evidence),
+            Optional.empty(),
+            Optional.empty());
+    return Future.succeededFuture(
+        new ProcState("replica", List.of(), Optional.empty(), List.of(traffic)));
   }
 
   private static Future<ProcState> older(DescribeProc question, List<Boolean> wanted) {
