@@ -190,67 +190,6 @@ public final class ControllerMessages {
       }
     }
 
-    /** Creates a request that compares everything, and is watched for the default time. */
-    public RollMesh(
-        String mesh,
-        Optional<List<String>> classPath,
-        Optional<String> jar,
-        Optional<String> jvmOptions,
-        Optional<String> type,
-        Optional<JsonObject> config,
-        Integer atMost,
-        Boolean back,
-        String reason,
-        Duration deadline,
-        Optional<ServiceDefinition> service,
-        Optional<Duration> minHealthy,
-        Optional<Duration> stopDeadline) {
-      this(
-          mesh,
-          classPath,
-          jar,
-          jvmOptions,
-          type,
-          config,
-          atMost,
-          back,
-          reason,
-          deadline,
-          service,
-          minHealthy,
-          stopDeadline,
-          Optional.empty(),
-          Optional.empty());
-    }
-
-    /** Creates a request with only the fields that every release reads. */
-    public RollMesh(
-        String mesh,
-        Optional<List<String>> classPath,
-        Optional<String> jar,
-        Optional<String> jvmOptions,
-        Optional<String> type,
-        Optional<JsonObject> config,
-        Integer atMost,
-        Boolean back,
-        String reason,
-        Duration deadline) {
-      this(
-          mesh,
-          classPath,
-          jar,
-          jvmOptions,
-          type,
-          config,
-          atMost,
-          back,
-          reason,
-          deadline,
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty());
-    }
-
     /** Whether it changes what only procs have. */
     public boolean ofProcs() {
       return classPath.isPresent()
@@ -516,56 +455,6 @@ public final class ControllerMessages {
         throw new IllegalArgumentException(
             "field 'inbox' is how many messages may wait for an actor: 1 or more, for actors only");
       }
-    }
-
-    /** Creates a specification with only the fields that every release reads. */
-    public SpawnMesh(
-        String mesh,
-        MeshKind kind,
-        Optional<String> on,
-        List<String> members,
-        Integer hosts,
-        Optional<Region> slice,
-        Extent extent,
-        String type,
-        JsonObject config,
-        SpawnActors.Threading threading,
-        List<String> classPath,
-        String jvmOptions,
-        Optional<Duration> lease,
-        Optional<Duration> poll,
-        Optional<Owner> owner,
-        Map<String, String> settings,
-        Optional<Restart> restart,
-        Optional<EscapeAction> onEscape,
-        Optional<Integer> inbox) {
-      this(
-          mesh,
-          kind,
-          on,
-          members,
-          hosts,
-          slice,
-          extent,
-          type,
-          config,
-          threading,
-          classPath,
-          jvmOptions,
-          lease,
-          poll,
-          owner,
-          settings,
-          restart,
-          onEscape,
-          inbox,
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty());
     }
 
     /** Whether a new instance of a rank becomes ready before the old one stops. */

@@ -8,6 +8,10 @@ import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.Audit.Order;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -262,6 +266,15 @@ public final class HostMessages {
     public JarPart {
       modified = Checks.require("modified", modified);
     }
+
+    /** At most a megabyte of a file, from that byte on. Blocks. */
+    public static JarPart read(Path jar, long from) throws IOException {
+      try (InputStream in = Files.newInputStream(jar)) {
+        in.skipNBytes(from);
+        Optional<byte[]> bytes = Optional.of(in.readNBytes(1 << 20));
+        return new JarPart(bytes, Files.size(jar), Files.getLastModifiedTime(jar).toInstant());
+      }
+    }
   }
 
   /**
@@ -296,33 +309,6 @@ public final class HostMessages {
       classPath = List.copyOf(Checks.orElse(classPath, List.of()));
       jvmOptions = Checks.line("jvm-options", Checks.orElse(jvmOptions, ""));
       settings = Map.copyOf(Checks.orElse(settings, Map.of()));
-    }
-
-    /** Creates a request for procs without a service or fast failover. */
-    public SpawnProcs(
-        String mesh,
-        long epoch,
-        String controller,
-        Duration lease,
-        Extent extent,
-        Ranks ranks,
-        long incarnation,
-        List<String> classPath,
-        String jvmOptions,
-        Map<String, String> settings) {
-      this(
-          mesh,
-          epoch,
-          controller,
-          lease,
-          extent,
-          ranks,
-          incarnation,
-          classPath,
-          jvmOptions,
-          settings,
-          Optional.empty(),
-          Optional.empty());
     }
 
     /** Whether the procs run an application's own {@code main}. */

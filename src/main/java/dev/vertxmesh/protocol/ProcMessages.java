@@ -153,10 +153,6 @@ public final class ProcMessages {
       refused = List.copyOf(Checks.orElse(refused, List.of()));
       ended = List.copyOf(Checks.orElse(ended, List.of()));
     }
-
-    public CastReply withoutEnded() {
-      return new CastReply(accepted, withoutConsumer, refused, List.of());
-    }
   }
 
   /**
@@ -259,39 +255,6 @@ public final class ProcMessages {
         Optional<Double> heap,
         @JsonProperty("blocked-ms") Optional<Duration> blocked) {
 
-      /** Describes traffic without evidence. */
-      public Traffic(
-          String mesh,
-          List<Integer> ports,
-          List<String> addresses,
-          long requests,
-          long failures,
-          Optional<String> unhealthy,
-          Optional<List<String>> warnings) {
-        this(
-            mesh,
-            ports,
-            addresses,
-            requests,
-            failures,
-            unhealthy,
-            warnings,
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty());
-      }
-
-      /** Describes traffic without warnings. */
-      public Traffic(
-          String mesh,
-          List<Integer> ports,
-          List<String> addresses,
-          long requests,
-          long failures,
-          Optional<String> unhealthy) {
-        this(mesh, ports, addresses, requests, failures, unhealthy, Optional.empty());
-      }
-
       public Traffic {
         ports = List.copyOf(Checks.orElse(ports, List.of()));
         addresses = List.copyOf(Checks.orElse(addresses, List.of()));
@@ -301,11 +264,6 @@ public final class ProcMessages {
     public ProcState {
       traffic = List.copyOf(Checks.orElse(traffic, List.of()));
       backlogs = List.copyOf(Checks.orElse(backlogs, List.of()));
-    }
-
-    /** Describes a proc without traffic. */
-    public ProcState(String proc, List<Backlog> backlogs, Optional<String> metrics) {
-      this(proc, backlogs, metrics, List.of());
     }
   }
 
@@ -417,37 +375,6 @@ public final class ProcMessages {
       type = Checks.line("type", type);
       config = Checks.orElse(config, new JsonObject());
       threading = Checks.orElse(threading, Threading.EVENT_LOOP);
-    }
-
-    /** Creates a request for stop-first actors. */
-    public SpawnActors(
-        String mesh,
-        long epoch,
-        String controller,
-        Duration lease,
-        Extent extent,
-        Ranks ranks,
-        long incarnation,
-        String type,
-        JsonObject config,
-        Threading threading,
-        Optional<EscapeAction> onEscape,
-        Optional<Integer> inbox) {
-      this(
-          mesh,
-          epoch,
-          controller,
-          lease,
-          extent,
-          ranks,
-          incarnation,
-          type,
-          config,
-          threading,
-          onEscape,
-          inbox,
-          Optional.empty(),
-          Optional.empty());
     }
 
     /** Creates the request that starts {@code ranks} as {@code spec} describes them. */

@@ -101,59 +101,6 @@ public record ServiceDefinition(
     requireFits("field 'config'", config.encode());
   }
 
-  /** Defines a service without a before-update. */
-  public ServiceDefinition(
-      String verticle,
-      JsonObject config,
-      Integer instances,
-      Optional<String> health,
-      Map<String, String> env,
-      Optional<String> memory,
-      Optional<Standalone> standalone,
-      Optional<List<String>> jvmOptions,
-      Optional<String> workdir,
-      Optional<Duration> startTimeout,
-      Optional<Duration> stopTimeout) {
-    this(
-        verticle,
-        config,
-        instances,
-        health,
-        env,
-        memory,
-        standalone,
-        jvmOptions,
-        workdir,
-        startTimeout,
-        stopTimeout,
-        Optional.empty(),
-        Optional.empty());
-  }
-
-  /** Defines a clustered service with default options. */
-  public ServiceDefinition(
-      String verticle,
-      JsonObject config,
-      Integer instances,
-      Optional<String> health,
-      Map<String, String> env,
-      Optional<String> memory) {
-    this(
-        verticle,
-        config,
-        instances,
-        health,
-        env,
-        memory,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
-  }
-
   /** Returns this definition for a replica, without environment, JVM options and before-update. */
   public ServiceDefinition withoutEnv() {
     return new ServiceDefinition(

@@ -148,47 +148,6 @@ public final class ServiceMessages {
           .ifPresent(time -> ServiceDefinition.checkTimeout("stop-timeout-ms", time));
     }
 
-    /** Creates a request that leaves the runtime and its options as they are. */
-    public DeployService(
-        String service,
-        Optional<String> jar,
-        Optional<String> verticle,
-        Optional<Integer> replicas,
-        Optional<Integer> instances,
-        Optional<JsonObject> config,
-        Map<String, String> env,
-        List<String> unsetEnv,
-        Optional<String> memory,
-        Optional<String> health,
-        Optional<Duration> minHealthy) {
-      this(
-          service,
-          jar,
-          verticle,
-          replicas,
-          instances,
-          config,
-          env,
-          unsetEnv,
-          memory,
-          health,
-          minHealthy,
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty());
-    }
-
     public boolean replaces() {
       return replace.orElse(false);
     }

@@ -5,6 +5,7 @@ import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.InternalNames;
+import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ServiceControl.ApplyService;
 import dev.vertxmesh.protocol.ServiceControl.ServiceState;
 import dev.vertxmesh.protocol.ServiceDefinition;
@@ -13,6 +14,7 @@ import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.protocol.ServiceMessages.Deployed;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.service.VersionResolver.Resolved;
+import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -75,18 +77,23 @@ record Target(
 
   /** The same request with only the fields that the third release reads. */
   static DeployService released(DeployService request) {
-    return new DeployService(
-        request.service(),
-        request.jar(),
-        request.verticle(),
-        request.replicas(),
-        request.instances(),
-        request.config(),
-        request.env(),
-        request.unsetEnv(),
-        request.memory(),
-        request.health(),
-        request.minHealthy());
+    JsonObject fields = Json.toJson(request);
+    fields
+        .fieldNames()
+        .retainAll(
+            List.of(
+                "service",
+                "jar",
+                "verticle",
+                "replicas",
+                "instances",
+                "config",
+                "env",
+                "unset-env",
+                "memory",
+                "health",
+                "min-healthy-ms"));
+    return Json.read(DeployService.class, fields);
   }
 
   String jar() {

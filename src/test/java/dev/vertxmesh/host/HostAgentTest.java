@@ -324,7 +324,9 @@ class HostAgentTest {
             1,
             List.of(),
             "",
-            Map.of());
+            Map.of(),
+            Optional.empty(),
+            Optional.empty());
     get(host.trySpawn(request));
 
     get(host.ask(Action.STOP_HOST, new StopAll("over", HostFixture.LIMIT), HostStopped.class));
@@ -502,7 +504,9 @@ class HostAgentTest {
         plain.incarnation(),
         classPath,
         jvmOptions,
-        Map.of());
+        Map.of(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   private static SpawnProcs setting(String key, String value) {
@@ -517,6 +521,8 @@ class HostAgentTest {
         plain.incarnation(),
         List.of(),
         "",
-        Map.of(key, value));
+        Map.of(key, value),
+        Optional.empty(),
+        Optional.empty());
   }
 }

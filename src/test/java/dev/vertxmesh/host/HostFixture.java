@@ -164,7 +164,9 @@ final class HostFixture implements AutoCloseable {
         incarnation,
         List.of(),
         "",
-        Map.of());
+        Map.of(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   Future<Ack> trySpawn(SpawnProcs request) {

@@ -214,7 +214,18 @@ class ClusterTest {
     if (question.evidence()) {
       throw ErrorCode.BAD_REQUEST.because("field 'evidence' is not known; known here: metrics");
     }
-    Traffic traffic = new Traffic("shop", List.of(80), List.of(), 9, 0, Optional.empty());
+    Traffic traffic =
+        new Traffic(
+            "shop",
+            List.of(80),
+            List.of(),
+            9,
+            0,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
     return Future.succeededFuture(
         new ProcState("old", List.of(), Optional.empty(), List.of(traffic)));
   }

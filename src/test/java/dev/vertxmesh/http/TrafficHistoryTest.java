@@ -43,7 +43,17 @@ class TrafficHistoryTest {
   }
 
   private static Traffic ofEarlierRelease(long requests) {
-    return new Traffic("shop", List.of(80), List.of(), requests, 0, Optional.empty());
+    return new Traffic(
+        "shop",
+        List.of(80),
+        List.of(),
+        requests,
+        0,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   private void sample(long second, Map<String, Traffic> byProc) {

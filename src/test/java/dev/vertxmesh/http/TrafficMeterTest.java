@@ -20,7 +20,17 @@ class TrafficMeterTest {
             "shop",
             Map.of(
                 proc,
-                new Traffic("shop", List.of(80), List.of(), requests, failures, Optional.empty())),
+                new Traffic(
+                    "shop",
+                    List.of(80),
+                    List.of(),
+                    requests,
+                    failures,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty())),
             Duration.ofMillis(millis))
         .map(TrafficMeter.Reading::total);
   }

@@ -64,7 +64,9 @@ class ClusteredEvidenceTest extends EvidenceContract {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.of(ProcBench.PATIENCE));
+            Optional.of(ProcBench.PATIENCE),
+            Optional.empty(),
+            Optional.empty());
     bench = ProcBench.service(cluster, "p" + port, service, Map.of("mesh.hang-timeout", "5m"));
     bench.spawned(
         ProcBench.startFirst(ProcBench.MESH, ServiceDefinition.ACTOR_TYPE, 1, new JsonObject()));

@@ -152,6 +152,8 @@ class InboxesTest {
         spawn.config(),
         spawn.threading(),
         spawn.onEscape(),
-        Optional.of(3));
+        Optional.of(3),
+        Optional.empty(),
+        Optional.empty());
   }
 }

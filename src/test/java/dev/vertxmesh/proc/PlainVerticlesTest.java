@@ -101,7 +101,19 @@ class PlainVerticlesTest {
       int instances, Optional<String> health, Map<String, String> settings) {
     return ProcBench.service(
         new ServiceDefinition(
-            SCRIPT, JsonObject.of("color", "blue"), instances, health, Map.of(), Optional.empty()),
+            SCRIPT,
+            JsonObject.of("color", "blue"),
+            instances,
+            health,
+            Map.of(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty()),
         settings);
   }
 

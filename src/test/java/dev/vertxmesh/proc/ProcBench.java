@@ -243,6 +243,8 @@ final class ProcBench implements AutoCloseable {
         config,
         threading,
         onEscape,
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

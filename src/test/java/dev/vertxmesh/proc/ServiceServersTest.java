@@ -98,7 +98,9 @@ class ServiceServersTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            stopTimeout);
+            stopTimeout,
+            Optional.empty(),
+            Optional.empty());
     bench = ProcBench.service(cluster, "p" + port, service);
     bench.spawned(ProcBench.startFirst(MESH, ServiceDefinition.ACTOR_TYPE, 1, new JsonObject()));
   }

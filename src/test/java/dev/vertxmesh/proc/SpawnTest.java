@@ -20,6 +20,7 @@ import dev.vertxmesh.protocol.ProcMessages.SpawnActors.Threading;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -221,7 +222,9 @@ class SpawnTest {
         spawn.config(),
         spawn.threading(),
         spawn.onEscape(),
-        spawn.inbox());
+        spawn.inbox(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   static SpawnActors named(SpawnActors spawn, String mesh) {
@@ -237,6 +240,8 @@ class SpawnTest {
         spawn.config(),
         spawn.threading(),
         spawn.onEscape(),
-        spawn.inbox());
+        spawn.inbox(),
+        Optional.empty(),
+        Optional.empty());
   }
 }

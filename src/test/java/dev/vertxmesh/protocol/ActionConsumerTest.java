@@ -161,6 +161,8 @@ class ActionConsumerTest {
               new JsonObject().put("password", "secret"),
               SpawnActors.Threading.EVENT_LOOP,
               Optional.empty(),
+              Optional.empty(),
+              Optional.empty(),
               Optional.empty());
       DeliveryOptions options =
           new DeliveryOptions()

@@ -57,7 +57,7 @@ class DescribeProcTest {
   void anEarlierAgentIsAskedAgainWithoutTheNewFields() {
     Vertx vertx = Vertx.vertx();
     try {
-      ProcState state = new ProcState("old", List.of(), Optional.empty());
+      ProcState state = new ProcState("old", List.of(), Optional.empty(), List.of());
       ActionConsumer.at(vertx, "old")
           .on(Action.DESCRIBE_PROC, Released.class, any -> Future.succeededFuture(state))
           .open()

@@ -97,6 +97,8 @@ class JsonTest {
                 config,
                 null,
                 Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty()));
     assertThat(body.fieldNames())
         .as("the first release refuses them")
@@ -217,6 +219,8 @@ class JsonTest {
             "T",
             config,
             null,
+            Optional.empty(),
+            Optional.empty(),
             Optional.empty(),
             Optional.empty());
     assertThatThrownBy(() -> Json.toBuffer(message))

@@ -200,7 +200,12 @@ public final class MessageExamples {
                 2,
                 false,
                 "new model",
-                DEADLINE)),
+                DEADLINE,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty())),
         new Example(
             "scale", new ScaleMesh(MESH, Optional.of("procs"), 12, "more customers", DEADLINE)),
         new Example(
@@ -270,7 +275,8 @@ public final class MessageExamples {
             new ProcState(
                 "workers.2.e2",
                 List.of(new ProcState.Backlog(MESH, 2, 70, Duration.ofSeconds(12))),
-                Optional.of("jvm_threads_live_threads 30.0"))),
+                Optional.of("jvm_threads_live_threads 30.0"),
+                List.of())),
         new Example("log-part", new LogPart("loading model\nready\n", 4116, 4116, true)),
         new Example("jar-part", new JarPart(Optional.empty(), 0, Instant.EPOCH)),
         new Example("drill-started", new Drill.Started("workers.1.e2", 4711, NOON)),
@@ -309,7 +315,9 @@ public final class MessageExamples {
         1,
         List.of("application"),
         "small",
-        Map.of("mesh.orphan-timeout", "60s"));
+        Map.of("mesh.orphan-timeout", "60s"),
+        Optional.empty(),
+        Optional.empty());
   }
 
   private static SpawnActors spawnActors() {
@@ -325,7 +333,9 @@ public final class MessageExamples {
         new JsonObject().put("model", "small").putNull("seed"),
         SpawnActors.Threading.WORKER,
         Optional.of(EscapeAction.REPORT),
-        Optional.of(1000));
+        Optional.of(1000),
+        Optional.empty(),
+        Optional.empty());
   }
 
   private static SpawnMesh spawnMesh() {
@@ -348,7 +358,14 @@ public final class MessageExamples {
         Map.of(),
         Optional.of(Restart.onFailure()),
         Optional.of(EscapeAction.REPORT),
-        Optional.of(1000));
+        Optional.of(1000),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   private static SpawnMesh spawnHostMesh() {
@@ -369,6 +386,13 @@ public final class MessageExamples {
         Optional.empty(),
         Optional.empty(),
         Map.of(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty());
@@ -392,6 +416,13 @@ public final class MessageExamples {
         Optional.empty(),
         Optional.empty(),
         Map.of("mesh.hang-timeout", "2s"),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty());

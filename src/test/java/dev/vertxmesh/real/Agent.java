@@ -63,6 +63,8 @@ final class Agent {
             config,
             Threading.EVENT_LOOP,
             Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     return caller.ask(address, Action.SPAWN_ACTORS, spawn, Ack.class, PATIENCE);
   }

@@ -232,6 +232,8 @@ public abstract class AgentContract {
         new JsonObject(),
         SpawnActors.Threading.EVENT_LOOP,
         Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -47,7 +47,9 @@ class FakeProcAgentTest extends AgentContract {
             PROC_INCARNATION,
             List.of(Version.good(1).name()),
             "",
-            Map.of());
+            Map.of(),
+            Optional.empty(),
+            Optional.empty());
     proc = host.launch("workers-1", PROC_RANK, request);
     world.await(proc.ready());
   }
