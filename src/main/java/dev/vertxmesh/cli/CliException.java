@@ -22,6 +22,10 @@ final class CliException extends RuntimeException {
     return new CliException(ExitCode.USAGE, message);
   }
 
+  static CliException usage(String message, Throwable cause) {
+    return new CliException(ExitCode.USAGE, message, cause);
+  }
+
   /** Any failure, with the exit code of the first of its causes that is known. */
   static CliException of(Throwable failure) {
     ExitCode code = ExitCode.FAILED;

@@ -281,21 +281,11 @@ final class ClusterSession {
   /** Sends a file; a host that does not take it says so before it comes. */
   CompletableFuture<JsonObject> upload(String path, Path file) {
     String request = "POST /api/v1/" + path + " HTTP/1.1\r\nConnection: close\r\n" + IF_TAKEN;
-    return start(
-        () -> {
-          try (InputStream answer = open(request, Files.size(file), out -> Files.copy(file, out))) {
-            return object(answer);
-          }
-        });
+    return start(() -> object(open(request, Files.size(file), out -> Files.copy(file, out))));
   }
 
   private CompletableFuture<JsonObject> send(String method, String path, String body) {
-    return start(
-        () -> {
-          try (InputStream answer = open(method, path, body)) {
-            return object(answer);
-          }
-        });
+    return start(() -> object(open(method, path, body)));
   }
 
   /**
@@ -434,9 +424,11 @@ final class ClusterSession {
     return line.toString().stripTrailing();
   }
 
+  /** Reads an answer, and closes it. */
   private static JsonObject object(InputStream answer) throws IOException {
-    String text = new String(answer.readAllBytes(), StandardCharsets.UTF_8);
-    try {
+    String text = "";
+    try (answer) {
+      text = new String(answer.readAllBytes(), StandardCharsets.UTF_8);
       return Json.object(text);
     } catch (DecodeException strange) {
       throw new IOException("this is not a JSON object: " + text, strange);

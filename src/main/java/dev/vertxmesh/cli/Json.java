@@ -8,6 +8,7 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.core.json.jackson.JacksonCodec;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -36,6 +37,13 @@ final class Json {
 
   static String encode(Object value, boolean pretty) {
     return CODEC.toString(value, pretty);
+  }
+
+  /** Adds the value of an option to a request, if it was given; a duration in milliseconds. */
+  static void putGiven(JsonObject request, String field, Object value) {
+    if (value != null) {
+      request.put(field, value instanceof Duration time ? time.toMillis() : value);
+    }
   }
 
   /** The values of an array for a table: separated by commas, or a dash for none. */
@@ -72,10 +80,8 @@ final class Json {
     try {
       return UserText.read(Path.of(UserText.path(name)), MOST_BYTES);
     } catch (IllegalArgumentException unusable) {
-      throw new CliException(
-          ExitCode.USAGE,
-          "%s: cannot read file %s: %s.".formatted(what, name, unusable.getMessage()),
-          unusable);
+      throw CliException.usage(
+          "%s: cannot read file %s: %s.".formatted(what, name, unusable.getMessage()), unusable);
     }
   }
 }

@@ -50,9 +50,7 @@ final class MessageCommands {
       String text = text();
       Object body = plain ? text : value(text.strip());
       JsonObject request = to.body().put("body", body).mergeIn(options);
-      if (key != null) {
-        request.put("key", key);
-      }
+      Json.putGiven(request, "key", key);
       return session().post("sending to " + to, limit, to.path() + operation, request);
     }
 

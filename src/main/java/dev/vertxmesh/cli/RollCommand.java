@@ -3,7 +3,6 @@ package dev.vertxmesh.cli;
 import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.process.ApplicationJar;
 import dev.vertxmesh.process.UserDirectory;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -96,24 +95,14 @@ final class RollCommand extends ClientCommand {
     requirePositive("--at-most", atMost);
     JsonObject order = new JsonObject().put("reason", reason).put("at-most", atMost);
     order.put("deadline-ms", LONGEST.toMillis());
-    if (classPath != null) {
-      order.put("class-path", new JsonArray(classPath));
-    }
-    if (jvmOptions != null) {
-      order.put("jvm-options", jvmOptions);
-    }
-    if (type != null) {
-      order.put("type", type);
-    }
+    Json.putGiven(order, "class-path", classPath);
+    Json.putGiven(order, "jvm-options", jvmOptions);
+    Json.putGiven(order, "type", type);
     if (conf != null) {
       order.put("config", Json.configuration(conf));
     }
-    if (deadline != null) {
-      order.put("stop-deadline-ms", deadline.toMillis());
-    }
-    if (minHealthy != null) {
-      order.put("min-healthy-ms", minHealthy.toMillis());
-    }
+    Json.putGiven(order, "stop-deadline-ms", deadline);
+    Json.putGiven(order, "min-healthy-ms", minHealthy);
     verdict.addTo(order);
     if (back) {
       order.put("back", true);

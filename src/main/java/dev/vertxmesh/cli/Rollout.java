@@ -59,7 +59,7 @@ record Rollout(Console console, Await await, ClusterSession session) {
         UserDirectory.delete(scratch);
       }
     } catch (IllegalArgumentException invalid) {
-      throw new CliException(ExitCode.USAGE, invalid.getMessage() + ".", invalid);
+      throw CliException.usage(invalid.getMessage() + ".", invalid);
     } catch (IOException unreadable) {
       throw new UncheckedIOException(
           "cannot pack " + application + ": " + unreadable.getMessage(), unreadable);

@@ -259,8 +259,7 @@ final class RunCommand extends MeshCommand.NodeCommand {
         }
       }
     } catch (ClassNotFoundException | LinkageError | IOException missing) {
-      throw new CliException(
-          ExitCode.USAGE, "class " + type + " is not in --classpath " + paths + ".", missing);
+      throw CliException.usage("class " + type + " is not in --classpath " + paths + ".", missing);
     }
     return String.join(File.pathSeparator, paths);
   }

@@ -66,8 +66,7 @@ final class ServiceFile {
     try {
       text = Files.isRegularFile(file) ? UserText.read(file, MAX_BYTES) : "";
     } catch (IllegalArgumentException unreadable) {
-      throw new CliException(
-          ExitCode.USAGE, file + ": " + unreadable.getMessage() + ".", unreadable);
+      throw CliException.usage(file + ": " + unreadable.getMessage() + ".", unreadable);
     }
     return Stream.of("cluster", "services")
             .allMatch(key -> Pattern.compile("\\b" + key + "[\"']?\\h*:").matcher(text).find())
@@ -132,8 +131,7 @@ final class ServiceFile {
       return reading.get();
     } catch (IllegalArgumentException invalid) {
       String problem = invalid.getMessage();
-      throw new CliException(
-          ExitCode.USAGE,
+      throw CliException.usage(
           file
               + (problem.startsWith("line ") ? ", " : ": ")
               + problem

@@ -209,8 +209,7 @@ final class ServiceOptions {
           words(beforeUpdate),
           timeout("--before-update-timeout", beforeUpdateTimeout));
     } catch (IllegalArgumentException invalid) {
-      throw new CliException(
-          ExitCode.USAGE,
+      throw CliException.usage(
           invalid
                   .getMessage()
                   .replaceFirst("^field '([\\w-]+?)(-ms)?'", "--$1")
@@ -251,8 +250,8 @@ final class ServiceOptions {
               given ->
                   given.equals(ServiceMessages.NONE) ? Duration.ZERO : DurationText.parse(given));
     } catch (IllegalArgumentException invalid) {
-      throw new CliException(
-          ExitCode.USAGE, option + " is '" + text + "': " + invalid.getMessage() + ".", invalid);
+      throw CliException.usage(
+          option + " is '" + text + "': " + invalid.getMessage() + ".", invalid);
     }
   }
 
@@ -262,8 +261,8 @@ final class ServiceOptions {
       try {
         variables.putAll(EnvFile.parse(Json.file("--env-file", file)));
       } catch (IllegalArgumentException malformed) {
-        throw new CliException(
-            ExitCode.USAGE, "--env-file " + file + ", " + malformed.getMessage() + ".", malformed);
+        throw CliException.usage(
+            "--env-file " + file + ", " + malformed.getMessage() + ".", malformed);
       }
     }
     for (String assignment : env) {

@@ -48,8 +48,8 @@ final class SpawnCommand {
       try {
         return Restart.parse(when + " " + limit);
       } catch (IllegalArgumentException unreadable) {
-        throw new CliException(
-            ExitCode.USAGE, "--restart, --restarts: " + unreadable.getMessage() + ".", unreadable);
+        throw CliException.usage(
+            "--restart, --restarts: " + unreadable.getMessage() + ".", unreadable);
       }
     }
   }
@@ -92,19 +92,13 @@ final class SpawnCommand {
       if (count != 1 || !body.containsKey("replicas")) {
         body.put("extent", kind + "=" + count);
       }
-      if (updateOrder != null) {
-        body.put("update-order", updateOrder);
-      }
-      if (minHealthy != null) {
-        body.put("min-healthy-ms", minHealthy.toMillis());
-      }
+      Json.putGiven(body, "update-order", updateOrder);
+      Json.putGiven(body, "min-healthy-ms", minHealthy);
       body.put("restart", restart.policy().toString());
       if (persistent) {
         body.put("persistent", true);
       }
-      if (lease != null) {
-        body.put("lease-ms", lease.toMillis());
-      }
+      Json.putGiven(body, "lease-ms", lease);
       JsonObject mesh = session().post("spawning mesh " + name, LIMIT, "meshes", body);
       if (json) {
         console.json(mesh);
@@ -180,9 +174,7 @@ final class SpawnCommand {
       if (keyMapping == KeyMapping.CONSISTENT) {
         body.put("key-mapping", UserText.of(keyMapping));
       }
-      if (inbox != null) {
-        body.put("inbox", inbox);
-      }
+      Json.putGiven(body, "inbox", inbox);
       return spawn("actors", actors, body.put("threading", threading()));
     }
 
@@ -254,9 +246,7 @@ final class SpawnCommand {
       if (fastFailover) {
         body.put("fast-failover", true);
       }
-      if (replicas != null) {
-        body.put("replicas", replicas);
-      }
+      Json.putGiven(body, "replicas", replicas);
       return spawn("procs", procs, body);
     }
   }

@@ -47,9 +47,7 @@ final class VerdictOptions {
           "accept",
           request.getJsonArray("accept", new JsonArray()).copy().addAll(new JsonArray(accept)));
     }
-    if (watch != null) {
-      request.put("watch-ms", watch.toMillis());
-    }
+    Json.putGiven(request, "watch-ms", watch);
     return request;
   }
 }
