@@ -14,6 +14,7 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.Drill;
 import dev.vertxmesh.protocol.HostMessages.HostStopped;
+import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.Deployed;
 import dev.vertxmesh.registry.HostRecord;
@@ -259,34 +260,7 @@ public final class Mesh implements Shareable {
   /** Stops a service gracefully, and removes it from the cluster. */
   public Future<Void> undeploy(String service, String reason) {
     return client
-        .call(
-            () ->
-                client
-                    .services()
-                    .find(service)
-                    .compose(
-                        found ->
-                            found.isPresent()
-                                ? client
-                                    .services()
-                                    .stop(found.get(), Ranks.none(), reason, Optional.empty())
-                                    .recover(
-                                        failure ->
-                                            Future.failedFuture(
-                                                new MeshException(
-                                                    "service '"
-                                                        + service
-                                                        + "' was not stopped: "
-                                                        + EventBusClient.describe(failure),
-                                                    failure)))
-                                : record(service)
-                                    .compose(
-                                        other ->
-                                            Future.failedFuture(
-                                                new MeshException(
-                                                    "mesh '"
-                                                        + service
-                                                        + "' is not a service: stop it through its handle")))))
+        .call(() -> service(service).compose(found -> stop(found, reason)))
         .compose(
             procs ->
                 procs.left().isEmpty()
@@ -299,13 +273,36 @@ public final class Mesh implements Shareable {
                                 + " did not stop in time")));
   }
 
+  private Future<Service> service(String name) {
+    String other = "mesh '" + name + "' is not a service: stop it through its handle";
+    return client
+        .services()
+        .find(name)
+        .compose(
+            found ->
+                found.isPresent()
+                    ? Future.succeededFuture(found.get())
+                    : record(name).compose(mesh -> Future.failedFuture(new MeshException(other))));
+  }
+
+  private Future<MeshState> stop(Service service, String reason) {
+    String what = "service '" + service.name() + "' was not stopped: ";
+    return client
+        .services()
+        .stop(service, Ranks.none(), reason, Optional.empty())
+        .recover(
+            failure ->
+                Future.failedFuture(
+                    new MeshException(what + EventBusClient.describe(failure), failure)));
+  }
+
   /**
    * Finds a mesh of any kind and owner by name. The name of a service finds the mesh of its
    * replicas: the actors of a clustered one, or the procs of a standalone one. Commands to it apply
    * to the service.
    */
   public Future<MeshHandle<?>> find(String name) {
-    return client.call(() -> record(name).map(this::handle));
+    return client.call(() -> record(name).map(found -> client.open(found).handle()));
   }
 
   /** Finds an actor mesh of any owner by name. */
@@ -358,15 +355,6 @@ public final class Mesh implements Shareable {
                       + name
                       + (names.isEmpty() ? "'; there is none at all" : "'; there are: " + names));
             });
-  }
-
-  private MeshHandle<?> handle(MeshRecord record) {
-    MeshClientState mesh = client.open(record);
-    return switch (mesh.kind()) {
-      case HOSTS -> new HostMesh(mesh, mesh.whole(), false);
-      case PROCS -> new ProcMesh(mesh, mesh.whole(), false);
-      case ACTORS -> new ActorMesh(mesh, mesh.whole(), false);
-    };
   }
 
   /** Lists all meshes, sorted by name, including recently stopped ones. */

@@ -6,7 +6,6 @@ import dev.vertxmesh.controller.MeshSpawnService.SpawnedMesh;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.messaging.Outbox;
 import dev.vertxmesh.model.MeshEvent;
-import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
@@ -324,11 +323,11 @@ final class MeshClient {
       throw difference.conflict();
     }
     MeshClientState state = open(mesh);
-    MeshHandle<?> handle =
-        mesh.kind() == MeshKind.ACTORS
-            ? new ActorMesh(state, state.whole(), false)
-            : new ProcMesh(state, state.whole(), false);
-    return handle.roll(difference.roll()).recover(MeshClient::yieldToOtherUpdate).map(state);
+    return state
+        .handle()
+        .roll(difference.roll())
+        .recover(MeshClient::yieldToOtherUpdate)
+        .map(state);
   }
 
   /** Instances that start together must not supersede each other's updates again and again. */

@@ -69,6 +69,15 @@ final class MeshClientState implements Destination {
     return record;
   }
 
+  /** A handle of the whole mesh, for someone who does not own it. */
+  MeshHandle<?> handle() {
+    return switch (kind()) {
+      case HOSTS -> new HostMesh(this, whole, false);
+      case PROCS -> new ProcMesh(this, whole, false);
+      case ACTORS -> new ActorMesh(this, whole, false);
+    };
+  }
+
   /** Whether {@code other} is the record of the same mesh, and not of a later one of its name. */
   boolean isStill(MeshRecord other) {
     return other.epoch() == record.epoch();

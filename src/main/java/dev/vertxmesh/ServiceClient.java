@@ -13,7 +13,6 @@ import dev.vertxmesh.registry.HostRecord;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +23,6 @@ import java.util.concurrent.ThreadLocalRandom;
 /** Sends a service's jar and specification to a host. */
 final class ServiceClient {
 
-  private static final int PART_BYTES = 1 << 20;
   private static final Duration UPLOAD_TIMEOUT = Duration.ofMinutes(10);
 
   private final MeshClient client;
@@ -113,12 +111,6 @@ final class ServiceClient {
     if (!Files.isRegularFile(jar)) {
       throw new IllegalArgumentException(jar + " is not a file: build the jar first");
     }
-    try (InputStream in = Files.newInputStream(jar)) {
-      in.skipNBytes(from);
-      return new JarPart(
-          Optional.of(in.readNBytes(PART_BYTES)),
-          Files.size(jar),
-          Files.getLastModifiedTime(jar).toInstant());
-    }
+    return JarPart.read(jar, from);
   }
 }

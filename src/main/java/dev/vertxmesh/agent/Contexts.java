@@ -50,13 +50,6 @@ public final class Contexts {
     return ((VertxInternal) vertx).getOrCreateContext().promise();
   }
 
-  /** The result of {@code future}, delivered on the caller's context. */
-  public static <T> Future<T> here(Vertx vertx, Future<T> future) {
-    Promise<T> result = promise(vertx);
-    future.onComplete(result);
-    return result.future();
-  }
-
   /** Calls {@code hook} when {@code vertx} is closed, before its verticles end. */
   public static void onClose(Vertx vertx, Closeable hook) {
     ((VertxInternal) vertx).addCloseHook(hook);

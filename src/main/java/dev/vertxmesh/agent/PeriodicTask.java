@@ -1,6 +1,5 @@
 package dev.vertxmesh.agent;
 
-import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,12 +9,10 @@ import java.util.function.Supplier;
 /** Work that is repeated by a one-shot timer: rounds never overlap. */
 public final class PeriodicTask {
 
-  private static final long NONE = -1;
-
   private final Scheduler scheduler;
   private final Supplier<Duration> interval;
   private final Round round;
-  private long timer = NONE;
+  private long timer = Scheduler.NO_TIMER;
   private boolean running;
 
   @FunctionalInterface
@@ -25,10 +22,6 @@ public final class PeriodicTask {
   }
 
   /** Reads {@code interval}, which is at least 1 ms, before each round: it may change. */
-  public PeriodicTask(Vertx vertx, Ticker ticker, Supplier<Duration> interval, Round round) {
-    this(Scheduler.of(vertx, ticker), interval, round);
-  }
-
   public PeriodicTask(Scheduler scheduler, Supplier<Duration> interval, Round round) {
     this.scheduler = scheduler;
     this.interval = interval;
@@ -45,9 +38,9 @@ public final class PeriodicTask {
 
   public void stop() {
     running = false;
-    if (timer != NONE) {
+    if (timer != Scheduler.NO_TIMER) {
       scheduler.cancel(timer);
-      timer = NONE;
+      timer = Scheduler.NO_TIMER;
     }
   }
 
@@ -62,7 +55,7 @@ public final class PeriodicTask {
         scheduler.after(
             wait,
             () -> {
-              timer = NONE;
+              timer = Scheduler.NO_TIMER;
               runThenArm(due);
             });
   }
@@ -71,7 +64,7 @@ public final class PeriodicTask {
     try {
       round.run(due, scheduler.now());
     } finally {
-      if (running && timer == NONE) {
+      if (running && timer == Scheduler.NO_TIMER) {
         arm();
       }
     }

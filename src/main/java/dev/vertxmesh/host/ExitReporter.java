@@ -90,7 +90,8 @@ final class ExitReporter {
                                 MeshSettings.PROC_SPAWN_MAX_IDLE)
                         : "";
                 Cause known =
-                    proc.startFailure()
+                    proc.replica()
+                        .flatMap(StandaloneReplica::startFailure)
                         .orElseGet(() -> Cause.of(DetectedBy.START, failure.getMessage() + advice));
                 Cause cause =
                     known
@@ -134,8 +135,8 @@ final class ExitReporter {
                   exit.signal().isPresent() ? exit.toString() : "exit code " + exit.code();
             };
     String reason = proc.stopReason().orElseThrow();
-    String interrupted =
-        proc.interrupted() == 0 ? "" : "; " + ServiceMessages.interrupted(proc.interrupted());
+    int requests = proc.replica().map(StandaloneReplica::interrupted).orElse(0);
+    String interrupted = requests == 0 ? "" : "; " + ServiceMessages.interrupted(requests);
     Cause cause =
         Cause.of(DetectedBy.REQUEST, "it was stopped (" + reason + "): " + how + interrupted);
     return (graceful ? cause : cause.exited(exit)).found(found);
@@ -160,7 +161,8 @@ final class ExitReporter {
                 printed,
                 proc.replica().isPresent() ? "" : remains.advice());
     Cause cause =
-        proc.startFailure()
+        proc.replica()
+            .flatMap(StandaloneReplica::startFailure)
             .map(
                 known ->
                     known.says(

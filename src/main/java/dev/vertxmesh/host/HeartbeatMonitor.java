@@ -3,7 +3,7 @@ package dev.vertxmesh.host;
 import dev.vertxmesh.agent.LocalHealth;
 import dev.vertxmesh.agent.LocalHealthMonitor;
 import dev.vertxmesh.agent.PeriodicTask;
-import dev.vertxmesh.agent.PeriodicTask.Ticker;
+import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
@@ -61,7 +61,7 @@ final class HeartbeatMonitor {
     LocalHealth.Limits limits = LocalHealth.Limits.of(settings);
     Duration interval = timeout.dividedBy(ROUNDS_PER_TIMEOUT);
     this.self = new LocalHealth(timeout.isZero() ? limits : limits.lateAtMost(interval));
-    this.periodic = new PeriodicTask(vertx, Ticker.system(), () -> interval, this::look);
+    this.periodic = new PeriodicTask(Scheduler.of(vertx), () -> interval, this::look);
   }
 
   void start() {

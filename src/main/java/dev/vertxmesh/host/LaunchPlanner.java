@@ -92,13 +92,9 @@ final class LaunchPlanner {
   /**
    * A plan for each rank, with the classes that the entries it names have now. Blocks.
    *
+   * @param expectsPort whether a standalone replica is expected to listen on a port
    * @throws IOException if they cannot be read
    */
-  List<ProcPlan> plan(SpawnProcs request) throws IOException {
-    return plan(request, false);
-  }
-
-  /** As {@link #plan(SpawnProcs)}; a standalone replica may be expected to listen on a port. */
   List<ProcPlan> plan(SpawnProcs request, boolean expectsPort) throws IOException {
     refuseImpossible(request);
     if (!request.classPath().isEmpty() || !request.jvmOptions().isEmpty()) {
@@ -126,7 +122,7 @@ final class LaunchPlanner {
     workdir.ifPresent(this::requireDirectory);
     JoinInfo here = joinInfo.get();
     Map<String, String> settings = settings(here, request.settings());
-    List<String> flags = flags(request);
+    List<String> flags = flags(request.jvmOptions(), request.service());
     if (request.isStandalone()) {
       Path upload =
           uploaded.stream()
@@ -181,25 +177,19 @@ final class LaunchPlanner {
     Map<String, String> environment = new HashMap<>(service.env());
     environment.put(AgentOptions.VARIABLE, AgentOptions.ofTask(deadline).encode());
     List<String> command =
-        StandaloneLaunch.command(options, program, flags(List.of(), Optional.of(service)));
+        StandaloneLaunch.command(options, program, flags("", Optional.of(service)));
     return LaunchPlan.of(run, options.logs(), command)
         .withEnvironment(environment)
         .with(Duration.ZERO, 0)
         .with(service.beforeUpdate().orElseThrow(), Optional.of(workdir.orElse(usual)));
   }
 
-  /** The JVM options of the spawn's entry and of its service. */
-  private List<String> flags(SpawnProcs request) {
+  /** The JVM options of an entry, unless that is empty, and of a service. */
+  private List<String> flags(String entry, Optional<ServiceDefinition> service) {
     List<String> flags = new ArrayList<>();
-    if (!request.jvmOptions().isEmpty()) {
-      flags.addAll(
-          require(request.jvmOptions(), options.jvmOptions(), MeshSettings.HOST_JVM_OPTIONS));
+    if (!entry.isEmpty()) {
+      flags.addAll(require(entry, options.jvmOptions(), MeshSettings.HOST_JVM_OPTIONS));
     }
-    return flags(flags, request.service());
-  }
-
-  private static List<String> flags(List<String> ofEntry, Optional<ServiceDefinition> service) {
-    List<String> flags = new ArrayList<>(ofEntry);
     service.flatMap(ServiceDefinition::jvmOptions).ifPresent(flags::addAll);
     flags.replaceAll(
         option -> MAY_HOLD_SECRET.matcher(option).lookingAt() ? LaunchPlan.hidden(option) : option);

@@ -39,9 +39,6 @@ final class LaunchedProc {
   private Optional<String> lastWords = Optional.empty();
   private Optional<Usage> usage = Optional.empty();
   private Optional<StandaloneReplica> replica = Optional.empty();
-  private Optional<Cause> startFailure = Optional.empty();
-  private boolean listening;
-  private int interrupted;
 
   LaunchedProc(ProcPlan plan) {
     this.plan = plan;
@@ -96,33 +93,6 @@ final class LaunchedProc {
   /** Present once the process of a standalone replica runs. */
   Optional<StandaloneReplica> replica() {
     return replica;
-  }
-
-  void startFailed(Cause cause) {
-    startFailure = Optional.of(cause);
-  }
-
-  /** Why its application could not start, if its Java agent has seen that. */
-  Optional<Cause> startFailure() {
-    return startFailure;
-  }
-
-  void listens(boolean now) {
-    listening |= now;
-  }
-
-  /** Whether its application is known to have listened on a port. */
-  boolean hasListened() {
-    return listening;
-  }
-
-  void interrupted(int requests) {
-    interrupted = requests;
-  }
-
-  /** How many requests outlasted its stop timeout. */
-  int interrupted() {
-    return interrupted;
   }
 
   void becameReady() {

@@ -2,6 +2,7 @@ package dev.vertxmesh.host;
 
 import dev.vertxmesh.agent.PeriodicTask;
 import dev.vertxmesh.agent.PeriodicTask.Ticker;
+import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.host.LaunchPlanner.ProcPlan;
 import dev.vertxmesh.model.Exit;
 import dev.vertxmesh.model.LogText;
@@ -73,7 +74,7 @@ final class ProcLogs {
             settings.get(MeshSettings.HOST_LOG_LIMIT),
             settings.get(MeshSettings.HOST_LOG_RETENTION));
     this.history = new ExitHistory(exits, folder);
-    this.rounds = new PeriodicTask(vertx, Ticker.system(), () -> INTERVAL, (due, now) -> round());
+    this.rounds = new PeriodicTask(Scheduler.of(vertx), () -> INTERVAL, (due, now) -> round());
   }
 
   void start() {

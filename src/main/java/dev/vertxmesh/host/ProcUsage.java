@@ -5,6 +5,7 @@ import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.agent.PeriodicTask;
 import dev.vertxmesh.agent.PeriodicTask.Ticker;
+import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.process.LaunchedProcess;
 import dev.vertxmesh.protocol.HostMessages.HostState;
 import dev.vertxmesh.protocol.HostMessages.HostState.Proc.Usage;
@@ -66,7 +67,7 @@ final class ProcUsage {
     this.vertx = vertx;
     this.procs = procs;
     this.machine = machine;
-    this.rounds = new PeriodicTask(vertx, Ticker.system(), () -> INTERVAL, (due, now) -> round());
+    this.rounds = new PeriodicTask(Scheduler.of(vertx), () -> INTERVAL, (due, now) -> round());
   }
 
   void start() {

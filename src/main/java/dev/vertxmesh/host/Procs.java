@@ -275,11 +275,9 @@ final class Procs {
   /** Whether a replica of that mesh, running or recently exited, has listened on a port. */
   boolean hasListened(String mesh, long epoch) {
     return procs.values().stream()
-        .anyMatch(
-            proc ->
-                proc.hasListened()
-                    && proc.plan().mesh().equals(mesh)
-                    && proc.plan().epoch() == epoch);
+        .filter(proc -> proc.plan().mesh().equals(mesh) && proc.plan().epoch() == epoch)
+        .flatMap(proc -> proc.replica().stream())
+        .anyMatch(StandaloneReplica::hasListened);
   }
 
   /** Those of them that end when this proc begins: of its rank, or of an earlier mesh. */

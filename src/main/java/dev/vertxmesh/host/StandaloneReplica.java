@@ -92,6 +92,9 @@ final class StandaloneReplica {
   private final Map<Long, Promise<Note>> questions = new HashMap<>();
   private final ReplicaMessages.Reader reader = new ReplicaMessages.Reader();
   private long asked;
+  private Optional<Cause> startFailure = Optional.empty();
+  private boolean listened;
+  private int interrupted;
 
   StandaloneReplica(
       Vertx vertx,
@@ -172,7 +175,7 @@ final class StandaloneReplica {
 
   /** Asks the application to finish its requests within {@code drain}, and then to exit. */
   Future<Void> stop(String reason, Duration drain) {
-    return process.send(ReplicaMessages.stop(drain, reason));
+    return process.send(new ReplicaMessages.Stop(drain, reason).message());
   }
 
   // The lease
@@ -203,7 +206,7 @@ final class StandaloneReplica {
   private void sendDeadline() {
     leases
         .deadline(plan.mesh())
-        .ifPresent(deadline -> process.send(ReplicaMessages.lease(deadline)));
+        .ifPresent(deadline -> process.send(new ReplicaMessages.Lease(deadline).message()));
   }
 
   private void onExpired(Lease lease) {
@@ -281,12 +284,27 @@ final class StandaloneReplica {
 
   // What the agent says
 
+  /** Why its application could not start, if its Java agent has seen that. */
+  Optional<Cause> startFailure() {
+    return startFailure;
+  }
+
+  /** Whether its application is known to have listened on a port. */
+  boolean hasListened() {
+    return listened;
+  }
+
+  /** How many requests outlasted its stop timeout. */
+  int interrupted() {
+    return interrupted;
+  }
+
   /** Takes a message of the Java agent, if it is one of its notes. */
   boolean hear(ControlMessage message) {
     Optional<Note> read = reader.read(message);
     Note note = read.orElse(null);
     if (note instanceof State state) {
-      proc.listens(!state.ports().isEmpty());
+      listened |= !state.ports().isEmpty();
       onAnswer(state.question(), state);
     } else if (note instanceof Examined examined) {
       onAnswer(examined.question(), examined);
@@ -296,8 +314,8 @@ final class StandaloneReplica {
       onBlocked(blocked.cause());
     } else if (note instanceof StartFailed failed) {
       onStartFailed(failed.cause());
-    } else if (note instanceof Interrupted interrupted) {
-      proc.interrupted(interrupted.requests());
+    } else if (note instanceof Interrupted stop) {
+      interrupted = stop.requests();
     }
     return read.isPresent();
   }
@@ -310,7 +328,7 @@ final class StandaloneReplica {
   }
 
   private void onStartFailed(Cause cause) {
-    proc.startFailed(cause);
+    startFailure = Optional.of(cause);
     Deadlines.within(vertx, EXIT_LIMIT, "the exit", process.ended())
         .onComplete(over -> ready.tryFail(cause.message()));
   }

@@ -60,7 +60,7 @@ final class UploadedJars implements JarCache {
   private static final Logger LOG = LoggerFactory.getLogger(UploadedJars.class);
   private static final long DEFAULT_LIMIT = 100L << 20;
   private static final int KEPT = 10;
-  private static final int PART = 1 << 20;
+
   private static final Duration PART_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration REPLICATION_TIMEOUT = Duration.ofSeconds(30);
 
@@ -390,16 +390,9 @@ final class UploadedJars implements JarCache {
     return vertx.executeBlocking(
         () -> {
           Path jar = find(options, request.jar());
-          if (!Files.exists(jar)) {
-            return new JarPart(Optional.empty(), 0, Instant.EPOCH);
-          }
-          try (InputStream in = Files.newInputStream(jar)) {
-            in.skipNBytes(request.from());
-            return new JarPart(
-                Optional.of(in.readNBytes(PART)),
-                Files.size(jar),
-                Files.getLastModifiedTime(jar).toInstant());
-          }
+          return Files.exists(jar)
+              ? JarPart.read(jar, request.from())
+              : new JarPart(Optional.empty(), 0, Instant.EPOCH);
         },
         false);
   }

@@ -121,22 +121,21 @@ class Cluster {
   /** What procs use, by their names, as far as their hosts tell it soon. */
   Future<Map<String, Usage>> usage() {
     return hosts()
-        .compose(
-            hosts -> {
-              List<Future<HostState>> asked =
-                  hosts.stream().map(host -> describe(host, SOON)).toList();
-              return Future.join(asked)
-                  .transform(
-                      all ->
-                          Future.succeededFuture(
-                              asked.stream()
-                                  .filter(Future::succeeded)
-                                  .flatMap(host -> host.result().procs().stream())
-                                  .filter(proc -> proc.usage().isPresent())
-                                  .collect(
-                                      Collectors.toMap(
-                                          HostState.Proc::id, proc -> proc.usage().get()))));
-            });
+        .compose(hosts -> answers(hosts.stream().map(host -> describe(host, SOON))))
+        .map(
+            hosts ->
+                hosts.stream()
+                    .flatMap(host -> host.procs().stream())
+                    .filter(proc -> proc.usage().isPresent())
+                    .collect(Collectors.toMap(HostState.Proc::id, proc -> proc.usage().get())));
+  }
+
+  /** The results of the requests that succeed, once all have ended. */
+  static <T> Future<List<T>> answers(Stream<Future<T>> requests) {
+    List<Future<T>> asked = requests.toList();
+    return Future.join(asked)
+        .otherwiseEmpty()
+        .map(all -> asked.stream().filter(Future::succeeded).map(Future::result).toList());
   }
 
   Future<List<MeshRecord>> meshes() {
@@ -201,14 +200,8 @@ class Cluster {
   }
 
   private Future<List<ProcState>> describeProcs(Stream<String> procs, boolean evidence) {
-    List<Future<ProcState>> asked =
-        procs
-            .distinct()
-            .map(id -> describe(id, evidence && !withoutEvidence.contains(id)))
-            .toList();
-    return Future.join(asked)
-        .otherwiseEmpty()
-        .map(all -> asked.stream().filter(Future::succeeded).map(Future::result).toList());
+    return answers(
+        procs.distinct().map(id -> describe(id, evidence && !withoutEvidence.contains(id))));
   }
 
   private Future<ProcState> describe(String proc, boolean evidence) {

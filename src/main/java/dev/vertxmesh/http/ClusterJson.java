@@ -121,7 +121,7 @@ final class ClusterJson {
                 json.put("restart", restarts.policy().toString())
                     .put("restarts", restarts.recent())
                     .put("restarting", restarts.pending().toString()));
-    state.roll().ifPresent(roll -> json.put("roll", roll(roll)));
+    state.roll().ifPresent(roll -> json.put("roll", Json.toJson(roll)));
     state.desired().ifPresent(desired -> json.put("desired", Json.toJson(desired)));
     if (!behind.isEmpty()) {
       json.put("waiting", list(behind, one -> waiting(one)));
@@ -154,14 +154,6 @@ final class ClusterJson {
                         .put(RANKS, place.ranks().toString())))
         .put("forgotten", state.forgotten())
         .put("events", new JsonArray());
-  }
-
-  static JsonObject roll(MeshState.Roll roll) {
-    return new JsonObject()
-        .put("moved", roll.moved().toString())
-        .put("left", roll.left().toString())
-        .put("under-way", roll.underWay())
-        .put("message", roll.message());
   }
 
   private static JsonObject waiting(Backlog one) {

@@ -71,8 +71,7 @@ final class MeshDetails {
               procs.desired().ifPresent(desired -> json.put("desired", desired(desired, actors)));
               procs
                   .roll()
-                  .ifPresent(
-                      roll -> append(json.put("roll", ClusterJson.roll(roll)), roll.message()));
+                  .ifPresent(roll -> append(json.put("roll", Json.toJson(roll)), roll.message()));
               return json;
             });
   }

@@ -2,6 +2,7 @@ package dev.vertxmesh.http;
 
 import dev.vertxmesh.agent.PeriodicTask;
 import dev.vertxmesh.agent.PeriodicTask.Ticker;
+import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.http.TrafficReport.Query;
 import dev.vertxmesh.protocol.ServiceMessages;
 import io.vertx.core.Future;
@@ -38,8 +39,7 @@ final class TrafficRecorder {
     this.cluster = cluster;
     this.rounds =
         new PeriodicTask(
-            vertx,
-            Ticker.system(),
+            Scheduler.of(vertx),
             () -> Duration.ofMillis(TrafficHistory.STEP_MS),
             (due, now) -> sampleOwn());
   }

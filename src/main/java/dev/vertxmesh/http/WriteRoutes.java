@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** What changes the cluster, or sends messages to actors. Over TCP it needs a token. */
 final class WriteRoutes {
@@ -328,7 +329,7 @@ final class WriteRoutes {
 
   private static JsonObject rolled(MeshState state, String complete) {
     Ranks all = Ranks.range(0, state.extent().ranks());
-    return ClusterJson.roll(
+    return Json.toJson(
         state.roll().orElseGet(() -> new MeshState.Roll(all, Ranks.none(), false, complete)));
   }
 
@@ -399,26 +400,22 @@ final class WriteRoutes {
   /** The actors that run on those procs; a mesh whose controller does not answer is left out. */
   private Future<JsonArray> actorsOn(List<ProcRecord> procs, List<MeshRecord> meshes) {
     List<String> ids = procs.stream().map(ProcRecord::id).toList();
-    List<Future<MeshState>> states =
+    Stream<Future<MeshState>> asked =
         meshes.stream()
             .filter(mesh -> mesh.kind() == MeshKind.ACTORS && !mesh.hasEnded())
             .filter(mesh -> procs.stream().anyMatch(proc -> proc.mesh().equals(mesh.on())))
-            .map(mesh -> cluster.state(mesh.name()))
-            .toList();
-    return Future.join(states)
-        .transform(
-            done -> {
+            .map(mesh -> cluster.state(mesh.name()));
+    return Cluster.answers(asked)
+        .map(
+            states -> {
               JsonArray along = new JsonArray();
-              for (Future<MeshState> state : states) {
-                Ranks ranks = state.succeeded() ? ranksOn(ids, state.result()) : Ranks.none();
+              for (MeshState state : states) {
+                Ranks ranks = ranksOn(ids, state);
                 if (!ranks.isEmpty()) {
-                  along.add(
-                      new JsonObject()
-                          .put("mesh", state.result().mesh())
-                          .put("ranks", ranks.toString()));
+                  along.add(JsonObject.of("mesh", state.mesh(), "ranks", ranks.toString()));
                 }
               }
-              return Future.succeededFuture(along);
+              return along;
             });
   }
 

@@ -139,22 +139,19 @@ public final class MeshMetrics {
         int leftovers,
         BooleanSupplier majority,
         Supplier<Future<List<ProcSample>>> procs) {
-      return hosts.compute(
+      HostMeters meters =
+          hosts.compute(
               host,
               (name, earlier) -> {
                 if (earlier != null) {
                   earlier.removeMeters();
                 }
-                return new HostMeters(
-                    registry,
-                    name,
-                    mostProcs,
-                    leftovers,
-                    majority,
-                    procs,
-                    over -> hosts.remove(name, over));
-              })
-          ::close;
+                return new HostMeters(registry, name, mostProcs, leftovers, majority, procs);
+              });
+      return () -> {
+        meters.removeMeters();
+        hosts.remove(host, meters);
+      };
     }
 
     @Override
@@ -308,7 +305,7 @@ public final class MeshMetrics {
   private static final class HostMeters {
 
     private final Supplier<Future<List<ProcSample>>> procs;
-    private final Consumer<HostMeters> onClose;
+
     private final MeterGroup group;
     private final MultiGauge counts;
     private final MultiGauge memory;
@@ -319,10 +316,8 @@ public final class MeshMetrics {
         int mostProcs,
         int leftovers,
         BooleanSupplier majority,
-        Supplier<Future<List<ProcSample>>> procs,
-        Consumer<HostMeters> onClose) {
+        Supplier<Future<List<ProcSample>>> procs) {
       this.procs = procs;
-      this.onClose = onClose;
       this.group = new MeterGroup(registry, Tags.of(Label.HOST.text(), host));
       group.counter(MeshMetric.LEFTOVERS).increment(leftovers);
       group.gauge(MeshMetric.PROCS_MOST, mostProcs, Integer::doubleValue);
@@ -360,11 +355,6 @@ public final class MeshMetrics {
     private static Tags tags(ProcSample proc) {
       String rank = Integer.toString(proc.rank());
       return Tags.of(Label.MESH.text(), proc.mesh(), Label.RANK.text(), rank);
-    }
-
-    void close() {
-      removeMeters();
-      onClose.accept(this);
     }
 
     void removeMeters() {

@@ -3,7 +3,6 @@ package dev.vertxmesh.node;
 import dev.vertxmesh.agent.LocalHealth;
 import dev.vertxmesh.agent.LocalHealthMonitor;
 import dev.vertxmesh.agent.PeriodicTask;
-import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Membership.MembershipChange;
@@ -31,26 +30,23 @@ final class RegistryCleaner extends VerticleBase {
 
   private static final Logger LOG = LoggerFactory.getLogger(RegistryCleaner.class);
 
-  private static final long NONE = -1;
-
   private final Registry registry;
   private final LocalHealthMonitor health;
   private final PeriodicTask rounds;
 
-  private long nextSweep = NONE;
+  private long nextSweep = Scheduler.NO_TIMER;
   private Optional<Registration> watch = Optional.empty();
 
   /** Of the registry of {@code node}, on which it is to be deployed. */
   RegistryCleaner(Vertx node, Settings settings) {
-    Ticker ticker = Ticker.system();
+    Scheduler scheduler = Scheduler.of(node);
     LocalHealth.Limits limits = LocalHealth.Limits.of(settings);
     Duration interval = settings.get(MeshSettings.REGISTRY_RECONCILE_INTERVAL);
     this.registry = Registry.of(node);
 
     this.health =
-        new LocalHealthMonitor(
-            Scheduler.of(node, ticker), "registry cleaner", limits, (change, reason) -> {});
-    this.rounds = new PeriodicTask(node, ticker, () -> interval, (due, now) -> sweep());
+        new LocalHealthMonitor(scheduler, "registry cleaner", limits, (change, reason) -> {});
+    this.rounds = new PeriodicTask(scheduler, () -> interval, (due, now) -> sweep());
   }
 
   @Override
@@ -101,10 +97,7 @@ final class RegistryCleaner extends VerticleBase {
 
   private static <R> Future<Void> remove(
       RecordMap<R> map, Future<List<R>> records, Predicate<R> isLeft) {
-    return remove(map, records.result().stream().filter(isLeft).toList());
-  }
-
-  private static <R> Future<Void> remove(RecordMap<R> map, List<R> left) {
+    List<R> left = records.result().stream().filter(isLeft).toList();
     return left.isEmpty() ? Future.succeededFuture() : map.removeAll(left);
   }
 }

@@ -1,6 +1,5 @@
 package dev.vertxmesh.notification;
 
-import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -19,10 +18,6 @@ record Change(Event event, Map<String, Object> fields, String text) {
     UNHEALTHY,
     RECOVERED,
     HOST_LOST,
-    QUORUM_LOST;
-
-    String text() {
-      return name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
+    QUORUM_LOST
   }
 }

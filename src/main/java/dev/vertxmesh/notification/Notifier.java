@@ -10,6 +10,7 @@ import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.service.Service;
+import dev.vertxmesh.settings.UserText;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
@@ -214,7 +215,7 @@ public final class Notifier extends VerticleBase {
     JsonObject message =
         new JsonObject()
             .put("text", ChatText.quote(cluster) + ": " + change.text())
-            .put("event", change.event().text())
+            .put("event", UserText.of(change.event()))
             .put("cluster", cluster)
             .put("time", Instant.now().toString())
             .put("id", UUID.randomUUID().toString());

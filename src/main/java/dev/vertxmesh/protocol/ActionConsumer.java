@@ -59,7 +59,7 @@ public final class ActionConsumer implements Endpoint {
 
   private final Vertx vertx;
   private final String address;
-  private final Map<Action, Opening> openings = new EnumMap<>(Action.class);
+  private final Map<Action, Consumer<Message<Object>>> openings = new EnumMap<>(Action.class);
   private final List<MessageConsumer<Object>> consumers = new CopyOnWriteArrayList<>();
   private long limit = Long.MAX_VALUE;
   private Future<Void> reopening = Future.succeededFuture();
@@ -71,10 +71,6 @@ public final class ActionConsumer implements Endpoint {
 
   private final List<Future<?>> confirmations = new ArrayList<>();
   private boolean closed;
-
-  private interface Opening {
-    void take(Message<Object> message);
-  }
 
   private ActionConsumer(Vertx vertx, String address) {
     this.vertx = vertx;
@@ -149,7 +145,7 @@ public final class ActionConsumer implements Endpoint {
 
   /** Passes {@code action} to {@code handler}; nothing is replied for it unless it throws. */
   public ActionConsumer onRaw(Action action, Consumer<Message<Object>> handler) {
-    openings.put(action, handler::accept);
+    openings.put(action, handler);
     return this;
   }
 
@@ -199,7 +195,7 @@ public final class ActionConsumer implements Endpoint {
 
   private void take(Message<Object> message) {
     String name = message.headers().get(Headers.ACTION);
-    Optional<Opening> opening = Action.of(name).map(openings::get);
+    Optional<Consumer<Message<Object>>> opening = Action.of(name).map(openings::get);
     if (opening.isEmpty()) {
       String known = openings.keySet().stream().map(Action::text).collect(Collectors.joining(", "));
       String given =
@@ -210,7 +206,7 @@ public final class ActionConsumer implements Endpoint {
       return;
     }
     try {
-      opening.get().take(message);
+      opening.get().accept(message);
     } catch (RuntimeException | LinkageError failure) {
       refuse(message, failure);
     }

@@ -33,7 +33,7 @@ public final class ReplicaMessages {
    * @param beat the period of BEAT, above zero
    * @param hangTimeout after how long a blocked event loop is reported; zero for never
    * @param closeGrace how long the application may take to exit once the host is gone
-   * @param leaseDeadline the first deadline of the lease; without one, none until {@link #lease}
+   * @param leaseDeadline the first deadline of the lease; without one, none until a {@link Lease}
    */
   public record AgentOptions(
       String mesh,
@@ -117,10 +117,17 @@ public final class ReplicaMessages {
     }
   }
 
-  /** Host → agent: see {@link #lease}. */
+  /**
+   * Host → agent: extends the lease. At its end the agent says LAST_WORDS and kills its process
+   * group.
+   */
   public record Lease(Duration deadline) implements Note {}
 
-  /** Host → agent: see {@link #stop}. */
+  /**
+   * Host → agent: close the listeners, drain for at most {@code drainTimeout}, say LAST_WORDS and
+   * send SIGTERM to the JVM. The host kills a JVM that does not exit then. A plain STOP does the
+   * same, and drains for half of {@link AgentOptions#closeGrace}.
+   */
   public record Stop(Duration drainTimeout, String reason) implements Note {}
 
   /** Host → agent: asks for a {@link State}, which comes even while every event loop is blocked. */
@@ -182,20 +189,6 @@ public final class ReplicaMessages {
   /** Agent → host, before LAST_WORDS: so many requests, at least 1, outlasted the drain timeout. */
   public record Interrupted(int requests) implements Note {}
 
-  /** Extends the lease. When it expires, the agent says LAST_WORDS and kills its process group. */
-  public static ControlMessage lease(Duration deadline) {
-    return new Lease(deadline).message();
-  }
-
-  /**
-   * Makes the agent close the listeners, drain for at most {@code drainTimeout}, say LAST_WORDS and
-   * send SIGTERM to its JVM. The host kills a JVM that does not exit then. A plain STOP does the
-   * same, and drains for half of {@link AgentOptions#closeGrace}.
-   */
-  public static ControlMessage stop(Duration drainTimeout, String reason) {
-    return new Stop(drainTimeout, reason).message();
-  }
-
   /**
    * The note in a message; empty if it is another message.
    *
@@ -213,10 +206,5 @@ public final class ReplicaMessages {
       }
     }
     return Optional.empty();
-  }
-
-  /** The note in a message if it is of the given type. */
-  public static <T extends Note> Optional<T> read(ControlMessage message, Class<T> type) {
-    return read(message).filter(type::isInstance).map(type::cast);
   }
 }

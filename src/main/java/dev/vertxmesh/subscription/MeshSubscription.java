@@ -4,7 +4,7 @@ import dev.vertxmesh.agent.LocalHealth;
 import dev.vertxmesh.agent.LocalHealth.Limits;
 import dev.vertxmesh.agent.LocalHealthMonitor;
 import dev.vertxmesh.agent.PeriodicTask;
-import dev.vertxmesh.agent.PeriodicTask.Ticker;
+import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
@@ -326,9 +326,8 @@ final class MeshSubscription {
     private static final int CHECKS_PER_TIMEOUT = 4;
     private static final Duration LATE = Duration.ofSeconds(1);
 
-    private final Ticker ticker = Ticker.system();
-    private final PeriodicTask checks =
-        new PeriodicTask(vertx, ticker, this::untilNext, this::check);
+    private final Scheduler scheduler = Scheduler.of(vertx);
+    private final PeriodicTask checks = new PeriodicTask(scheduler, this::untilNext, this::check);
     private LocalHealth health;
     private Duration timeout;
     private Duration lastMessage;
@@ -342,7 +341,7 @@ final class MeshSubscription {
     }
 
     void reset() {
-      lastMessage = ticker.now();
+      lastMessage = scheduler.now();
     }
 
     void stop() {
@@ -350,7 +349,7 @@ final class MeshSubscription {
     }
 
     private Duration untilNext() {
-      Duration left = timeout.minus(ticker.now().minus(lastMessage));
+      Duration left = timeout.minus(scheduler.now().minus(lastMessage));
       return !left.isNegative() && left.compareTo(quarter()) < 0 ? left : quarter();
     }
 

@@ -30,7 +30,10 @@ public final class Subscription {
   private static final Logger LOG = LoggerFactory.getLogger(Subscription.class);
 
   private final String mesh;
+
+  /** As the mesh counts them; empty for the whole mesh. */
   private final Ranks ranks;
+
   private final Duration watchdogTimeout;
   private final ContextInternal context;
   private final Handler<MeshEvent> handler;
@@ -69,11 +72,6 @@ public final class Subscription {
 
   String mesh() {
     return mesh;
-  }
-
-  /** Its ranks, as the mesh counts them; empty for the whole mesh. */
-  Ranks ranks() {
-    return ranks;
   }
 
   /** False once it is cancelled, the mesh has ended, or the controller was lost. */

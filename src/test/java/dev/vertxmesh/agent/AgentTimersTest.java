@@ -92,8 +92,7 @@ class AgentTimersTest {
     AtomicReference<PeriodicTask> periodic = new AtomicReference<>();
     periodic.set(
         new PeriodicTask(
-            vertx,
-            ticker,
+            Scheduler.of(vertx, ticker),
             () -> SHORT,
             (due, now) -> {
               lateness.add(now.minus(due));
@@ -117,8 +116,7 @@ class AgentTimersTest {
     AtomicInteger intervals = new AtomicInteger();
     PeriodicTask periodic =
         new PeriodicTask(
-            vertx,
-            Ticker.system(),
+            Scheduler.of(vertx),
             () -> {
               intervals.incrementAndGet();
               return SHORT;

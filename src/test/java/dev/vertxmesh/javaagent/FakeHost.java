@@ -169,7 +169,7 @@ final class FakeHost implements AutoCloseable {
     }
 
     void stop(Duration timeout) throws TimeoutException {
-      send(ReplicaMessages.stop(timeout, "it is replaced"));
+      send(new ReplicaMessages.Stop(timeout, "it is replaced").message());
     }
 
     State state() throws TimeoutException {

@@ -213,7 +213,7 @@ class PlainApplicationTest {
   void lease() throws Exception {
     Jvm jvm = start("socket").ready();
 
-    jvm.send(ReplicaMessages.lease(Ticker.sinceBoot().now().plusSeconds(1)));
+    jvm.send(new ReplicaMessages.Lease(Ticker.sinceBoot().now().plusSeconds(1)).message());
 
     assertThat(jvm.output()).doesNotContain("hook");
     assertThat(get(jvm.process.ended())).isEqualTo(new Exit(137));
