@@ -6,6 +6,7 @@ import dev.vertxmesh.controller.MeshSpawnService.SpawnedMesh;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.messaging.Outbox;
 import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.Region;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
@@ -257,10 +258,12 @@ final class MeshClient {
 
   /** The request for {@code spec}; a node without hosts, as in tests, may have an adapter. */
   private SpawnMesh request(MeshSpec<?> spec, Optional<MeshHandle<?>> base) {
+    base.ifPresent(below -> below.extent().concat(spec.extent));
+    Optional<Region> slice = base.filter(MeshHandle::isSlice).map(MeshHandle::region);
     LocalMap<String, UnaryOperator<SpawnMesh>> adapters =
         vertx.sharedData().getLocalMap(SpawnMesh.class.getName());
     return Objects.requireNonNullElse(adapters.get(""), UnaryOperator.<SpawnMesh>identity())
-        .apply(spec.request(base));
+        .apply(spec.request(base.map(MeshHandle::name), slice));
   }
 
   /** Spawns what {@code spec} says, on {@code base} if that is given. */

@@ -4,6 +4,7 @@ import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.KeyMapping;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshKind;
+import dev.vertxmesh.model.Region;
 import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.model.UpdateOrder;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
@@ -146,8 +147,8 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
     return onFailure;
   }
 
-  /** The request to spawn this. */
-  SpawnMesh request(Optional<MeshHandle<?>> base) {
+  /** The request to spawn this, {@code on} a mesh or on a {@code slice} of that. */
+  SpawnMesh request(Optional<String> on, Optional<Region> slice) {
     if (resident && onFailure.isPresent()) {
       throw new IllegalArgumentException(
           "mesh '" + name + "' is resident and has no owner: subscribe to get its failures");
@@ -156,14 +157,13 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
       throw new IllegalArgumentException(
           "mesh '" + name + "': a lease or a time between polls is below zero");
     }
-    base.ifPresent(below -> below.extent().concat(extent));
     return new SpawnMesh(
         InternalNames.requireMesh(name),
         kind,
-        base.map(MeshHandle::name),
+        on,
         members,
-        base.isPresent() ? 0 : hosts,
-        base.filter(MeshHandle::isSlice).map(MeshHandle::region),
+        on.isPresent() ? 0 : hosts,
+        slice,
         extent,
         type,
         config,

@@ -2,7 +2,6 @@ package dev.vertxmesh.protocol;
 
 import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.protocol.Action.Headers;
-import dev.vertxmesh.protocol.Audit.Order;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

@@ -5,7 +5,6 @@ import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
-import dev.vertxmesh.protocol.Audit.Order;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,6 @@
 package dev.vertxmesh.protocol;
 
 import dev.vertxmesh.model.LogText;
-import dev.vertxmesh.model.Ranks;
 import io.vertx.core.Future;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,32 +13,6 @@ public final class Audit {
 
   private static final Logger LOG = LoggerFactory.getLogger("dev.vertxmesh.audit");
   private static final int MOST_CHARACTERS = 200;
-
-  /** A request that changes something. What it has is in the line, but none of its settings. */
-  interface Order {
-
-    /** The mesh that it concerns, or what else. */
-    default String mesh() {
-      return "";
-    }
-
-    /** The ranks that it concerns. */
-    default Ranks ranks() {
-      return Ranks.none();
-    }
-
-    /** Why it was given. */
-    default String reason() {
-      return "";
-    }
-
-    /** All of it, for people. */
-    default String describe() {
-      return (mesh().isEmpty() ? "" : " of " + mesh())
-          + (ranks().isEmpty() ? "" : ", " + ranks().named())
-          + (reason().isEmpty() ? "" : " (" + reason() + ")");
-    }
-  }
 
   private Audit() {}
 

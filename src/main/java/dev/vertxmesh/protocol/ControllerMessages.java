@@ -11,7 +11,6 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Region;
 import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.model.UpdateOrder;
-import dev.vertxmesh.protocol.Audit.Order;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.settings.EscapeAction;
 import dev.vertxmesh.settings.MeshSettings;

@@ -128,7 +128,7 @@ public final class EventBusClient implements Transport {
   private Future<Message<Object>> send(
       String address, Object message, Object body, DeliveryOptions options) {
     ClusterManager cluster = ((VertxInternal) vertx).clusterManager();
-    if (message instanceof Audit.Order && cluster != null) {
+    if (message instanceof Order && cluster != null) {
       options.addHeader(Headers.FROM, cluster.getNodeId());
     }
     return vertx

@@ -6,7 +6,6 @@ import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
-import dev.vertxmesh.protocol.Audit.Order;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import java.io.IOException;
 import java.io.InputStream;

@@ -9,7 +9,6 @@ import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.UpdateOrder;
-import dev.vertxmesh.protocol.Audit.Order;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.settings.EscapeAction;
 import dev.vertxmesh.verdict.Evidence;

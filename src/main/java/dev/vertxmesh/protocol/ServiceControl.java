@@ -73,7 +73,7 @@ public final class ServiceControl {
       Optional<RollMesh> update,
       UpdateOrder updateOrder,
       int replicas)
-      implements Audit.Order {
+      implements Order {
 
     public ApplyService {
       id = Checks.line("id", id);

@@ -115,7 +115,7 @@ public final class ServiceMessages {
       Optional<Boolean> dryRun,
       Optional<List<String>> beforeUpdate,
       @JsonProperty("before-update-timeout-ms") Optional<Duration> beforeUpdateTimeout)
-      implements Audit.Order {
+      implements Order {
 
     /** How long a sender should wait for the answer. */
     public static final Duration TIMEOUT = Duration.ofDays(1);
@@ -241,7 +241,7 @@ public final class ServiceMessages {
    *
    * @param source an address that answers {@code read-jar} with a {@link JarOffset} by a jar part
    */
-  public record UploadJar(String file, String source) implements Audit.Order {
+  public record UploadJar(String file, String source) implements Order {
 
     public UploadJar {
       file = Checks.line("file", file);
