@@ -64,8 +64,8 @@ class HouseTest {
       Map.ofEntries(
           Map.entry("agent.Contexts", "agent.EventBusLoopTest"),
           Map.entry("agent.MessageSpans", "node.TracingTest"),
-          Map.entry("node.AttachedClusterManager", "node.AttachedClusterManagerTest"),
-          Map.entry("node.MapSerializer", "node.SharedDataTest"),
+          Map.entry("attach.AttachedClusterManager", "attach.AttachedClusterManagerTest"),
+          Map.entry("attach.MapSerializer", "attach.SharedDataTest"),
           Map.entry("node.MemberSearch", "node.MemberSearchTest"),
           Map.entry("node.SecureHazelcast", "node.StrangersTest"),
           Map.entry("proc.EventLoopMonitor", "proc.EventLoopMonitorTest"),
@@ -79,9 +79,9 @@ class HouseTest {
           Map.entry("proc.SupervisedVertx", "proc.FailureTest"),
           Map.entry("protocol.EventBusClient", "protocol.ActionConsumerTest"),
           Map.entry("protocol.Payloads", "messaging.MessagingTest"),
-          Map.entry("registry.AttachedNodes", "node.AttachedClusterManagerTest"),
-          Map.entry("registry.ProcLocks", "node.SharedDataTest"),
-          Map.entry("registry.SharedDataServer", "node.SharedDataTest"),
+          Map.entry("attach.AttachedNodes", "attach.AttachedClusterManagerTest"),
+          Map.entry("attach.ProcLocks", "attach.SharedDataTest"),
+          Map.entry("attach.SharedDataServer", "attach.SharedDataTest"),
           Map.entry("registry.Registry", "registry.RegistryTest"),
           Map.entry("subscription.Subscription", "subscription.SubscriptionTest"));
 
@@ -94,14 +94,14 @@ class HouseTest {
           .as("proc, host, controller and subscription meet in protocol, and share agent");
 
   @ArchTest
-  static final ArchRule ONLY_REGISTRY_AND_NODE_KNOW_HAZELCAST =
+  static final ArchRule ONLY_REGISTRY_ATTACH_AND_NODE_KNOW_HAZELCAST =
       noClasses()
           .that()
-          .resideOutsideOfPackages(ROOT + ".registry..", ROOT + ".node..")
+          .resideOutsideOfPackages(ROOT + ".registry..", ROOT + ".attach..", ROOT + ".node..")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("com.hazelcast..", "io.vertx.spi.cluster.hazelcast..")
-          .as("only registry and node know Hazelcast");
+          .as("only registry, attach and node know Hazelcast");
 
   @ArchTest
   static final ArchRule ONLY_PROTOCOL_REGISTRY_AND_EDGES_KNOW_JACKSON =

@@ -1,5 +1,6 @@
 package dev.vertxmesh.host;
 
+import dev.vertxmesh.attach.AttachedNodes.Attachment;
 import dev.vertxmesh.model.Exit;
 import dev.vertxmesh.process.LaunchPlan;
 import dev.vertxmesh.process.LaunchedProcess;
@@ -12,7 +13,6 @@ import dev.vertxmesh.protocol.ControlMessage;
 import dev.vertxmesh.protocol.ControlMessage.Verb;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ProcMessages.ProcBootstrap;
-import dev.vertxmesh.registry.AttachedNodes.Attachment;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;

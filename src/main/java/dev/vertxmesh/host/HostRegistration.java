@@ -1,13 +1,13 @@
 package dev.vertxmesh.host;
 
 import dev.vertxmesh.agent.RegistrationKeeper;
+import dev.vertxmesh.attach.AttachedNodes;
+import dev.vertxmesh.attach.AttachedNodes.Attachment;
 import dev.vertxmesh.host.LaunchPlanner.JoinInfo;
 import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.QuorumLease;
 import dev.vertxmesh.quorum.NodeQuorum;
-import dev.vertxmesh.registry.AttachedNodes;
-import dev.vertxmesh.registry.AttachedNodes.Attachment;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Membership.MembershipChange;

@@ -3,17 +3,17 @@ package dev.vertxmesh.host;
 import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.attach.AttachedNodes.Attachment;
 import dev.vertxmesh.host.LaunchPlanner.ProcPlan;
 import dev.vertxmesh.process.LaunchedProcess;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.StopAll;
-import dev.vertxmesh.protocol.AttachMessages;
 import dev.vertxmesh.protocol.ControlMessage;
 import dev.vertxmesh.protocol.ControlMessage.Verb;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.QuorumLease;
-import dev.vertxmesh.registry.AttachedNodes.Attachment;
+import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
@@ -173,7 +173,7 @@ final class ProcRunner implements ProcLauncher {
         plan.incarnation(),
         procs.host(),
         // A standalone replica is no node: its record lasts as long as its host.
-        proc.replica().isPresent() ? AttachMessages.memberOf(node) : node,
+        proc.replica().isPresent() ? Members.memberOf(node) : node,
         address,
         process.pid(),
         process.startedAt(),

@@ -1,5 +1,7 @@
 package dev.vertxmesh.node;
 
+import dev.vertxmesh.attach.AttachedClusterManager;
+import dev.vertxmesh.attach.NodeLookups;
 import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
@@ -297,51 +299,6 @@ public final class ClusteredVertx {
     return vertx;
   }
 
-  /**
-   * Completes {@code promise} on the event loop of the agents: Vert.x connects to the node from
-   * there, and messages to it would wait for an actor that blocks another loop. Fails if a process
-   * of another user listens there, which may have taken the port of a node that is gone.
-   */
-  static void provideNodeInfo(Vertx vertx, Future<NodeInfo> found, Completable<NodeInfo> promise) {
-    Context agents = Contexts.eventBus(vertx);
-    found
-        .onFailure(promise::fail)
-        .onSuccess(
-            node -> agents.executeBlocking(() -> requireOwn(node), false).onComplete(promise));
-  }
-
-  /**
-   * Tells Vert.x who consumes an address. For nobody this node is named, where Vert.x finds nobody
-   * either, and the address is forgotten again: without a node, messages would wait for ever if
-   * Vert.x has heard of a change since it began to look.
-   */
-  static Completable<List<RegistrationInfo>> consumersOf(
-      String address,
-      ClusterManager own,
-      RegistrationListener addresses,
-      Completable<List<RegistrationInfo>> promise) {
-    return (consumers, failure) -> {
-      if (failure != null || !consumers.isEmpty()) {
-        promise.complete(consumers, failure);
-      } else {
-        promise.succeed(List.of(new RegistrationInfo(own.getNodeId(), 0, true)));
-        forget(address, addresses);
-      }
-    };
-  }
-
-  static void forget(String address, RegistrationListener addresses) {
-    addresses.registrationsUpdated(new RegistrationUpdateEvent(address, List.of()));
-  }
-
-  private static NodeInfo requireOwn(NodeInfo node) {
-    if (PeerUser.listensAt(new InetSocketAddress(node.host(), node.port()))) {
-      return node;
-    }
-    throw new VertxException(
-        "no process of this user listens at %s:%s".formatted(node.host(), node.port()), true);
-  }
-
   /** A host that others can reach does not begin a cluster of its own beside one of other keys. */
   private static Future<Void> requireSameKeys(HazelcastInstance member, Config config) {
     Object others = member.getUserContext().get(SecureHazelcast.OTHER_KEYS);
@@ -416,14 +373,14 @@ public final class ClusteredVertx {
 
     @Override
     public void getRegistrations(String address, Completable<List<RegistrationInfo>> promise) {
-      super.getRegistrations(address, consumersOf(address, this, addresses, promise));
+      super.getRegistrations(address, NodeLookups.consumersOf(address, this, addresses, promise));
     }
 
     @Override
     public void getNodeInfo(String node, Completable<NodeInfo> promise) {
       Promise<NodeInfo> found = Promise.promise();
       super.getNodeInfo(node, found);
-      provideNodeInfo(vertx, found.future(), promise);
+      NodeLookups.provideNodeInfo(vertx, found.future(), promise);
     }
 
     /** The nodes that stay clean up. */

@@ -1,24 +1,40 @@
 package dev.vertxmesh.node;
 
+import com.hazelcast.config.Config;
+import com.hazelcast.core.HazelcastInstance;
 import dev.vertxmesh.agent.VertxVersion;
+import dev.vertxmesh.attach.AttachedClusterManager;
+import dev.vertxmesh.attach.AttachedClusterManager.LiteMembers;
 import dev.vertxmesh.logging.LogSetup;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.metrics.ProcMetrics;
 import dev.vertxmesh.proc.ProcMain;
 import dev.vertxmesh.protocol.ProcMessages.ProcBootstrap;
+import dev.vertxmesh.security.KeyFile;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.SettingsLayer;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * The main class of a proc: a node of the cluster, attached to its host, that runs a proc agent.
  */
-public final class ProcNode {
+public final class ProcNode implements ProcMain.Node, LiteMembers {
 
-  private ProcNode() {}
+  private final Settings settings;
+  private final Optional<ProcMetrics> metrics;
+  private final AttachedClusterManager manager = new AttachedClusterManager(this);
+
+  ProcNode(Settings settings, Optional<ProcMetrics> metrics) {
+    this.settings = settings;
+    this.metrics = metrics;
+  }
 
   /** Starts the proc that the environment describes, and ends the JVM when it has ended. */
   public static void main(String[] arguments) {
@@ -32,8 +48,29 @@ public final class ProcNode {
     ProcBootstrap bootstrap = read.join();
     Settings settings = settings(bootstrap.settings());
     LogSetup.applyToProc(settings);
-    ProcMain.run(
-        bootstrap, settings, new AttachedClusterManager(settings, metrics(bootstrap, settings)));
+    ProcMain.run(bootstrap, settings, new ProcNode(settings, metrics(bootstrap, settings)));
+  }
+
+  @Override
+  public Future<Vertx> join(Consumer<String> tellHost) {
+    manager.connect(tellHost);
+    return ClusteredVertx.attach(ClusterOptions.proc(settings, List.of()), manager, metrics);
+  }
+
+  @Override
+  public void hear(String message) {
+    manager.hear(message);
+  }
+
+  @Override
+  public Config config(List<String> members) {
+    return HazelcastConfigs.load(ClusterOptions.proc(settings, members));
+  }
+
+  @Override
+  public HazelcastInstance start(Config config, String joiner) {
+    Optional<KeyFile> keys = ClusterOptions.proc(settings, List.of()).keys.map(KeyFile::read);
+    return SecureHazelcast.start(config, keys, Optional.of(joiner));
   }
 
   private static Optional<ProcMetrics> metrics(ProcBootstrap proc, Settings settings) {

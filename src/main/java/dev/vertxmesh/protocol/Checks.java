@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Optional;
 
 /** What the fields of a message must be. */
-final class Checks {
+public final class Checks {
 
   private static final int MOST_CHARACTERS = 1000;
   private static final int MOST_ACCEPTED = 200;
 
   private Checks() {}
 
-  static <T> T require(String field, T value) {
+  public static <T> T require(String field, T value) {
     if (value == null) {
       throw new IllegalArgumentException("field '" + field + "' is missing");
     }
@@ -52,7 +52,7 @@ final class Checks {
         .filter(list -> !list.isEmpty());
   }
 
-  static <T> T orElse(T value, T otherwise) {
+  public static <T> T orElse(T value, T otherwise) {
     return value == null ? otherwise : value;
   }
 

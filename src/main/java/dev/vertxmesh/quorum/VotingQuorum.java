@@ -4,7 +4,6 @@ import dev.vertxmesh.agent.PeriodicTask;
 import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
-import dev.vertxmesh.protocol.AttachMessages;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
@@ -12,6 +11,7 @@ import dev.vertxmesh.protocol.QuorumLease;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.quorum.Roster.Liveness;
 import dev.vertxmesh.quorum.VoterStore.Stored;
+import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Quorum;
@@ -541,17 +541,17 @@ public final class VotingQuorum implements Quorum {
 
   @Override
   public synchronized boolean isDead(String node) {
-    return state().isDead(AttachMessages.memberOf(node));
+    return state().isDead(Members.memberOf(node));
   }
 
   @Override
   public synchronized Optional<Duration> fencedFor(String node) {
-    return state().fencedFor(AttachMessages.memberOf(node));
+    return state().fencedFor(Members.memberOf(node));
   }
 
   @Override
   public synchronized boolean fencesItself(String node) {
-    return state.wasListed(AttachMessages.memberOf(node));
+    return state.wasListed(Members.memberOf(node));
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.vertxmesh.registry;
 
 import dev.vertxmesh.compat.UnlistedJars;
 import dev.vertxmesh.model.NameRules;
+import dev.vertxmesh.protocol.Checks;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.Term;
@@ -26,8 +27,8 @@ public record ControllerRecord(
 
   public ControllerRecord {
     NameRules.require("mesh", mesh);
-    RecordMap.require("order", order);
-    RecordMap.require("state", state);
+    Checks.require("order", order);
+    Checks.require("state", state);
     generation = Objects.requireNonNullElse(generation, 0L);
   }
 

@@ -1,6 +1,7 @@
 package dev.vertxmesh.registry;
 
 import dev.vertxmesh.model.NameRules;
+import dev.vertxmesh.protocol.Checks;
 import java.time.Instant;
 import java.util.Objects;
 
@@ -31,8 +32,8 @@ public record HostRecord(
   public HostRecord {
     protocol = Objects.requireNonNullElse(protocol, 0);
     NameRules.require("name", name);
-    RecordMap.require("node", node);
-    RecordMap.require("address", address);
+    Checks.require("node", node);
+    Checks.require("address", address);
     machine = Objects.requireNonNullElse(machine, "");
     startedAt = Objects.requireNonNullElse(startedAt, Instant.EPOCH);
     version = Objects.requireNonNullElse(version, "");

@@ -21,4 +21,15 @@ public interface Members {
 
   /** Calls {@code handler} for each change, in order, on the caller's context. */
   Registration watch(Handler<MembershipChange> handler);
+
+  /** The member of the cluster that speaks for a node: the node itself if it is a member. */
+  static String memberOf(String node) {
+    int slash = node.indexOf('/');
+    return slash < 0 ? node : node.substring(0, slash);
+  }
+
+  /** Whether a member speaks for that node. */
+  static boolean isAttached(String node) {
+    return node.indexOf('/') > 0;
+  }
 }

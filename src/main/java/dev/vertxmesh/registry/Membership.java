@@ -8,14 +8,12 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.map.listener.EntryRemovedListener;
-import dev.vertxmesh.protocol.AttachMessages;
-import dev.vertxmesh.protocol.AttachMessages.Member;
-import dev.vertxmesh.protocol.AttachMessages.View;
 import dev.vertxmesh.registry.Membership.MembershipChange.Kind;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.Shareable;
+import io.vertx.core.spi.cluster.ClusterManager;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Collection;
@@ -41,6 +39,9 @@ public final class Membership implements Members {
   /** The attribute of a member in which vertx-hazelcast keeps the id of its node. */
   public static final String NODE_ATTRIBUTE = "__vertx.nodeId";
 
+  /** The map in which vertx-hazelcast keeps where each node listens. */
+  public static final String PLACES = "__vertx.nodeInfo";
+
   private final Vertx vertx;
   private final Source source;
 
@@ -55,6 +56,21 @@ public final class Membership implements Members {
     /** Calls the listener at each change from now on, on any thread, in order. */
     Registration listen(Consumer<MembershipChange> listener);
   }
+
+  /**
+   * Who is in the cluster, as one member sees it.
+   *
+   * @param members all of them, the oldest first
+   */
+  public record View(
+      String cluster, String host, String address, boolean data, List<Member> members) {}
+
+  /**
+   * A member.
+   *
+   * @param node Vert.x node id; {@code ""} for a member without Vert.x
+   */
+  public record Member(String node, String address, boolean data) {}
 
   Membership(Vertx vertx, Source source) {
     this.vertx = vertx;
@@ -78,7 +94,7 @@ public final class Membership implements Members {
   /** Whether that node may live: it is a member, or attached to one. */
   @Override
   public boolean isPresent(String node) {
-    return nodes().contains(AttachMessages.memberOf(node));
+    return nodes().contains(Members.memberOf(node));
   }
 
   /** Whether any member holds data, also one without Vert.x: else the cluster is lost. */
@@ -108,7 +124,7 @@ public final class Membership implements Members {
   /** The IP address of a node, or of the member that it is attached to; IPv6 in brackets. */
   public Optional<String> hostOf(String node) {
     return source.view().members().stream()
-        .filter(member -> member.node().equals(AttachMessages.memberOf(node)))
+        .filter(member -> member.node().equals(Members.memberOf(node)))
         .map(member -> member.address().substring(0, member.address().lastIndexOf(':')))
         .findFirst();
   }
@@ -138,7 +154,7 @@ public final class Membership implements Members {
     return !source.view().data();
   }
 
-  View view() {
+  public View view() {
     return source.view();
   }
 
@@ -214,11 +230,12 @@ public final class Membership implements Members {
     }
   }
 
-  record HazelcastMember(Vertx vertx, HazelcastInstance instance) implements Source {
+  record HazelcastMember(Vertx vertx, ClusterManager manager, HazelcastInstance instance)
+      implements Source {
 
     @Override
     public String getNodeId() {
-      return Registry.manager(vertx).getNodeId();
+      return manager.getNodeId();
     }
 
     @Override
@@ -320,7 +337,7 @@ public final class Membership implements Members {
     private AttachedDepartures listening(HazelcastMember member) {
       EntryRemovedListener<String, Object> onRemoved =
           event -> {
-            if (AttachMessages.isAttached(event.getKey())) {
+            if (Members.isAttached(event.getKey())) {
               MembershipChange left = member.change(Kind.LEFT, event.getKey(), false);
               listeners.forEach(listener -> listener.accept(left));
             }
@@ -331,7 +348,7 @@ public final class Membership implements Members {
               () ->
                   member
                       .instance()
-                      .<String, Object>getMap(AttachedNodes.PLACES)
+                      .<String, Object>getMap(PLACES)
                       .addEntryListener(onRemoved, false),
               false)
           .onFailure(failure -> LOG.warn("proc exits may be reported late", failure));

@@ -5,6 +5,7 @@ import dev.vertxmesh.model.KeyMapping;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Phase;
+import dev.vertxmesh.protocol.Checks;
 import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.Term;
@@ -49,11 +50,11 @@ public record MeshRecord(
 
   public MeshRecord {
     NameRules.require("name", name);
-    RecordMap.require("kind", kind);
-    RecordMap.require("node", node);
-    RecordMap.require("on", on);
-    RecordMap.require("status", status);
-    RecordMap.require("extent", extent);
+    Checks.require("kind", kind);
+    Checks.require("node", node);
+    Checks.require("on", on);
+    Checks.require("status", status);
+    Checks.require("extent", extent);
     owner = Objects.requireNonNullElse(owner, "");
     type = Objects.requireNonNullElse(type, "");
     startedAt = Objects.requireNonNullElse(startedAt, Instant.EPOCH);

@@ -1,6 +1,7 @@
 package dev.vertxmesh.registry;
 
 import dev.vertxmesh.model.NameRules;
+import dev.vertxmesh.protocol.Checks;
 import java.time.Instant;
 import java.util.Objects;
 
@@ -30,10 +31,10 @@ public record ProcRecord(
 
   public ProcRecord {
     NameRules.require("id", id);
-    RecordMap.require("mesh", mesh);
-    RecordMap.require("host", host);
-    RecordMap.require("node", node);
-    RecordMap.require("address", address);
+    Checks.require("mesh", mesh);
+    Checks.require("host", host);
+    Checks.require("node", node);
+    Checks.require("address", address);
     startedAt = Objects.requireNonNullElse(startedAt, Instant.EPOCH);
     version = Objects.requireNonNullElse(version, "");
   }

@@ -446,12 +446,6 @@ public final class RecordMap<R> implements Records<R> {
         cause);
   }
 
-  static void require(String field, Object value) {
-    if (value == null) {
-      throw new IllegalArgumentException("'" + field + "' is missing");
-    }
-  }
-
   /** The epoch of a stored record, else its incarnation, else the lowest number of all. */
   static Term term(HazelcastJsonValue value) {
     try {

@@ -4,7 +4,6 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.vertxmesh.protocol.Addresses;
-import dev.vertxmesh.protocol.AttachMessages;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.Json;
@@ -87,10 +86,9 @@ public final class Registry implements Shareable {
     meshes = new RecordMap<>(RecordMap.Kind.MESHES, instance, this);
     controllers = new RecordMap<>(RecordMap.Kind.CONTROLLERS, instance, this);
     controllerStore = new ControllerStore.InMemory(controllers);
-    membership =
-        new Membership(
-            vertx,
-            host.orElseGet(() -> new Membership.HazelcastMember(vertx, instance.orElseThrow())));
+    Membership.Source source =
+        host.orElseGet(() -> new Membership.HazelcastMember(vertx, manager(vertx), instance.get()));
+    membership = new Membership(vertx, source);
   }
 
   /** The host, as the node knows it that is attached to it; empty for a member of the cluster. */
@@ -114,7 +112,7 @@ public final class Registry implements Shareable {
   }
 
   /**
-   * The Hazelcast instance under a clustered Vertx; only this package and {@code node} use it.
+   * The Hazelcast instance under a clustered Vertx.
    *
    * @throws IllegalStateException when the Vertx is not clustered, is clustered by something else,
    *     or has not joined
@@ -128,7 +126,7 @@ public final class Registry implements Shareable {
     return instance;
   }
 
-  static HazelcastClusterManager manager(Vertx vertx) {
+  public static HazelcastClusterManager manager(Vertx vertx) {
     ClusterManager manager = ((VertxInternal) vertx).clusterManager();
     if (manager instanceof HazelcastClusterManager hazelcast) {
       return hazelcast;
@@ -272,8 +270,8 @@ public final class Registry implements Shareable {
         "list nodes",
         () -> {
           Set<String> nodes = new HashSet<>(membership.nodes());
-          instance.orElseThrow().<String, Object>getMap(AttachedNodes.PLACES).keySet().stream()
-              .filter(AttachMessages::isAttached)
+          instance.orElseThrow().<String, Object>getMap(Membership.PLACES).keySet().stream()
+              .filter(Members::isAttached)
               .filter(membership::isPresent)
               .forEach(nodes::add);
           return nodes;
@@ -327,7 +325,7 @@ public final class Registry implements Shareable {
 
   /** Has the host of this node do a call; gives the records as the map has them. */
   Future<List<String>> askHost(String what, RecordMap.Call call) {
-    String host = AttachMessages.memberOf(membership.localNode());
+    String host = Members.memberOf(membership.localNode());
     DeliveryOptions options =
         new DeliveryOptions().setSendTimeout(CALL_DEADLINE.plus(ANSWER_GRACE).toMillis());
     return vertx
@@ -343,7 +341,8 @@ public final class Registry implements Shareable {
                         : worded(what, cause)));
   }
 
-  void serve(Message<Object> message) {
+  /** Answers the call of a proc that is attached to this member. */
+  public void serve(Message<Object> message) {
     Future.succeededFuture(message.body())
         .map(body -> Json.readNews(RecordMap.Call.class, body))
         .compose(this::serve)

@@ -13,9 +13,9 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.Addresses;
-import dev.vertxmesh.protocol.AttachMessages;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Registry;
 import io.vertx.core.Context;
@@ -205,7 +205,7 @@ public final class SubscriptionHub implements Shareable {
 
   /** After a freeze of this node the others seem to leave: then only those count that stay away. */
   private void onNodeLeft(String node) {
-    boolean isToldByHost = AttachMessages.isAttached(node) && cluster.isPresent(node);
+    boolean isToldByHost = Members.isAttached(node) && cluster.isPresent(node);
     if (isToldByHost || health.maySeeDepartures()) {
       all().forEach(mesh -> mesh.onNodeLeft(node));
     } else {

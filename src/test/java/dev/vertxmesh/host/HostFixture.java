@@ -2,6 +2,7 @@ package dev.vertxmesh.host;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.vertxmesh.attach.AttachedNodes.Attachment;
 import dev.vertxmesh.host.LaunchPlanner.JoinInfo;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshEvent;
@@ -23,7 +24,6 @@ import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.HostState;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.QuorumLease;
-import dev.vertxmesh.registry.AttachedNodes.Attachment;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;

@@ -4,7 +4,8 @@ import com.hazelcast.config.Config;
 import com.hazelcast.config.NetworkConfig;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
-import dev.vertxmesh.registry.AttachedNodes;
+import dev.vertxmesh.attach.AttachedNodes;
+import dev.vertxmesh.proc.ProcMain;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.SettingsLayer;
 import io.vertx.core.Future;
@@ -107,13 +108,16 @@ public final class TestCluster implements AutoCloseable {
             "127.0.0.1",
             "mesh.cluster.keys",
             keys.map(Path::toString).orElse(""));
-    AttachedClusterManager manager =
-        new AttachedClusterManager(
-            Settings.of(SettingsLayer.commandLine(settings)), Optional.empty());
+    ProcMain.Node manager = procNode(Settings.of(SettingsLayer.commandLine(settings)));
     if (attached == null) {
       attached = new AttachedNodes(node(0));
     }
     return await(manager.join(attached.attach(id, manager::hear)::hear));
+  }
+
+  /** The node of a proc that has not joined yet. */
+  public static ProcMain.Node procNode(Settings settings) {
+    return new ProcNode(settings, Optional.empty());
   }
 
   /** Starts one more node, which this cluster will close. */

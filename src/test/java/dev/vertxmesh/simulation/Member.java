@@ -1,6 +1,5 @@
 package dev.vertxmesh.simulation;
 
-import dev.vertxmesh.protocol.AttachMessages;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
@@ -69,7 +68,7 @@ final class Member implements Members {
 
   void report(MembershipChange.Kind kind, String other) {
     MembershipChange change =
-        new MembershipChange(kind, other, !AttachMessages.isAttached(other), view.size());
+        new MembershipChange(kind, other, !Members.isAttached(other), view.size());
     for (Watch watch : watches) {
       watch
           .context()
@@ -94,7 +93,7 @@ final class Member implements Members {
 
   @Override
   public boolean isPresent(String other) {
-    return view.contains(AttachMessages.memberOf(other));
+    return view.contains(Members.memberOf(other));
   }
 
   @Override

@@ -1,10 +1,10 @@
 package dev.vertxmesh.simulation;
 
-import dev.vertxmesh.protocol.AttachMessages;
 import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Majority;
+import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import java.util.ArrayList;
@@ -100,6 +100,6 @@ final class Side {
   /** Removes the records of hosts and procs whose members have left. */
   void clean() {
     hosts.removeIf(host -> !nodes.contains(host.node()));
-    procs.removeIf(proc -> !nodes.contains(AttachMessages.memberOf(proc.node())));
+    procs.removeIf(proc -> !nodes.contains(Members.memberOf(proc.node())));
   }
 }

@@ -7,7 +7,6 @@ import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.PlanLoop;
 import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.protocol.Addresses;
-import dev.vertxmesh.protocol.AttachMessages;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Membership.MembershipChange;
@@ -161,13 +160,13 @@ final class NodeMonitor {
       return;
     }
     if (change.kind() == MembershipChange.Kind.LEFT
-        && AttachMessages.isAttached(change.node())
+        && Members.isAttached(change.node())
         && health.maySeeDepartures()) {
       listener.onNodeEnded(change.node());
     }
     departures.update(present, health.maySeeDepartures()).forEach(listener::onNodeEnded);
     askThoseInDoubt();
-    if (!AttachMessages.isAttached(change.node())) {
+    if (!Members.isAttached(change.node())) {
       observer.onMembership();
       review();
     }
@@ -206,7 +205,7 @@ final class NodeMonitor {
                     .onSuccess(
                         found ->
                             found
-                                .filter(host -> !host.node().equals(AttachMessages.memberOf(node)))
+                                .filter(host -> !host.node().equals(Members.memberOf(node)))
                                 .ifPresent(successor -> onUnanswered(node))));
   }
 

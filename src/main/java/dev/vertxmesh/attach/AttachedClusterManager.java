@@ -1,33 +1,29 @@
-package dev.vertxmesh.node;
+package dev.vertxmesh.attach;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.config.PartitionGroupConfig.MemberGroupType;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.spi.properties.ClusterProperty;
 import dev.vertxmesh.agent.Contexts;
-import dev.vertxmesh.metrics.ProcMetrics;
-import dev.vertxmesh.proc.ProcMain;
+import dev.vertxmesh.attach.AttachMessages.Answer;
+import dev.vertxmesh.attach.AttachMessages.Change;
+import dev.vertxmesh.attach.AttachMessages.CommonConfig;
+import dev.vertxmesh.attach.AttachMessages.Consumers;
+import dev.vertxmesh.attach.AttachMessages.Joined;
+import dev.vertxmesh.attach.AttachMessages.News;
+import dev.vertxmesh.attach.AttachMessages.Place;
+import dev.vertxmesh.attach.AttachMessages.Request;
+import dev.vertxmesh.attach.AttachMessages.Want;
+import dev.vertxmesh.attach.SharedDataMessages.Operation;
+import dev.vertxmesh.attach.SharedDataMessages.Payload;
 import dev.vertxmesh.protocol.Addresses;
-import dev.vertxmesh.protocol.AttachMessages;
-import dev.vertxmesh.protocol.AttachMessages.Answer;
-import dev.vertxmesh.protocol.AttachMessages.Change;
-import dev.vertxmesh.protocol.AttachMessages.CommonConfig;
-import dev.vertxmesh.protocol.AttachMessages.Consumers;
-import dev.vertxmesh.protocol.AttachMessages.Joined;
-import dev.vertxmesh.protocol.AttachMessages.Member;
-import dev.vertxmesh.protocol.AttachMessages.News;
-import dev.vertxmesh.protocol.AttachMessages.Place;
-import dev.vertxmesh.protocol.AttachMessages.Request;
-import dev.vertxmesh.protocol.AttachMessages.View;
-import dev.vertxmesh.protocol.AttachMessages.Want;
 import dev.vertxmesh.protocol.Json;
-import dev.vertxmesh.protocol.SharedDataMessages.Operation;
-import dev.vertxmesh.protocol.SharedDataMessages.Payload;
+import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Membership;
+import dev.vertxmesh.registry.Membership.Member;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
-import dev.vertxmesh.security.KeyFile;
-import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.registry.Membership.View;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
@@ -72,12 +68,11 @@ import org.slf4j.LoggerFactory;
  * <p>The host also serves clustered maps, counters and locks. The proc becomes a lite member only
  * for what its host cannot serve.
  */
-final class AttachedClusterManager implements ClusterManager, Membership.Source, ProcMain.Node {
+public final class AttachedClusterManager implements ClusterManager, Membership.Source {
 
   private static final Logger LOG = LoggerFactory.getLogger(AttachedClusterManager.class);
 
-  private final Settings settings;
-  private final Optional<ProcMetrics> metrics;
+  private final LiteMembers liteMembers;
   private final AtomicLong calls = new AtomicLong();
   private final Map<Long, Promise<JsonObject>> pending = new ConcurrentHashMap<>();
   private final Map<String, Set<RegistrationInfo>> localOnly = new ConcurrentHashMap<>();
@@ -104,15 +99,23 @@ final class AttachedClusterManager implements ClusterManager, Membership.Source,
   /** Clustered data, as vertx-hazelcast has it, of a member that this proc has started. */
   private record Data(HazelcastInstance member, HazelcastObjectProviderImpl provider) {}
 
-  AttachedClusterManager(Settings settings, Optional<ProcMetrics> metrics) {
-    this.settings = settings;
-    this.metrics = metrics;
+  /** How a proc configures and starts a member of its own. Both methods block. */
+  public interface LiteMembers {
+
+    /** The configuration of a member that joins those at these addresses. */
+    Config config(List<String> members);
+
+    /** Starts a member that presents Hazelcast's {@code joiner} type to the others. */
+    HazelcastInstance start(Config config, String joiner);
   }
 
-  @Override
-  public Future<Vertx> join(Consumer<String> tellHost) {
+  public AttachedClusterManager(LiteMembers liteMembers) {
+    this.liteMembers = liteMembers;
+  }
+
+  /** Sets what sends messages to the host, from any thread; called before Vert.x starts. */
+  public void connect(Consumer<String> tellHost) {
     host = tellHost;
-    return ClusteredVertx.attach(ClusterOptions.proc(settings, List.of()), this, metrics);
   }
 
   @Override
@@ -175,7 +178,7 @@ final class AttachedClusterManager implements ClusterManager, Membership.Source,
   }
 
   private String hostNode() {
-    return AttachMessages.memberOf(joined.node());
+    return Members.memberOf(joined.node());
   }
 
   @Override
@@ -214,14 +217,14 @@ final class AttachedClusterManager implements ClusterManager, Membership.Source,
                   Place place = Json.readNews(Place.class, answer);
                   return new NodeInfo(place.host(), place.port(), place.metadata().orElse(null));
                 });
-    ClusteredVertx.provideNodeInfo(vertx, found, promise);
+    NodeLookups.provideNodeInfo(vertx, found, promise);
   }
 
   @Override
   public void addRegistration(String address, RegistrationInfo info, Completable<Void> promise) {
     if (info.localOnly()) {
       localOnly.computeIfAbsent(address, first -> ConcurrentHashMap.newKeySet()).add(info);
-      changed(address);
+      NodeLookups.forget(address, addresses);
       promise.succeed();
     } else {
       ask(Want.REGISTER, address, info.seq(), Optional.empty())
@@ -235,7 +238,7 @@ final class AttachedClusterManager implements ClusterManager, Membership.Source,
     if (info.localOnly()) {
       localOnly.computeIfPresent(
           address, (same, infos) -> infos.remove(info) && infos.isEmpty() ? null : infos);
-      changed(address);
+      NodeLookups.forget(address, addresses);
       promise.succeed();
     } else {
       ask(Want.UNREGISTER, address, info.seq(), Optional.empty())
@@ -265,12 +268,7 @@ final class AttachedClusterManager implements ClusterManager, Membership.Source,
                               Collections.nCopies(count, new RegistrationInfo(node, 0, false))));
               return all;
             })
-        .onComplete(ClusteredVertx.consumersOf(address, this, addresses, promise));
-  }
-
-  /** It is forgotten, and looked up when something is sent there. */
-  private void changed(String address) {
-    ClusteredVertx.forget(address, addresses);
+        .onComplete(NodeLookups.consumersOf(address, this, addresses, promise));
   }
 
   /**
@@ -289,13 +287,12 @@ final class AttachedClusterManager implements ClusterManager, Membership.Source,
   }
 
   /** Runs on the thread that reads the control socket. */
-  @Override
   public void hear(String message) {
     Answer answer = Json.readNews(Answer.class, message);
     JsonObject result = answer.result().orElseGet(JsonObject::new);
     if (answer.call() == 0) {
       News news = Json.readNews(News.class, result);
-      news.address().ifPresent(this::changed);
+      news.address().ifPresent(address -> NodeLookups.forget(address, addresses));
       news.change().ifPresent(this::onChange);
       return;
     }
@@ -401,7 +398,7 @@ final class AttachedClusterManager implements ClusterManager, Membership.Source,
   }
 
   private MapSerializer createSerializer() {
-    Config config = HazelcastConfigs.load(ClusterOptions.proc(settings, List.of()));
+    Config config = liteMembers.config(List.of());
     return new MapSerializer(config.getSerializationConfig(), () -> data.get().map(Data::member));
   }
 
@@ -415,8 +412,7 @@ final class AttachedClusterManager implements ClusterManager, Membership.Source,
         "becoming a lite member of the cluster, for clustered data that the host cannot serve");
     List<String> members =
         view().members().stream().filter(Member::data).map(Member::address).toList();
-    ClusterOptions options = ClusterOptions.proc(settings, members);
-    Config config = HazelcastConfigs.load(options);
+    Config config = liteMembers.config(members);
     CommonConfig common = joined.config();
     common
         .partitions()
@@ -425,9 +421,7 @@ final class AttachedClusterManager implements ClusterManager, Membership.Source,
         .groups()
         .map(MemberGroupType::valueOf)
         .ifPresent(type -> config.getPartitionGroupConfig().setEnabled(true).setGroupType(type));
-    HazelcastInstance member =
-        SecureHazelcast.start(
-            config, options.keys.map(KeyFile::read), Optional.of(common.joiner()));
+    HazelcastInstance member = liteMembers.start(config, common.joiner());
     HazelcastObjectProviderImpl provider = new HazelcastObjectProviderImpl();
     provider.onJoin(vertx, new ConversionUtils(), member, Executors.newCachedThreadPool());
     LOG.info("this proc is a lite member of the cluster");

@@ -1,4 +1,4 @@
-package dev.vertxmesh.node;
+package dev.vertxmesh.attach;
 
 import static dev.vertxmesh.node.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,19 +10,20 @@ import com.hazelcast.config.PartitionGroupConfig.MemberGroupType;
 import com.hazelcast.map.IMap;
 import com.hazelcast.multimap.MultiMap;
 import dev.vertxmesh.agent.Contexts;
+import dev.vertxmesh.attach.AttachMessages.Answer;
+import dev.vertxmesh.attach.AttachMessages.Change;
+import dev.vertxmesh.attach.AttachMessages.News;
+import dev.vertxmesh.attach.AttachedNodes.Attachment;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshKind;
-import dev.vertxmesh.protocol.AttachMessages.Answer;
-import dev.vertxmesh.protocol.AttachMessages.Change;
-import dev.vertxmesh.protocol.AttachMessages.Member;
-import dev.vertxmesh.protocol.AttachMessages.News;
-import dev.vertxmesh.protocol.AttachMessages.View;
+import dev.vertxmesh.node.TestCluster;
+import dev.vertxmesh.proc.ProcMain;
 import dev.vertxmesh.protocol.Json;
-import dev.vertxmesh.registry.AttachedNodes;
-import dev.vertxmesh.registry.AttachedNodes.Attachment;
 import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.registry.Membership.Member;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.MembershipChange.Kind;
+import dev.vertxmesh.registry.Membership.View;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.Registry;
@@ -97,8 +98,7 @@ class AttachedClusterManagerTest {
 
   @BeforeEach
   void attach() {
-    AttachedClusterManager manager =
-        new AttachedClusterManager(settings(cluster.name()), Optional.empty());
+    ProcMain.Node manager = TestCluster.procNode(settings(cluster.name()));
     attachment =
         nodes.attach(
             "p",
@@ -286,8 +286,7 @@ class AttachedClusterManagerTest {
     List<Member> members = List.of(new Member("new", "127.0.0.1:1", true));
     View view = new View(cluster.name(), "127.0.0.1", "127.0.0.1:2", true, members);
     Change change = new Change(Kind.JOINED.name(), "new", true, 3, view);
-    AttachedClusterManager manager =
-        new AttachedClusterManager(settings(cluster.name()), Optional.empty());
+    ProcMain.Node manager = TestCluster.procNode(settings(cluster.name()));
     Attachment joining =
         nodes.attach(
             "q",
@@ -401,13 +400,12 @@ class AttachedClusterManagerTest {
                 .withClusterManager(new HazelcastClusterManager(config))
                 .buildClustered());
     AttachedNodes its = new AttachedNodes(application);
-    AttachedClusterManager manager =
-        new AttachedClusterManager(settings(config.getClusterName()), Optional.empty());
+    ProcMain.Node manager = TestCluster.procNode(settings(config.getClusterName()));
     Vertx attached = await(manager.join(its.attach("q", manager::hear)::hear));
     try {
       Counter counter = await(attached.sharedData().getCounter("counter"));
       assertThat(await(counter.incrementAndGet())).isEqualTo(1);
-      manager.getSyncMap("map").put("a", "b");
+      ((VertxInternal) attached).clusterManager().getSyncMap("map").put("a", "b");
       AsyncMap<String, String> map = await(attached.sharedData().getAsyncMap("map"));
       assertThat(await(map.entries())).isEqualTo(Map.of("a", "b"));
     } finally {

@@ -1,4 +1,4 @@
-package dev.vertxmesh.registry;
+package dev.vertxmesh.attach;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.internal.serialization.Data;
@@ -16,10 +16,10 @@ import com.hazelcast.map.impl.query.Target;
 import com.hazelcast.query.Predicates;
 import com.hazelcast.spi.impl.NodeEngine;
 import com.hazelcast.spi.properties.ClusterProperty;
+import dev.vertxmesh.attach.SharedDataMessages.Operation;
+import dev.vertxmesh.attach.SharedDataMessages.Payload;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.SharedDataMessages;
-import dev.vertxmesh.protocol.SharedDataMessages.Operation;
-import dev.vertxmesh.protocol.SharedDataMessages.Payload;
+import dev.vertxmesh.registry.Registry;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;

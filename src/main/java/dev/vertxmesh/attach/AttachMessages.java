@@ -1,16 +1,17 @@
-package dev.vertxmesh.protocol;
+package dev.vertxmesh.attach;
 
+import dev.vertxmesh.protocol.Checks;
+import dev.vertxmesh.registry.Membership.View;
 import io.vertx.core.json.JsonObject;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** Between a proc and its host, which speaks to the cluster for it. */
-public final class AttachMessages {
+final class AttachMessages {
 
   private AttachMessages() {}
 
-  public enum Want {
+  enum Want {
     /** To be a node of the cluster; answered with {@link Joined}. */
     JOIN,
     /** To be known as listening at the place that is given. */
@@ -40,9 +41,9 @@ public final class AttachMessages {
    * @param sequence tells consumers of one node and address apart; of an address that is looked up,
    *     how many consumers the proc has there for itself alone
    */
-  public record Request(long call, Want want, String name, long sequence, Optional<Place> place) {
+  record Request(long call, Want want, String name, long sequence, Optional<Place> place) {
 
-    public Request {
+    Request {
       want = Checks.require("want", want);
       name = Checks.orElse(name, "");
     }
@@ -53,7 +54,7 @@ public final class AttachMessages {
    *
    * @param call which request this answers; 0 for {@link News}
    */
-  public record Answer(long call, Optional<String> failure, Optional<JsonObject> result) {}
+  record Answer(long call, Optional<String> failure, Optional<JsonObject> result) {}
 
   /**
    * The proc is a node of the cluster.
@@ -62,7 +63,7 @@ public final class AttachMessages {
    * @param publicHost under which name other machines reach this one, if that differs
    * @param servesData whether the host serves clustered maps, counters and locks; older ones do not
    */
-  public record Joined(
+  record Joined(
       String node,
       Optional<String> publicHost,
       CommonConfig config,
@@ -76,46 +77,20 @@ public final class AttachMessages {
    * @param partitions how many, if that is configured
    * @param groups the type of the partition groups, if there are any
    */
-  public record CommonConfig(String joiner, Optional<String> partitions, Optional<String> groups) {}
+  record CommonConfig(String joiner, Optional<String> partitions, Optional<String> groups) {}
 
   /** Where the event bus of a node listens. */
-  public record Place(String host, int port, Optional<JsonObject> metadata) {}
+  record Place(String host, int port, Optional<JsonObject> metadata) {}
 
-  public record Consumers(Map<String, Integer> nodes) {}
+  record Consumers(Map<String, Integer> nodes) {}
 
   /**
    * Something has changed in the cluster.
    *
    * @param address an address that was looked up, and must be looked up again
    */
-  public record News(Optional<String> address, Optional<Change> change) {}
+  record News(Optional<String> address, Optional<Change> change) {}
 
   /** A change of the membership, and who is there after it. */
-  public record Change(String kind, String node, boolean data, int dataMembersLeft, View view) {}
-
-  /**
-   * Who is in the cluster, as one member sees it.
-   *
-   * @param members all of them, the oldest first
-   */
-  public record View(
-      String cluster, String host, String address, boolean data, List<Member> members) {}
-
-  /**
-   * A member.
-   *
-   * @param node Vert.x node id; {@code ""} for a member without Vert.x
-   */
-  public record Member(String node, String address, boolean data) {}
-
-  /** The member of the cluster that speaks for a node: the node itself if it is a member. */
-  public static String memberOf(String node) {
-    int slash = node.indexOf('/');
-    return slash < 0 ? node : node.substring(0, slash);
-  }
-
-  /** Whether a member speaks for that node. */
-  public static boolean isAttached(String node) {
-    return node.indexOf('/') > 0;
-  }
+  record Change(String kind, String node, boolean data, int dataMembersLeft, View view) {}
 }

@@ -1,7 +1,7 @@
-package dev.vertxmesh.node;
+package dev.vertxmesh.attach;
 
-import dev.vertxmesh.protocol.SharedDataMessages.Operation;
-import dev.vertxmesh.protocol.SharedDataMessages.Payload;
+import dev.vertxmesh.attach.SharedDataMessages.Operation;
+import dev.vertxmesh.attach.SharedDataMessages.Payload;
 import io.vertx.core.Future;
 import io.vertx.core.shareddata.Counter;
 

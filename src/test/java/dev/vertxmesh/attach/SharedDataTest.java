@@ -1,4 +1,4 @@
-package dev.vertxmesh.node;
+package dev.vertxmesh.attach;
 
 import static dev.vertxmesh.node.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,9 +11,10 @@ import com.hazelcast.instance.impl.HazelcastInstanceProxy;
 import com.hazelcast.map.IMap;
 import com.hazelcast.partition.PartitionService;
 import dev.vertxmesh.agent.Contexts;
+import dev.vertxmesh.attach.AttachedNodes.Attachment;
+import dev.vertxmesh.node.TestCluster;
+import dev.vertxmesh.proc.ProcMain;
 import dev.vertxmesh.protocol.LogLines;
-import dev.vertxmesh.registry.AttachedNodes;
-import dev.vertxmesh.registry.AttachedNodes.Attachment;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.SettingsLayer;
@@ -38,7 +39,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -110,9 +110,7 @@ class SharedDataTest {
   private Vertx attach(UnaryOperator<String> fromHost) {
     Map<String, String> settings =
         Map.of("mesh.cluster.name", cluster.name(), "mesh.cluster.interface", "127.0.0.1");
-    AttachedClusterManager manager =
-        new AttachedClusterManager(
-            Settings.of(SettingsLayer.commandLine(settings)), Optional.empty());
+    ProcMain.Node manager = TestCluster.procNode(Settings.of(SettingsLayer.commandLine(settings)));
     Attachment attachment = nodes.attach("p", text -> manager.hear(fromHost.apply(text)));
     Vertx vertx = await(manager.join(attachment::hear));
     procs.put(vertx, attachment);
@@ -339,7 +337,7 @@ class SharedDataTest {
   @DisplayName("a merge names the locks that a proc has lost in it")
   void lostInAMerge() {
     Lock held = await(lock(proc));
-    try (LogLines log = LogLines.ofLogger("dev.vertxmesh.registry.ProcLocks")) {
+    try (LogLines log = LogLines.ofLogger("dev.vertxmesh.attach.ProcLocks")) {
       ((HazelcastInstanceProxy) Registry.hazelcast(host))
           .getOriginal()
           .getLifecycleService()

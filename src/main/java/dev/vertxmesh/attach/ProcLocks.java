@@ -1,4 +1,4 @@
-package dev.vertxmesh.registry;
+package dev.vertxmesh.attach;
 
 import com.hazelcast.internal.locksupport.LockSupportService;
 import com.hazelcast.internal.locksupport.operations.LockOperation;

@@ -1,4 +1,4 @@
-package dev.vertxmesh.node;
+package dev.vertxmesh.attach;
 
 import com.hazelcast.config.SerializationConfig;
 import com.hazelcast.core.HazelcastInstance;

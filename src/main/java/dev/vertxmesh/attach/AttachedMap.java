@@ -1,10 +1,9 @@
-package dev.vertxmesh.node;
+package dev.vertxmesh.attach;
 
-import static dev.vertxmesh.protocol.SharedDataMessages.NO_TTL;
+import static dev.vertxmesh.attach.SharedDataMessages.NO_TTL;
 
-import dev.vertxmesh.protocol.SharedDataMessages;
-import dev.vertxmesh.protocol.SharedDataMessages.Operation;
-import dev.vertxmesh.protocol.SharedDataMessages.Payload;
+import dev.vertxmesh.attach.SharedDataMessages.Operation;
+import dev.vertxmesh.attach.SharedDataMessages.Payload;
 import io.vertx.core.Future;
 import io.vertx.core.shareddata.AsyncMap;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
-package dev.vertxmesh.protocol;
+package dev.vertxmesh.attach;
 
+import dev.vertxmesh.protocol.Addresses;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -10,24 +11,24 @@ import java.util.Objects;
  * Requests of a proc to its host for clustered maps and counters. They go to {@link
  * Addresses#registry}; the request and the reply each have a {@link Payload} as their body.
  */
-public final class SharedDataMessages {
+final class SharedDataMessages {
 
   /** The header that names the {@link Operation}. */
-  public static final String OPERATION = "shared-data";
+  static final String OPERATION = "shared-data";
 
   /** The header that names the map or counter. */
-  public static final String NAME = "name";
+  static final String NAME = "name";
 
   /** A map is listed in this many pages, so that the host never holds a copy of all of it. */
-  public static final int PAGES = 16;
+  static final int PAGES = 16;
 
   /** The time to live of an entry that has none of its own. */
-  public static final long NO_TTL = -1;
+  static final long NO_TTL = -1;
 
   private SharedDataMessages() {}
 
   /** Unless stated, arguments and results are those of the same method of Vert.x, in order. */
-  public enum Operation {
+  enum Operation {
     /** Replies whether the host can serve this map. */
     OPEN_MAP,
     GET,
@@ -56,33 +57,33 @@ public final class SharedDataMessages {
    *
    * @param objects keys and values as Hazelcast serializes them; the host never deserializes them
    */
-  public record Payload(List<Long> numbers, List<byte[]> objects) {
+  record Payload(List<Long> numbers, List<byte[]> objects) {
 
-    public static final Payload EMPTY = new Payload(List.of(), List.of());
+    static final Payload EMPTY = new Payload(List.of(), List.of());
 
-    public static Payload ofNumbers(long... numbers) {
+    static Payload ofNumbers(long... numbers) {
       return new Payload(Arrays.stream(numbers).boxed().toList(), List.of());
     }
 
-    public static Payload ofObjects(List<byte[]> objects) {
+    static Payload ofObjects(List<byte[]> objects) {
       return new Payload(List.of(), objects);
     }
 
-    public static Payload ofBoolean(boolean value) {
+    static Payload ofBoolean(boolean value) {
       return ofNumbers(value ? 1 : 0);
     }
 
     /** The first number. */
-    public long number() {
+    long number() {
       return numbers.get(0);
     }
 
-    public boolean isTrue() {
+    boolean isTrue() {
       return number() != 0;
     }
 
     /** The count of numbers, the numbers, and then each object after its length. */
-    public Buffer encode() {
+    Buffer encode() {
       int objectBytes = objects.stream().mapToInt(object -> Integer.BYTES + object.length).sum();
       Buffer buffer = Buffer.buffer(1 + numbers.size() * Long.BYTES + objectBytes);
       buffer.appendByte((byte) numbers.size());
@@ -92,7 +93,7 @@ public final class SharedDataMessages {
     }
 
     /** Reads what {@link #encode} wrote; throws IndexOutOfBoundsException if it is truncated. */
-    public static Payload decode(Buffer buffer) {
+    static Payload decode(Buffer buffer) {
       int position = 1;
       List<Long> numbers = new ArrayList<>();
       while (numbers.size() < buffer.getByte(0)) {

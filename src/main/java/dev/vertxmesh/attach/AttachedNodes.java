@@ -1,4 +1,4 @@
-package dev.vertxmesh.registry;
+package dev.vertxmesh.attach;
 
 import com.hazelcast.config.PartitionGroupConfig;
 import com.hazelcast.core.EntryAdapter;
@@ -10,22 +10,24 @@ import com.hazelcast.map.IMap;
 import com.hazelcast.multimap.MultiMap;
 import com.hazelcast.spi.impl.NodeEngine;
 import com.hazelcast.spi.properties.ClusterProperty;
+import dev.vertxmesh.attach.AttachMessages.Answer;
+import dev.vertxmesh.attach.AttachMessages.Change;
+import dev.vertxmesh.attach.AttachMessages.CommonConfig;
+import dev.vertxmesh.attach.AttachMessages.Consumers;
+import dev.vertxmesh.attach.AttachMessages.Joined;
+import dev.vertxmesh.attach.AttachMessages.News;
+import dev.vertxmesh.attach.AttachMessages.Place;
+import dev.vertxmesh.attach.AttachMessages.Request;
 import dev.vertxmesh.protocol.Addresses;
-import dev.vertxmesh.protocol.AttachMessages;
-import dev.vertxmesh.protocol.AttachMessages.Answer;
-import dev.vertxmesh.protocol.AttachMessages.Change;
-import dev.vertxmesh.protocol.AttachMessages.CommonConfig;
-import dev.vertxmesh.protocol.AttachMessages.Consumers;
-import dev.vertxmesh.protocol.AttachMessages.Joined;
-import dev.vertxmesh.protocol.AttachMessages.News;
-import dev.vertxmesh.protocol.AttachMessages.Place;
-import dev.vertxmesh.protocol.AttachMessages.Request;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
 import dev.vertxmesh.protocol.Json;
-import dev.vertxmesh.protocol.SharedDataMessages;
+import dev.vertxmesh.registry.Members;
+import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.MembershipChange.Kind;
 import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.registry.ProcRecord;
+import dev.vertxmesh.registry.Registry;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -59,9 +61,6 @@ import org.slf4j.LoggerFactory;
  * node, a slash and a number. Safe from any thread.
  */
 public final class AttachedNodes {
-
-  /** Where vertx-hazelcast keeps the places of all nodes. */
-  static final String PLACES = "__vertx.nodeInfo";
 
   /** Where vertx-hazelcast keeps the consumers of all addresses. */
   private static final String CONSUMERS = "__vertx.subs";
@@ -110,7 +109,7 @@ public final class AttachedNodes {
     this.manager = Registry.manager(vertx);
     this.registry = Registry.of(vertx);
     HazelcastInstance instance = Registry.hazelcast(vertx);
-    this.places = instance.getMap(PLACES);
+    this.places = instance.getMap(Membership.PLACES);
     this.consumers = instance.getMultiMap(CONSUMERS);
     this.engine = ((HazelcastInstanceProxy) instance).getOriginal().node.getNodeEngine();
     this.sharedData = new SharedDataServer(this.vertx, engine);
@@ -206,7 +205,7 @@ public final class AttachedNodes {
     if (change.kind() == Kind.MERGED) {
       sessions.values().forEach(Session::onMerged);
     }
-    if (change.kind() != Kind.JOINED && !AttachMessages.isAttached(change.node())) {
+    if (change.kind() != Kind.JOINED && !Members.isAttached(change.node())) {
       sessions.values().forEach(Session::lookUpAgain);
       sweeper
           .executeBlocking(this::sweep, true)
@@ -239,10 +238,10 @@ public final class AttachedNodes {
   }
 
   private boolean isGone(String node) {
-    if (!AttachMessages.isAttached(node)) {
+    if (!Members.isAttached(node)) {
       return false;
     }
-    return AttachMessages.memberOf(node).equals(manager.getNodeId())
+    return Members.memberOf(node).equals(manager.getNodeId())
         ? !LIVING.contains(node)
         : !registry.membership().isPresent(node);
   }
