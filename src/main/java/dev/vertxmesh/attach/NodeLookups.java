@@ -1,69 +1,32 @@
 package dev.vertxmesh.attach;
 
-import com.hazelcast.cluster.MembershipEvent;
-import com.hazelcast.config.Config;
-import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.core.LifecycleService;
-import com.hazelcast.instance.BuildInfoProvider;
 import dev.vertxmesh.agent.Contexts;
-import dev.vertxmesh.agent.Deadlines;
-import dev.vertxmesh.agent.PeriodicTask.Ticker;
-import dev.vertxmesh.agent.VertxVersion;
-import dev.vertxmesh.metrics.MeshMetrics;
-import dev.vertxmesh.metrics.ProcMetrics;
-import dev.vertxmesh.proc.Inboxes;
-import dev.vertxmesh.registry.Registry;
-import dev.vertxmesh.security.KeyFile;
 import dev.vertxmesh.security.PeerUser;
-import dev.vertxmesh.settings.MeshSettings;
-import dev.vertxmesh.settings.Settings;
-import dev.vertxmesh.settings.SettingsLayer;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxBuilder;
 import io.vertx.core.VertxException;
-import io.vertx.core.VertxOptions;
-import io.vertx.core.metrics.MetricsOptions;
-import io.vertx.core.spi.VertxMetricsFactory;
 import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.core.spi.cluster.NodeInfo;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import io.vertx.core.spi.cluster.RegistrationListener;
 import io.vertx.core.spi.cluster.RegistrationUpdateEvent;
-import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** What the cluster managers of members and of procs add to the lookups of Vert.x. */
 public final class NodeLookups {
 
   private NodeLookups() {}
 
-/**
+  /**
    * Completes {@code promise} on the event loop of the agents: Vert.x connects to the node from
    * there, and messages to it would wait for an actor that blocks another loop. Fails if a process
    * of another user listens there, which may have taken the port of a node that is gone.
    */
-  public static void provideNodeInfo(Vertx vertx, Future<NodeInfo> found, Completable<NodeInfo> promise) {
+  public static void provideNodeInfo(
+      Vertx vertx, Future<NodeInfo> found, Completable<NodeInfo> promise) {
     Context agents = Contexts.eventBus(vertx);
     found
         .onFailure(promise::fail)
@@ -103,5 +66,4 @@ public final class NodeLookups {
     throw new VertxException(
         "no process of this user listens at %s:%s".formatted(node.host(), node.port()), true);
   }
-
-  }
+}

@@ -33,7 +33,7 @@ record Rollout(Console console, Await await, ClusterSession session) {
   /** What a proc logs about its own start and stop, as text or as JSON. */
   private static final Pattern ROUTINE =
       Pattern.compile(
-          "\\b(INFO|DEBUG)\\b.*( (d|dev)\\.(v|vertxmesh)\\.(audit|[a-z]+\\.[A-Z]\\w*) - |\"dev\\.vertxmesh\\.)");
+          "\\b(INFO|DEBUG)\\b.*( (d|dev)\\.(v|vertxmesh)\\.(audit|([a-z]+\\.)+[A-Z]\\w*) - |\"dev\\.vertxmesh\\.)");
 
   /** What the error repeats, and what a JVM says about its options. */
   private static final Pattern NOISE =

@@ -132,7 +132,8 @@ public record Cause(
     private static final int MOST_FRAMES = 32;
     private static final int MOST_CHARACTERS = 4096;
     private static final List<String> LOOP =
-        List.of("io.vertx.core.", "io.netty.", "java.", "dev.vertxmesh.proc.SupervisedVertx");
+        List.of(
+            "io.vertx.core.", "io.netty.", "java.", "dev.vertxmesh.proc.intercept.SupervisedVertx");
     private static final StackTraceElement[] NO_FRAMES = {};
 
     public ExceptionInfo {

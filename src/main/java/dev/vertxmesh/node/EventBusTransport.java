@@ -1,6 +1,7 @@
 package dev.vertxmesh.node;
 
-import dev.vertxmesh.proc.Listeners;
+import dev.vertxmesh.proc.intercept.Listeners;
+import dev.vertxmesh.proc.intercept.Proxies;
 import dev.vertxmesh.security.PeerUser;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
@@ -8,9 +9,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.vertx.core.transport.Transport;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -28,11 +27,7 @@ final class EventBusTransport implements Transport {
   private final boolean ownUserOnly;
   private final AtomicBoolean hasEventBus = new AtomicBoolean();
   private final io.vertx.core.spi.transport.Transport implementation =
-      (io.vertx.core.spi.transport.Transport)
-          Proxy.newProxyInstance(
-              EventBusTransport.class.getClassLoader(),
-              new Class<?>[] {io.vertx.core.spi.transport.Transport.class},
-              this::call);
+      (io.vertx.core.spi.transport.Transport) Proxies.of(NIO.implementation(), this::call);
 
   /** {@code ownUserOnly} is false if mutual TLS protects the event bus instead. */
   EventBusTransport(boolean ownUserOnly) {
@@ -40,7 +35,7 @@ final class EventBusTransport implements Transport {
   }
 
   /** As the usual transport; a server is configured before it listens. */
-  private Object call(Object proxy, Method method, Object[] arguments) throws Throwable {
+  private Object call(Method method, Object[] arguments) throws ReflectiveOperationException {
     if (method.getName().equals("configure")
         && arguments[arguments.length - 1] instanceof ServerBootstrap server) {
       if (hasEventBus.getAndSet(true)) {
@@ -52,11 +47,7 @@ final class EventBusTransport implements Transport {
     if (method.getName().equals("serverChannelFactory") && arguments[0].equals(false)) {
       return Listeners.channelFactory();
     }
-    try {
-      return method.invoke(NIO.implementation(), arguments);
-    } catch (InvocationTargetException failed) {
-      throw failed.getCause();
-    }
+    return method.invoke(NIO.implementation(), arguments);
   }
 
   /**

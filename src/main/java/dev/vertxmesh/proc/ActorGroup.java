@@ -7,7 +7,10 @@ import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.Ranks;
-import dev.vertxmesh.model.Status;
+import dev.vertxmesh.proc.delivery.ActorRouter;
+import dev.vertxmesh.proc.delivery.Recipients;
+import dev.vertxmesh.proc.intercept.ActorType;
+import dev.vertxmesh.proc.intercept.SpawnEndpoints;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.AgentMessages.StopRanks;
@@ -20,7 +23,9 @@ import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -28,12 +33,13 @@ import java.util.function.Function;
  * The actors of one mesh on this proc, from one spawn or several, and the receivers of their
  * states. Changes of one turn of the event loop are one report.
  */
-final class ActorGroup {
+final class ActorGroup implements Recipients, SpawnedActors.Listener {
 
   private final AgentContext agent;
   private final String mesh;
   private final long epoch;
-  private final ActorHost host;
+  private final ActorRouter router;
+  private final Listener listener;
   private final List<SpawnedActors> spawns = new ArrayList<>();
   private final List<Replacement> replacements = new ArrayList<>();
   private final StateReporter reporter;
@@ -45,11 +51,24 @@ final class ActorGroup {
 
   private record Replacement(Ranks ranks, long incarnation, Future<Void> outcome) {}
 
-  ActorGroup(AgentContext agent, String mesh, long epoch, ActorHost host) {
+  /** The proc that a group belongs to. */
+  interface Listener {
+    /** Whether the actors that stop are to start on another proc. */
+    boolean isMigrating();
+
+    /** Ranks have terminated; {@code end} is empty if they had been replaced before. */
+    void onEnd(Optional<MeshEvent> end);
+
+    /** Every rank has terminated, and that was reported. */
+    void onSettled(ActorGroup group);
+  }
+
+  ActorGroup(AgentContext agent, String mesh, long epoch, ActorRouter router, Listener listener) {
     this.agent = agent;
     this.mesh = mesh;
     this.epoch = epoch;
-    this.host = host;
+    this.router = router;
+    this.listener = listener;
     this.reporter =
         new StateReporter(
             agent.client(),
@@ -69,14 +88,16 @@ final class ActorGroup {
 
   // State
 
-  Ranks ranks() {
+  @Override
+  public Ranks ranks() {
     return collect(SpawnedActors::current);
   }
 
-  StateReport report(Ranks ranks) {
+  @Override
+  public StateReport report(Ranks ranks) {
     List<RankReport> states = new ArrayList<>();
     spawns.forEach(spawn -> states.addAll(spawn.report(ranks)));
-    if (host.isMigrating()) {
+    if (listener.isMigrating()) {
       states.replaceAll(RankReport::moving);
     }
     return new StateReport(mesh, agent.proc(), Optional.of(epoch), true, states);
@@ -87,10 +108,11 @@ final class ActorGroup {
   }
 
   Traffic traffic(DescribeProc question) {
-    List<SpawnedActors> serving =
-        spawns.stream().filter(spawn -> !spawn.current().isEmpty()).toList();
-    serving.forEach(spawn -> spawn.endpoints().shed(question.shed()));
-    return Endpoints.traffic(mesh, serving, question.evidence());
+    Map<SpawnEndpoints, Ranks> serving = new LinkedHashMap<>();
+    spawns.forEach(spawn -> serving.put(spawn.endpoints(), spawn.current()));
+    serving.values().removeIf(Ranks::isEmpty);
+    serving.keySet().forEach(endpoints -> endpoints.shed(question.shed()));
+    return SpawnEndpoints.traffic(mesh, serving, question.evidence(), agent.loops()::blocked);
   }
 
   void withdraw() {
@@ -101,58 +123,23 @@ final class ActorGroup {
     return spawns.stream().map(part).reduce(Ranks.none(), Ranks::union);
   }
 
-  /**
-   * Which ranks take messages.
-   *
-   * @param open those that take them
-   * @param starting those of {@code open} that may not consume yet
-   * @param stopping those that answer earlier asks, and take no new ones
-   * @param ended those that have ended, with the causes
-   */
-  record Receivers(Ranks open, Ranks starting, Ranks stopping, List<MeshEvent> ended) {
-
-    Receivers without(Ranks busy) {
-      return new Receivers(open.minus(busy), starting, stopping, ended);
-    }
+  @Override
+  public boolean isAllRunning() {
+    return spawns.stream().allMatch(SpawnedActors::isAllRunning);
   }
 
-  /** Which of {@code ranks} take messages, as far as they are here. */
-  Receivers receivers(Ranks ranks) {
-    if (spawns.stream().allMatch(SpawnedActors::isAllRunning)) {
-      return new Receivers(ranks.intersect(ranks()), Ranks.none(), Ranks.none(), List.of());
-    }
-    Ranks.Builder open = Ranks.builder();
-    Ranks.Builder starting = Ranks.builder();
-    Ranks.Builder stopping = Ranks.builder();
-    List<MeshEvent> ended = new ArrayList<>();
-    for (RankReport report : report(ranks).states()) {
-      Optional<MeshEvent> end = report.state().event();
-      if (end.isPresent()) {
-        ended.add(
-            new MeshEvent(mesh, report.ranks(), end.get())
-                .ofIncarnation(report.state().incarnation()));
-      } else {
-        (report.state().status() == Status.STOPPING ? stopping : open).addAll(report.ranks());
-        if (report.state().status() == Status.INITIALIZING) {
-          starting.addAll(report.ranks());
-        }
-      }
-    }
-    return new Receivers(open.build(), starting.build(), stopping.build(), ended);
-  }
-
-  /** How many messages may wait for each rank. */
-  int inbox() {
+  @Override
+  public int inbox() {
     return inbox;
   }
 
-  /** The address from which a rank that is here consumes what it is sent. */
-  String address(int rank) {
-    return spawnOf(rank).orElseThrow().address(rank);
-  }
-
-  private Optional<SpawnedActors> spawnOf(int rank) {
-    return spawns.stream().filter(spawn -> spawn.current().contains(rank)).findFirst();
+  @Override
+  public String address(int rank) {
+    return spawns.stream()
+        .filter(spawn -> spawn.current().contains(rank))
+        .findFirst()
+        .orElseThrow()
+        .address(rank);
   }
 
   // Orders
@@ -172,7 +159,7 @@ final class ActorGroup {
    * is not reported: the reply to the order says so.
    */
   void start(SpawnActors order, ActorType type) {
-    SpawnedActors spawn = new SpawnedActors(agent, order, type, this);
+    SpawnedActors spawn = new SpawnedActors(agent, new Spawn(order, type), this);
     spawns.add(spawn);
     promote(spawn, order);
     spawn.deploy();
@@ -210,7 +197,7 @@ final class ActorGroup {
       }
     }
     requireNewer(request);
-    SpawnedActors successor = new SpawnedActors(agent, request, type, this);
+    SpawnedActors successor = new SpawnedActors(agent, new Spawn(request, type), this);
     spawns.add(successor);
     settled = false;
     Future<Void> outcome =
@@ -283,7 +270,7 @@ final class ActorGroup {
   }
 
   private void stop(List<SpawnedActors> chosen, Ranks ranks, Stop stop) {
-    Ranks asked = host.router().unanswered(mesh);
+    Ranks asked = router.unanswered(mesh);
     chosen.forEach(spawn -> spawn.stop(ranks, stop, asked.intersect(spawn.current())));
   }
 
@@ -291,8 +278,9 @@ final class ActorGroup {
     List.copyOf(spawns).forEach(spawn -> spawn.kill(spawn.ranks(), cause));
   }
 
-  /** An ask of this mesh was answered; the answers of one turn are looked at together. */
-  void onAnswer() {
+  /** The answers of one turn are looked at together. */
+  @Override
+  public void onAnswer() {
     if (!answersNoted && spawns.stream().anyMatch(SpawnedActors::isAnswering)) {
       answersNoted = true;
       agent
@@ -300,7 +288,7 @@ final class ActorGroup {
           .runOnContext(
               turn -> {
                 answersNoted = false;
-                Ranks asked = host.router().unanswered(mesh);
+                Ranks asked = router.unanswered(mesh);
                 List.copyOf(spawns).forEach(spawn -> spawn.onAnswers(asked));
               });
     }
@@ -328,20 +316,16 @@ final class ActorGroup {
 
   // Changes
 
-  /** An actor threw this exception, whether or not the actor has failed. */
-  void onThrown(String actor, Throwable thrown) {
-    host.onThrown(actor, thrown);
+  @Override
+  public void onEnd(Ranks ended, MeshEvent event, long incarnation) {
+    listener.onEnd(
+        ended.isEmpty()
+            ? Optional.empty()
+            : Optional.of(new MeshEvent(mesh, ended, event).ofIncarnation(incarnation)));
   }
 
-  /** These ranks have ended, each once in its incarnation; {@link #onChange} was called before. */
-  void onEnd(Ranks ended, MeshEvent event, long incarnation) {
-    if (!ended.isEmpty()) {
-      host.onEnd(new MeshEvent(mesh, ended, event).ofIncarnation(incarnation));
-    }
-    host.checkEnd();
-  }
-
-  void onChange(Ranks changed) {
+  @Override
+  public void onChange(Ranks changed) {
     settled = false;
     if (changes.isEmpty()) {
       changes = Optional.of(Ranks.builder());
@@ -365,7 +349,7 @@ final class ActorGroup {
               told -> {
                 if (!settled && changes.isEmpty() && isAllTerminated()) {
                   settled = true;
-                  host.onSettled(this);
+                  listener.onSettled(this);
                 }
               });
     }

@@ -3,10 +3,12 @@ package dev.vertxmesh.proc;
 import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.agent.LeaseMonitor;
 import dev.vertxmesh.agent.PendingSpawns;
-import dev.vertxmesh.model.Cause.ExceptionInfo;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.proc.delivery.ActorRouter;
+import dev.vertxmesh.proc.delivery.Inboxes;
+import dev.vertxmesh.proc.intercept.ActorType;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.AgentMessages.GetStates.Renewal;
@@ -35,7 +37,7 @@ import java.util.function.Function;
  * The actors of this proc. Decides which spawns and controllers it accepts, and how long it keeps
  * the states of a mesh that has ended.
  */
-final class ActorHost {
+final class ActorHost implements ActorGroup.Listener {
 
   private static final String SPAWNED_AGAIN = "its mesh is spawned again";
 
@@ -51,7 +53,6 @@ final class ActorHost {
 
   private final List<Promise<Void>> awaitingEnd = new ArrayList<>();
   private Optional<String> closed = Optional.empty();
-  private final Promise<String> fatalError = Promise.promise();
   private boolean anyFailed;
   private boolean migrating;
 
@@ -65,13 +66,14 @@ final class ActorHost {
   ActorHost(
       AgentContext agent,
       LeaseMonitor leases,
+      Inboxes inboxes,
       boolean exposed,
       Optional<ServiceDefinition> service) {
     this.service = service;
     this.agent = agent;
     this.leases = leases;
     this.exposed = exposed;
-    this.router = new ActorRouter(agent, this);
+    this.router = new ActorRouter(agent.context(), agent.proc(), inboxes, groups::get);
   }
 
   ActorRouter router() {
@@ -94,11 +96,6 @@ final class ActorHost {
     return anyFailed;
   }
 
-  /** What has made this JVM unreliable, in a sentence, once something has. */
-  Future<String> fatalError() {
-    return fatalError.future();
-  }
-
   List<Traffic> traffic(DescribeProc question) {
     return groups.values().stream()
         .filter(group -> !group.isAllTerminated())
@@ -119,7 +116,8 @@ final class ActorHost {
     migrating = true;
   }
 
-  boolean isMigrating() {
+  @Override
+  public boolean isMigrating() {
     return migrating;
   }
 
@@ -227,7 +225,7 @@ final class ActorHost {
         .ifPresent(earlier -> earlier.killAll(Stop.killed(SPAWNED_AGAIN)));
     return find(spawn.mesh())
         .filter(present -> present.epoch() == spawn.epoch())
-        .orElseGet(() -> new ActorGroup(agent, spawn.mesh(), spawn.epoch(), this));
+        .orElseGet(() -> new ActorGroup(agent, spawn.mesh(), spawn.epoch(), router, this));
   }
 
   private ActorGroup adopt(ActorGroup group, SpawnActors spawn) {
@@ -270,10 +268,11 @@ final class ActorHost {
           "%s ranks are more than proc %s takes of one mesh, which is %s (%s)"
               .formatted(spawn.ranks().size(), agent.proc(), most, MeshSettings.SPAWN_MAX_RANKS));
     }
-    if (fatalError().isComplete()) {
+    Future<String> fatalError = agent.fatalError().future();
+    if (fatalError.isComplete()) {
       throw ErrorCode.CONFLICT.because(
           "cannot spawn new actors on proc %s, because %s; spawn on another proc (%s)"
-              .formatted(agent.proc(), fatalError().result(), MeshSettings.POISON));
+              .formatted(agent.proc(), fatalError.result(), MeshSettings.POISON));
     }
     String verticle = serviceOf(spawn).map(ServiceDefinition::verticle).orElse(spawn.type());
     SpawnPermission.require(verticle, agent.settings().get(MeshSettings.SPAWN_ALLOW), exposed);
@@ -336,7 +335,7 @@ final class ActorHost {
     return end.future().compose(ended -> reported());
   }
 
-  void checkEnd() {
+  private void checkEnd() {
     if (!awaitingEnd.isEmpty() && groups.values().stream().allMatch(ActorGroup::isAllTerminated)) {
       List<Promise<Void>> ended = List.copyOf(awaitingEnd);
       awaitingEnd.clear();
@@ -358,30 +357,27 @@ final class ActorHost {
     find(actor.mesh()).ifPresent(group -> group.onReportedFailure(actor, failure));
   }
 
-  /**
-   * An actor threw this exception, whether or not the actor has failed: after some errors the JVM
-   * is unreliable.
-   */
-  void onThrown(String actor, Throwable thrown) {
-    if (thrown instanceof OutOfMemoryError || thrown instanceof InternalError) {
-      fatalError.tryComplete(actor + " threw " + ExceptionInfo.of(thrown));
-    }
+  @Override
+  public void onEnd(Optional<MeshEvent> end) {
+    end.ifPresent(this::noteFailure);
+    end.ifPresent(router::onEnd);
+    checkEnd();
   }
 
-  void onEnd(MeshEvent end) {
+  private void noteFailure(MeshEvent end) {
     boolean failed = end.isFailure();
     // A restart in place has not helped, so a service gets a fresh JVM.
     boolean again = anyFailed && service.isPresent();
     anyFailed |= failed;
     if (failed
         && (again || agent.settings().get(MeshSettings.POISON) == FatalErrorPolicy.ANY_FAILURE)) {
-      fatalError.tryComplete(end.event().toString());
+      agent.fatalError().tryComplete(end.event().toString());
     }
-    router.onEnd(end);
   }
 
-  /** Every rank of a mesh has ended, and that was reported: the mesh is removed after a while. */
-  void onSettled(ActorGroup group) {
+  /** The mesh is removed after a while. */
+  @Override
+  public void onSettled(ActorGroup group) {
     if (groups.get(group.mesh()) == group) {
       leases.end(group.mesh());
       long retention = agent.settings().get(MeshSettings.ENDED_RETENTION).toMillis();

@@ -1,8 +1,11 @@
 package dev.vertxmesh.proc;
 
+import dev.vertxmesh.proc.intercept.SupervisedVertx;
+import dev.vertxmesh.proc.watchdog.EventLoopMonitor;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Context;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 
 /**
@@ -11,7 +14,7 @@ import io.vertx.core.Vertx;
  * @param forActors the Vertx that actors get
  * @param context owns the state of the agent
  * @param loops watches the event loops that carry actors
- * @param inboxes counts what waits for actors
+ * @param fatalError completed, with a sentence, by what has made this JVM unreliable
  */
 record AgentContext(
     Vertx vertx,
@@ -21,4 +24,4 @@ record AgentContext(
     String proc,
     EventBusClient client,
     EventLoopMonitor loops,
-    Inboxes inboxes) {}
+    Promise<String> fatalError) {}

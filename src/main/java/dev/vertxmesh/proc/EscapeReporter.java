@@ -4,7 +4,6 @@ import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.ExceptionInfo;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Kind;
-import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Ranks;
@@ -19,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,8 +31,7 @@ final class EscapeReporter {
   private static final long PAUSE_MS = 1000;
 
   private final AgentContext agent;
-  private final SpawnActors spawn;
-  private final Function<Ranks, Subject> subjects;
+  private final Spawn spawn;
   private final Map<ExceptionInfo, Escapes> untold = new LinkedHashMap<>();
   private boolean pausing;
 
@@ -53,10 +50,9 @@ final class EscapeReporter {
     }
   }
 
-  EscapeReporter(AgentContext agent, SpawnActors spawn, Function<Ranks, Subject> subjects) {
+  EscapeReporter(AgentContext agent, Spawn spawn) {
     this.agent = agent;
     this.spawn = spawn;
-    this.subjects = subjects;
   }
 
   void add(int rank, Cause cause) {
@@ -77,23 +73,22 @@ final class EscapeReporter {
     pausing = !events.isEmpty();
     if (pausing) {
       agent.vertx().setTimer(PAUSE_MS, over -> tell());
+      SpawnActors request = spawn.request();
+      String to = request.controller();
+      StateReport report =
+          new StateReport(request.mesh(), agent.proc(), Optional.of(request.epoch()), true, events);
       agent
           .client()
-          .tell(
-              spawn.controller(),
-              Action.REPORT,
-              new StateReport(spawn.mesh(), agent.proc(), Optional.of(spawn.epoch()), true, events),
-              agent.settings().get(MeshSettings.NOTICE_TIMEOUT))
-          .onFailure(
-              failure ->
-                  LOG.warn("{} was not notified of exceptions", spawn.controller(), failure));
+          .tell(to, Action.REPORT, report, agent.settings().get(MeshSettings.NOTICE_TIMEOUT))
+          .onFailure(failure -> LOG.warn("{} was not notified of exceptions", to, failure));
     }
   }
 
   private RankReport report(Ranks ranks, Cause cause) {
     MeshEvent event =
-        new MeshEvent(Kind.THREW, subjects.apply(ranks), Status.RUNNING, cause, Instant.now());
+        new MeshEvent(Kind.THREW, spawn.subject(ranks), Status.RUNNING, cause, Instant.now());
     return new RankReport(
-        ranks, new ResourceState(Status.RUNNING, spawn.incarnation(), 0, Optional.of(event)));
+        ranks,
+        new ResourceState(Status.RUNNING, spawn.request().incarnation(), 0, Optional.of(event)));
   }
 }

@@ -16,6 +16,11 @@ import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.proc.delivery.InboundLinks;
+import dev.vertxmesh.proc.delivery.Inboxes;
+import dev.vertxmesh.proc.delivery.JsonDelivery;
+import dev.vertxmesh.proc.intercept.SupervisedVertx;
+import dev.vertxmesh.proc.watchdog.EventLoopMonitor;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
@@ -171,23 +176,36 @@ public final class ProcAgent extends AgentVerticle {
     EventBusClient client = new EventBusClient(vertx);
     loops =
         new EventLoopMonitor(
-            ticker, settings, proc(), (controller, hang) -> report(client, controller, hang));
+            ticker,
+            settings,
+            proc(),
+            (controller, hang) -> report(client, controller, hang),
+            actor -> SupervisedActor.recorderOf(actor, context));
     Inboxes inboxes = Inboxes.of(vertx);
+    Promise<String> fatalError = Promise.promise();
     AgentContext agent =
         new AgentContext(
-            vertx, new SupervisedVertx(vertx), context, settings, proc(), client, loops, inboxes);
+            vertx,
+            new SupervisedVertx(vertx),
+            context,
+            settings,
+            proc(),
+            client,
+            loops,
+            fatalError);
     leases =
         new LeaseMonitor(Scheduler.of(vertx, Ticker.sinceBoot()), settings, proc(), this::onLapse);
     actors =
         new ActorHost(
             agent,
             leases,
+            inboxes,
             directory.isExposed(),
             options.bootstrap().flatMap(ProcBootstrap::service));
     if (options.bootstrap().isPresent()
         && settings.get(MeshSettings.HANG_ACTION) == HangAction.END_PROC) {
       Duration limit = settings.get(MeshSettings.ACTOR_STOP_TIMEOUT);
-      actors.fatalError().onSuccess(error -> endSilently(error, limit));
+      fatalError.future().onSuccess(error -> endSilently(error, limit));
     }
     ignoreFailures =
         ActorFailures.of(vertx)

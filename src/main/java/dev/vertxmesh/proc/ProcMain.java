@@ -1,9 +1,9 @@
 package dev.vertxmesh.proc;
 
 import dev.vertxmesh.agent.Contexts;
-import dev.vertxmesh.agent.Fence;
 import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.logging.StderrLogging;
+import dev.vertxmesh.proc.watchdog.QuorumWatch;
 import dev.vertxmesh.process.ControlSocket;
 import dev.vertxmesh.process.ProcessGroup;
 import dev.vertxmesh.protocol.ControlMessage;
@@ -26,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -48,8 +47,7 @@ public final class ProcMain {
   private final Map<String, String> environment;
   private final Jvm jvm;
   private final Function<Vertx, ProcRegistration> directories;
-  private final Ticker clock = Ticker.sinceBoot();
-  private final Fence fence = new Fence(clock, this::onQuorumExpired);
+  private final QuorumWatch quorum;
   private final AtomicBoolean hostGone = new AtomicBoolean();
   private final CountDownLatch ended = new CountDownLatch(1);
   private final Promise<ProcAgent> agent = Promise.promise();
@@ -118,6 +116,7 @@ public final class ProcMain {
     this.directories = directories;
     this.environment = environment;
     this.jvm = jvm;
+    this.quorum = new QuorumWatch(bootstrap.fastFailover().orElse(false), this::onQuorumExpired);
   }
 
   /**
@@ -134,9 +133,7 @@ public final class ProcMain {
 
   void begin() {
     if (connect()) {
-      if (bootstrap.fastFailover().orElse(false)) {
-        watchFence();
-      }
+      quorum.start();
       node.join(text -> say(Verb.CLUSTER, text)).compose(this::deploy).onComplete(agent);
       agent
           .future()
@@ -192,27 +189,9 @@ public final class ProcMain {
   }
 
   private void onLease(QuorumLease lease) {
-    if (bootstrap.fastFailover().orElse(false)) {
-      fence.extend(lease.deadline());
-    }
-    if (!lease.failingOver().isEmpty() && clock.now().compareTo(lease.deadline()) < 0) {
+    if (quorum.extend(lease) && !lease.failingOver().isEmpty()) {
       agent.future().onSuccess(deployed -> deployed.renewLeases(lease.failingOver()));
     }
-  }
-
-  /** Uses a thread of its own, so that neither the host nor an event loop has to be working. */
-  private void watchFence() {
-    Thread watching =
-        new Thread(
-            () -> {
-              while (ended.getCount() > 0) {
-                fence.check();
-                LockSupport.parkNanos(Fence.CHECK_INTERVAL.toNanos());
-              }
-            },
-            "mesh-fence");
-    watching.setDaemon(true);
-    watching.start();
   }
 
   private void onQuorumExpired() {
@@ -250,6 +229,7 @@ public final class ProcMain {
   /** Without a request its ranks may soon run elsewhere: then nothing may hold up the end. */
   private void onEnded(String reason, boolean asked, int code) {
     ended.countDown();
+    quorum.close();
     if (!hostGone.get()) {
       Duration limit = settings.get(MeshSettings.PROCESS_TERMINATE_TIMEOUT);
       leave(

@@ -9,27 +9,22 @@ import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
-import dev.vertxmesh.model.UpdateOrder;
-import dev.vertxmesh.protocol.ActorAddress;
-import dev.vertxmesh.protocol.ActorAddress.ActorAddresses;
+import dev.vertxmesh.proc.intercept.Drain;
+import dev.vertxmesh.proc.intercept.SpawnEndpoints;
+import dev.vertxmesh.proc.watchdog.EventLoopMonitor;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.serving.Recorder;
 import dev.vertxmesh.settings.EscapeAction;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Context;
-import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.ThreadingModel;
-import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,10 +39,9 @@ import org.slf4j.Logger;
  * The actors that one spawn put on this proc: deploys and undeploys them, and keeps their {@link
  * ActorStates}. Belongs to the agent's context, except where a method says otherwise.
  */
-final class SpawnedActors {
+final class SpawnedActors implements SupervisedActor.Supervisor {
 
   private static final Logger LOG = StderrLogging.logger(SpawnedActors.class);
-  private static final int MOST_RUNS_IN_A_NAME = 4;
   private static final Set<String> UNDEPLOYED_ALREADY =
       Set.of("Unknown deployment", "Already undeployed");
 
@@ -57,12 +51,10 @@ final class SpawnedActors {
   private static final String GIVEN_UP = "it has ended, and is not waited for";
 
   private final AgentContext agent;
-  private final SpawnActors spawn;
-  private final ActorType type;
-  private final ActorGroup group;
+  private final Spawn spawn;
+  private final Listener listener;
   private final ActorStates states;
   private final EventLoopMonitor.Assignments loops;
-  private final ActorAddresses addresses;
   private final EscapeReporter escapes;
   private final SpawnEndpoints endpoints;
   private final Drain drain;
@@ -104,22 +96,36 @@ final class SpawnedActors {
     }
   }
 
-  SpawnedActors(AgentContext agent, SpawnActors spawn, ActorType type, ActorGroup group) {
+  /** Is notified of the changes of ranks, on the agent's context. */
+  interface Listener {
+    void onChange(Ranks changed);
+
+    /** These ranks, which may be none, have terminated; {@link #onChange} was called before. */
+    void onEnd(Ranks ended, MeshEvent event, long incarnation);
+  }
+
+  SpawnedActors(AgentContext agent, Spawn spawn, Listener listener) {
     this.agent = agent;
     this.spawn = spawn;
-    this.type = type;
-    this.group = group;
-    this.first = spawn.ranks().first();
-    this.addresses = new ActorAddresses(spawn.mesh(), spawn.fencingToken(), spawn.extent());
-    this.deployments = new String[spawn.ranks().size()];
+    this.listener = listener;
+    this.first = ranks().first();
+    this.deployments = new String[ranks().size()];
     this.undeployments = new boolean[deployments.length];
     this.awaited = new AtomicReferenceArray<>(deployments.length);
-    this.states = new ActorStates(first, deployments.length, spawn.incarnation());
-    this.escapes = new EscapeReporter(agent, spawn, this::subject);
-    this.endpoints = new SpawnEndpoints(agent, type.service(), this::onListenFailure);
+    this.states = new ActorStates(first, deployments.length, incarnation());
+    this.escapes = new EscapeReporter(agent, spawn);
+    this.endpoints =
+        new SpawnEndpoints(agent.vertx(), agent.settings(), spawn.service(), this::onListenFailure);
     this.drain =
-        new Drain(agent.vertx(), startsFirst(), drained -> undeploy(drained.minus(answering)));
-    this.loops = agent.loops().assignments(spawn, rank -> subject(Ranks.of(rank)), this::onHang);
+        new Drain(
+            agent.vertx(),
+            endpoints,
+            spawn.startsFirst(),
+            drained -> undeploy(drained.minus(answering)));
+    this.loops =
+        agent
+            .loops()
+            .assignments(spawn.request(), rank -> spawn.subject(Ranks.of(rank)), this::onHang);
   }
 
   /** The ranks that are reported and receive messages: promoted, and not replaced since. */
@@ -128,11 +134,11 @@ final class SpawnedActors {
   }
 
   Ranks ranks() {
-    return spawn.ranks();
+    return spawn.request().ranks();
   }
 
   void promote() {
-    current = spawn.ranks();
+    current = ranks();
   }
 
   void replace(Ranks ranks) {
@@ -140,7 +146,7 @@ final class SpawnedActors {
   }
 
   long incarnation() {
-    return spawn.incarnation();
+    return spawn.request().incarnation();
   }
 
   List<RankReport> report(Ranks ranks) {
@@ -167,63 +173,26 @@ final class SpawnedActors {
 
   /** The address from which an actor consumes what it is sent. */
   String address(int rank) {
-    return addresses.address(rank);
+    return spawn.addresses().address(rank);
   }
 
-  ActorType type() {
-    return type;
-  }
-
-  SupervisedVertx vertx() {
-    return agent.forActors();
-  }
-
-  SpawnEndpoints endpoints() {
+  @Override
+  public SpawnEndpoints endpoints() {
     return endpoints;
-  }
-
-  boolean startsFirst() {
-    return spawn.updateOrder().orElse(UpdateOrder.STOP_FIRST) == UpdateOrder.START_FIRST;
-  }
-
-  /** The name under which these actors share ports with those of other procs, if they do. */
-  Optional<String> portGroup() {
-    return startsFirst()
-        ? Optional.of(agent.settings().get(MeshSettings.CLUSTER_NAME) + "/" + spawn.mesh())
-        : Optional.empty();
   }
 
   // Starting
 
   /** Completes when all ranks run; fails with the cause if one terminates before that. */
   Future<Void> deploy() {
-    Batch.run(agent, spawn.ranks(), this::deploy, this::onDeployed);
+    Batch.run(agent, ranks(), this::deploy, this::onDeployed);
     return allRunning.future();
   }
 
   private Future<String> deploy(int rank) {
-    return agent.vertx().deployVerticle(new SupervisedActor(rank, this), options(rank));
-  }
-
-  DeploymentOptions options(int rank) {
-    ThreadingModel threading =
-        switch (spawn.threading()) {
-          case EVENT_LOOP -> ThreadingModel.EVENT_LOOP;
-          case WORKER -> ThreadingModel.WORKER;
-          case VIRTUAL_THREAD -> ThreadingModel.VIRTUAL_THREAD;
-        };
-    return new DeploymentOptions()
-        .setConfig(config(rank))
-        .setClassLoader(type.loader())
-        .setThreadingModel(threading);
-  }
-
-  private JsonObject config(int rank) {
-    if (type.service().isPresent()) {
-      return type.service().get().config().copy();
-    }
-    return new JsonObject(new LinkedHashMap<>(spawn.config().getMap()))
-        .put(ActorAddress.CONFIG_KEY, address(rank));
+    return agent
+        .vertx()
+        .deployVerticle(new SupervisedActor(agent, spawn, rank, this), spawn.options(rank));
   }
 
   private void onDeployed(List<Batch.Outcome<String>> outcomes) {
@@ -266,20 +235,19 @@ final class SpawnedActors {
   private void onRunning(Ranks ranks) {
     change(states.move(ranks, Status.RUNNING));
     if (states.isAllRunning() && allRunning.tryComplete()) {
-      if (startsFirst() || type.service().isPresent()) {
+      if (spawn.startsFirst() || spawn.service().isPresent()) {
         agent.loops().watchHolds();
       }
     }
   }
 
-  /** What records the holds that {@code monitor} finds, once the start is over; on any thread. */
-  Optional<Recorder> recorderFor(EventLoopMonitor monitor) {
-    return Optional.of(endpoints.recorder())
-        .filter(any -> agent.loops() == monitor && allRunning.future().succeeded());
+  @Override
+  public Optional<Recorder> recorder() {
+    return Optional.of(endpoints.recorder()).filter(any -> allRunning.future().succeeded());
   }
 
-  /** The actor is about to start on {@code context}, on the thread that calls this. */
-  void onStart(int rank, Context context) {
+  @Override
+  public void onStart(int rank, Context context) {
     loops.assign(rank, context);
   }
 
@@ -297,28 +265,28 @@ final class SpawnedActors {
         });
   }
 
-  /** An exception escaped on the actor's context, on whose thread this is called. */
-  void onEscape(int rank, Throwable failure) {
+  @Override
+  public void onEscape(int rank, Throwable failure) {
     endpoints.recorder().uncaught(failure);
     Cause cause = Cause.thrown(DetectedBy.ESCAPE, failure).in(Traces.current());
     EscapeAction action =
-        spawn.onEscape().orElseGet(() -> agent.settings().get(MeshSettings.ON_ESCAPE));
+        spawn.request().onEscape().orElseGet(() -> agent.settings().get(MeshSettings.ON_ESCAPE));
     if (action == EscapeAction.FAIL) {
       onAgent(() -> fail(rank, cause, failure));
       return;
     }
-    String name = name(Ranks.of(rank));
+    String name = spawn.name(Ranks.of(rank));
     LOG.warn(
         "{}: uncaught exception; the actor continues, because on-escape = report", name, failure);
     onAgent(
         () -> {
-          group.onThrown(name, failure);
+          checkFatal(name, failure);
           escapes.add(rank, cause);
         });
   }
 
   private void onListenFailure(int rank, Throwable failure) {
-    LOG.warn("{}: listen() failed: {}", name(Ranks.of(rank)), failure.toString());
+    LOG.warn("{}: listen() failed: {}", spawn.name(Ranks.of(rank)), failure.toString());
     onAgent(() -> escapes.add(rank, Cause.thrown(DetectedBy.ESCAPE, failure)));
   }
 
@@ -326,12 +294,19 @@ final class SpawnedActors {
     fail(rank, Cause.thrown(DetectedBy.SELF, failure), failure);
   }
 
+  /** After some errors the JVM is unreliable, whether or not the actor has failed. */
+  private void checkFatal(String actor, Throwable thrown) {
+    if (thrown instanceof OutOfMemoryError || thrown instanceof InternalError) {
+      agent.fatalError().tryComplete(actor + " threw " + Cause.ExceptionInfo.of(thrown));
+    }
+  }
+
   /** Ends a live actor by a fault. That is reported before its log line and its undeployment. */
   private void fail(int rank, Cause cause, Throwable failure) {
     Ranks failed = Ranks.of(rank);
-    Subject subject = subject(failed);
+    Subject subject = spawn.subject(failed);
     Status before = states.status(rank);
-    group.onThrown(subject.name(), failure);
+    checkFatal(subject.name(), failure);
     if (before.isTerminated()) {
       LOG.debug("{} failed after it had stopped: {}", subject.name(), cause.message());
       return;
@@ -355,7 +330,8 @@ final class SpawnedActors {
    */
   void stop(Ranks ranks, Stop requested, Ranks asked) {
     Stop stop =
-        type.service()
+        spawn
+            .service()
             .flatMap(ServiceDefinition::stopTimeout)
             .map(requested::forRequests)
             .orElse(requested);
@@ -369,7 +345,7 @@ final class SpawnedActors {
     answering = answering.union(moved.intersect(asked));
     endpoints.stopProbes(moved);
     if (stop.forAnswers().toMillis() > 0) {
-      drain.begin(endpoints.existing(moved), stop.forAnswers());
+      drain.begin(moved, stop.forAnswers());
     }
     undeploy(moved.minus(busy()));
     if (stop.forAnswers().toMillis() < 1) {
@@ -383,11 +359,12 @@ final class SpawnedActors {
   /** Takes the consumers and servers out of service; the actors run until they are stopped. */
   void withdraw() {
     Duration limit =
-        type.service()
+        spawn
+            .service()
             .flatMap(ServiceDefinition::stopTimeout)
             .orElseGet(() -> agent.settings().get(MeshSettings.ACTOR_STOP_TIMEOUT));
     endpoints.withdraw();
-    drain.withdraw(endpoints.existing(live(current)).values(), limit);
+    drain.withdraw(live(current), limit);
   }
 
   /** Ends those of {@code ranks} that run at once, and begins to undeploy them. */
@@ -395,7 +372,7 @@ final class SpawnedActors {
     Ranks live = live(ranks);
     if (!live.isEmpty()) {
       order(live, cause);
-      end(live, MeshEvent.ended(subject(live), Status.STOPPED, cause, Instant.now()));
+      end(live, MeshEvent.ended(spawn.subject(live), Status.STOPPED, cause, Instant.now()));
       undeploy(live);
     }
   }
@@ -421,7 +398,7 @@ final class SpawnedActors {
     int interrupted = drain.inFlight(over);
     if (interrupted > 0) {
       String text = ServiceMessages.interrupted(interrupted);
-      LOG.warn("{}: {} by the deadline of its stop", name(over), text);
+      LOG.warn("{}: {} by the deadline of its stop", spawn.name(over), text);
       Cause cause = orders[over.first() - first].cause;
       order(over, cause.says(cause.message() + "; " + text));
     }
@@ -438,7 +415,7 @@ final class SpawnedActors {
     if (orders.length == 0) {
       orders = new StopRequest[deployments.length];
     }
-    StopRequest order = new StopRequest(subject(ranks), cause);
+    StopRequest order = new StopRequest(spawn.subject(ranks), cause);
     ranks.stream().forEach(rank -> orders[rank - first] = order);
   }
 
@@ -453,8 +430,10 @@ final class SpawnedActors {
             (blocker, ranks) -> {
               String message = blocker.isEmpty() ? late : late + ": " + blocker;
               Cause cause = Cause.of(stop.cause().learned(), message);
-              LOG.warn("{}: stopping → timeout: {}", name(ranks), message);
-              end(ranks, MeshEvent.ended(subject(ranks), Status.TIMEOUT, cause, Instant.now()));
+              LOG.warn("{}: stopping → timeout: {}", spawn.name(ranks), message);
+              end(
+                  ranks,
+                  MeshEvent.ended(spawn.subject(ranks), Status.TIMEOUT, cause, Instant.now()));
               abandon(ranks);
             });
   }
@@ -470,8 +449,8 @@ final class SpawnedActors {
         .forEach(late -> late.tryFail(GIVEN_UP));
   }
 
-  /** The result of a start or stop that was called, or a failure once the actor is abandoned. */
-  Future<?> untilAbandoned(int rank, Future<?> called) {
+  @Override
+  public Future<?> untilAbandoned(int rank, Future<?> called) {
     if (called.isComplete()) {
       return called;
     }
@@ -526,7 +505,7 @@ final class SpawnedActors {
     for (Batch.Outcome<Void> outcome : outcomes) {
       int rank = outcome.rank();
       if (states.status(rank).isTerminated()) {
-        LOG.debug("{} is undeployed", name(Ranks.of(rank)), outcome.failure());
+        LOG.debug("{} is undeployed", spawn.name(Ranks.of(rank)), outcome.failure());
       } else if (outcome.failure() == null || isUndeployedAlready(outcome.failure())) {
         if (outcome.failure() != null) {
           byOthers.add(rank);
@@ -546,16 +525,14 @@ final class SpawnedActors {
         && UNDEPLOYED_ALREADY.contains(String.valueOf(failure.getMessage()));
   }
 
-  /** The actor is about to stop, on the thread that calls this. */
-  void onStop(int rank) {
+  @Override
+  public void onStop(int rank) {
     loops.stopping(rank);
   }
 
-  /**
-   * The actor's {@code stop()} was called, on whose thread this is called. The result of an
-   * undeployment that was begun here is in its batch.
-   */
-  void onStopCalled(int rank, Future<?> stopped) {
+  /** The result of an undeployment that was begun here is in its batch. */
+  @Override
+  public void onStopCalled(int rank, Future<?> stopped) {
     if (!undeployments[rank - first]) {
       onAgent(() -> undeployedItself(rank, stopped));
     }
@@ -594,29 +571,18 @@ final class SpawnedActors {
     }
     if (!ended.isEmpty()) {
       change(ended);
-      group.onEnd(ended.intersect(current), event, spawn.incarnation());
+      listener.onEnd(ended.intersect(current), event, incarnation());
       if (!allRunning.future().isComplete()) {
         allRunning.fail(
-            ErrorCode.FAILED.because(name(ended) + " did not start: " + event.cause().message()));
+            ErrorCode.FAILED.because(
+                spawn.name(ended) + " did not start: " + event.cause().message()));
       }
     }
   }
 
   private void change(Ranks changed) {
     if (!changed.isEmpty()) {
-      group.onChange(changed.intersect(current));
+      listener.onChange(changed.intersect(current));
     }
-  }
-
-  private Subject subject(Ranks ranks) {
-    return new Subject(Subject.Kind.ACTOR, name(ranks));
-  }
-
-  private String name(Ranks ranks) {
-    if (ranks.size() == 1) {
-      return spawn.mesh() + "[" + ranks + "] " + spawn.extent().place(ranks.first());
-    }
-    boolean few = ranks.runs().size() <= MOST_RUNS_IN_A_NAME;
-    return spawn.mesh() + "[" + (few ? ranks : ranks.size() + " ranks") + "]";
   }
 }

@@ -2,8 +2,15 @@ package dev.vertxmesh.proc;
 
 import dev.vertxmesh.agent.AgentMetrics;
 import dev.vertxmesh.agent.Contexts;
+import dev.vertxmesh.proc.intercept.Caller;
+import dev.vertxmesh.proc.intercept.Endpoints;
+import dev.vertxmesh.proc.intercept.Listeners;
+import dev.vertxmesh.proc.intercept.SpawnEndpoints;
+import dev.vertxmesh.proc.intercept.SupervisedVertx;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.serving.Recorder;
+import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
@@ -15,39 +22,85 @@ import java.util.Optional;
  * detect failed futures without a handler, exceptions on threads that the verticle started, nor any
  * exception after the verticle has replaced its context's exception handler.
  */
-final class SupervisedActor implements Deployable {
+final class SupervisedActor implements Deployable, Caller {
 
+  private final AgentContext agent;
+  private final Spawn spawn;
   private final int rank;
-  private final SpawnedActors actors;
+  private final Supervisor supervisor;
   private Context context;
   private Deployable verticle;
 
-  SupervisedActor(int rank, SpawnedActors actors) {
+  /** Keeps the state of actors. It is called on their threads. */
+  interface Supervisor {
+    SpawnEndpoints endpoints();
+
+    /** What records that the actors hold an event loop, once their start is over. */
+    Optional<Recorder> recorder();
+
+    void onStart(int rank, Context context);
+
+    void onEscape(int rank, Throwable failure);
+
+    void onStop(int rank);
+
+    void onStopCalled(int rank, Future<?> stopped);
+
+    /** The result of a start or stop that was called, or a failure once the actor is abandoned. */
+    Future<?> untilAbandoned(int rank, Future<?> called);
+  }
+
+  SupervisedActor(AgentContext agent, Spawn spawn, int rank, Supervisor supervisor) {
+    this.agent = agent;
+    this.spawn = spawn;
     this.rank = rank;
-    this.actors = actors;
+    this.supervisor = supervisor;
   }
 
-  SpawnedActors spawn() {
-    return actors;
+  /** The recorder of the actor that {@code context} works for, if it is one of that agent. */
+  static Optional<Recorder> recorderOf(Context context, Context agent) {
+    return Caller.of(context).orElse(null) instanceof SupervisedActor actor
+            && actor.agent.context() == agent
+        ? actor.supervisor.recorder()
+        : Optional.empty();
   }
 
-  boolean startsFirst() {
-    return actors.startsFirst();
+  @Override
+  public Endpoints endpoints() {
+    return supervisor.endpoints().of(rank);
   }
 
-  boolean isService() {
-    return actors.type().service().isPresent();
+  @Override
+  public Listeners listeners() {
+    return agent.forActors().listeners();
   }
 
-  Endpoints endpoints() {
-    return actors.endpoints().of(rank);
+  @Override
+  public boolean isService() {
+    return spawn.service().isPresent();
+  }
+
+  @Override
+  public boolean startsFirst() {
+    return spawn.startsFirst();
+  }
+
+  @Override
+  public Optional<String> portGroup() {
+    String group = agent.settings().get(MeshSettings.CLUSTER_NAME) + "/" + spawn.request().mesh();
+    return startsFirst() ? Optional.of(group) : Optional.empty();
   }
 
   /** The config of a service is the user's alone, so its contexts hold its address instead. */
-  void identify(Context verticleContext) {
+  @Override
+  public void identify(Context verticleContext) {
     if (isService()) {
-      verticleContext.put(ActorAddress.CONTEXT_KEY, actors.address(rank));
+      verticleContext.put(ActorAddress.CONTEXT_KEY, address());
     }
+  }
+
+  private String address() {
+    return spawn.addresses().address(rank);
   }
 
   @Override
@@ -57,16 +110,16 @@ final class SupervisedActor implements Deployable {
   }
 
   private Future<?> start() throws Exception {
-    context.exceptionHandler(failure -> actors.onEscape(rank, failure));
+    context.exceptionHandler(failure -> supervisor.onEscape(rank, failure));
     identify(context);
-    actors.onStart(rank, context);
-    meters().ifPresent(meters -> meters.actorStarting(actors.address(rank)));
-    verticle = actors.type().create();
-    Future<?> started = actors.vertx().start(verticle, context);
+    supervisor.onStart(rank, context);
+    meters().ifPresent(meters -> meters.actorStarting(address()));
+    verticle = spawn.type().create();
+    Future<?> started = agent.forActors().start(verticle, context);
     if (started == null) {
       return returnedNull("start");
     }
-    Future<?> awaited = actors.untilAbandoned(rank, withOtherInstances(started));
+    Future<?> awaited = supervisor.untilAbandoned(rank, withOtherInstances(started));
     // If it starts although Vert.x has given the deployment up, nobody else would stop it.
     awaited.onFailure(givenUp -> started.onSuccess(up -> context.runOnContext(late -> stop())));
     return awaited;
@@ -74,12 +127,12 @@ final class SupervisedActor implements Deployable {
 
   /** The first instance of a service is the actor, and the others are its children. */
   private Future<?> withOtherInstances(Future<?> started) {
-    Optional<ServiceDefinition> service = actors.type().service();
+    Optional<ServiceDefinition> service = spawn.service();
     if (service.isEmpty() || service.get().instances() == 1) {
       return started;
     }
-    DeploymentOptions options = actors.options(rank).setInstances(service.get().instances() - 1);
-    return Future.join(started, actors.vertx().deployChildren(context, actors.type(), options));
+    DeploymentOptions options = spawn.options(rank).setInstances(service.get().instances() - 1);
+    return Future.join(started, agent.forActors().deployChildren(context, spawn.type(), options));
   }
 
   @Override
@@ -88,7 +141,7 @@ final class SupervisedActor implements Deployable {
   }
 
   private Future<?> stop() {
-    actors.onStop(rank);
+    supervisor.onStop(rank);
     Future<?> stopped;
     try {
       stopped = verticle.undeploy(context);
@@ -96,10 +149,9 @@ final class SupervisedActor implements Deployable {
       stopped = Future.failedFuture(failure);
     }
     Future<?> outcome = stopped == null ? returnedNull("stop") : stopped;
-    actors.onStopCalled(rank, outcome);
-    meters()
-        .ifPresent(meters -> outcome.onComplete(done -> meters.actorStopped(actors.address(rank))));
-    return actors.untilAbandoned(rank, outcome);
+    supervisor.onStopCalled(rank, outcome);
+    meters().ifPresent(meters -> outcome.onComplete(done -> meters.actorStopped(address())));
+    return supervisor.untilAbandoned(rank, outcome);
   }
 
   private Optional<AgentMetrics> meters() {
@@ -109,6 +161,6 @@ final class SupervisedActor implements Deployable {
   private Future<?> returnedNull(String method) {
     return Future.failedFuture(
         new NullPointerException(
-            method + " of " + actors.type().name() + " returned null; it must return a Future"));
+            method + " of " + spawn.type().name() + " returned null; it must return a Future"));
   }
 }

@@ -37,9 +37,13 @@ public record ActorAddress(String mesh, int rank, long incarnation, Extent exten
     JsonObject config = context.config();
     return config != null
             && config.getValue(CONFIG_KEY) instanceof String address
-            && address.startsWith(PREFIX)
+            && isInbox(address)
         ? Optional.of(address)
         : Optional.ofNullable(context.get(CONTEXT_KEY));
+  }
+
+  public static boolean isInbox(String address) {
+    return address.startsWith(PREFIX);
   }
 
   /** The address as text: {@code mesh.inbox/scores/3/1/hosts=2,procs=2}. */

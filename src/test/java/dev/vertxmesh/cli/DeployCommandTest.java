@@ -254,10 +254,13 @@ class DeployCommandTest {
     lines.addAll(Collections.nCopies(30, "\tat io.netty.channel.Loop.run(Loop.java:1)"));
     lines.add("12:00:00.000 INFO  dev.vertxmesh.audit - stop-all: done");
     lines.addAll(Collections.nCopies(50, "12:00:00.000 INFO  d.v.proc.ProcAgent - stopping"));
+    lines.addAll(Collections.nCopies(50, "12:00:00.000 INFO  d.v.p.w.EventLoopMonitor - in time"));
     api.answer("services", problem("internal_error", "shop-procs.0.e1x.2: no database"))
         .answer("logs/shop-procs.0.e1x.2", JsonObject.of("lines", lines).encode());
     assertThat(api.run("deploy", jar)).isEqualTo(1);
-    assertThat(api.stderr()).contains("opening the database").doesNotContain("ProcAgent", "audit");
+    assertThat(api.stderr())
+        .contains("opening the database")
+        .doesNotContain("ProcAgent", "audit", "EventLoopMonitor");
   }
 
   @Test

@@ -19,17 +19,17 @@ public class Blocking extends VerticleBase {
   private boolean blocksInStop;
 
   /** From now on whoever is told to waits. */
-  static void hold() {
+  public static void hold() {
     holding = false;
     latch = new CountDownLatch(1);
   }
 
   /** Whether somebody waits. */
-  static boolean isHolding() {
+  public static boolean isHolding() {
     return holding;
   }
 
-  static void letGo() {
+  public static void letGo() {
     latch.countDown();
   }
 
@@ -69,7 +69,7 @@ public class Blocking extends VerticleBase {
     }
   }
 
-  static void await() {
+  public static void await() {
     holding = true;
     try {
       latch.await();

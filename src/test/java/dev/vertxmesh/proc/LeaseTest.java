@@ -80,7 +80,7 @@ class LeaseTest {
   void never() {
     SpawnActors eternal = spawn(Duration.ZERO);
     bench.running(eternal);
-    SpawnActors brief = SpawnTest.named(spawn(SHORT), "brief");
+    SpawnActors brief = ProcBench.named(spawn(SHORT), "brief");
     bench.spawned(brief);
     Awaitility.await()
         .until(() -> ProcBench.stateIn(bench.states("brief"), 3).status() == Status.STOPPED);
@@ -135,7 +135,7 @@ class LeaseTest {
     StateReport answer = renew("workers", 5, Duration.ZERO);
     assertThat(ProcBench.stateIn(answer, 1)).isEqualTo(ResourceState.of(Status.RUNNING, 3, 1));
     assertThatThrownBy(() -> renew("workers", 4, SHORT)).hasMessageContaining("epoch 4 of workers");
-    assertThatThrownBy(() -> bench.spawned(SpawnTest.named(spawn(Duration.ZERO), "workers")))
+    assertThatThrownBy(() -> bench.spawned(ProcBench.named(spawn(Duration.ZERO), "workers")))
         .hasMessageContaining("is the proc mesh of this proc");
   }
 

@@ -9,6 +9,7 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.model.UpdateOrder;
 import dev.vertxmesh.node.TestCluster;
+import dev.vertxmesh.proc.delivery.Inboxes;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
@@ -51,21 +52,21 @@ import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 
 /** A proc agent on a plain Vertx, and a controller of the mesh "scores" that only listens. */
-final class ProcBench implements AutoCloseable {
+public final class ProcBench implements AutoCloseable {
 
-  static final String MESH = "scores";
-  static final String CONTROLLER = Addresses.controller(MESH);
-  static final Duration PATIENCE = Duration.ofMinutes(1);
+  public static final String MESH = "scores";
+  public static final String CONTROLLER = Addresses.controller(MESH);
+  public static final Duration PATIENCE = Duration.ofMinutes(1);
 
-  final Vertx vertx;
-  final EventBusClient caller;
-  final List<StateReport> reports = new CopyOnWriteArrayList<>();
+  public final Vertx vertx;
+  public final EventBusClient caller;
+  public final List<StateReport> reports = new CopyOnWriteArrayList<>();
 
   /** Where the test is a client: no actor can block that event loop. */
   private final Context agentLoop;
 
-  final ProcAgent agent;
-  final String deployment;
+  public final ProcAgent agent;
+  public final String deployment;
   private final String address;
 
   private ProcBench(Map<String, String> settings, Optional<ProcBootstrap> worker) {
@@ -113,29 +114,29 @@ final class ProcBench implements AutoCloseable {
     message.reply("thanks");
   }
 
-  static ProcBench foreign(Map<String, String> settings) {
+  public static ProcBench foreign(Map<String, String> settings) {
     return new ProcBench(settings, Optional.empty());
   }
 
   /** An agent whose watchdog reports to {@code lifeline}. */
-  static ProcBench watched(Map<String, String> settings, Consumer<HangReport> lifeline) {
+  public static ProcBench watched(Map<String, String> settings, Consumer<HangReport> lifeline) {
     return new ProcBench(settings, Optional.empty(), Optional.of(lifeline));
   }
 
-  static ProcBench in(TestCluster cluster, String proc) {
+  public static ProcBench in(TestCluster cluster, String proc) {
     return new ProcBench(
         cluster.attachProc(proc), proc, Map.of(), Optional.empty(), Optional.empty());
   }
 
-  static ProcBench service(ServiceDefinition service, Map<String, String> settings) {
+  public static ProcBench service(ServiceDefinition service, Map<String, String> settings) {
     return new ProcBench(settings, bootstrap("workers-0", service));
   }
 
-  static ProcBench service(TestCluster cluster, String proc, ServiceDefinition service) {
+  public static ProcBench service(TestCluster cluster, String proc, ServiceDefinition service) {
     return service(cluster, proc, service, Map.of());
   }
 
-  static ProcBench service(
+  public static ProcBench service(
       TestCluster cluster, String proc, ServiceDefinition service, Map<String, String> settings) {
     return new ProcBench(
         cluster.attachProc(proc), proc, settings, bootstrap(proc, service), Optional.empty());
@@ -159,7 +160,8 @@ final class ProcBench implements AutoCloseable {
   }
 
   /** Starts rank 0 of a start-first mesh whose exceptions are only reported. */
-  static SpawnActors startFirst(String mesh, String type, long incarnation, JsonObject config) {
+  public static SpawnActors startFirst(
+      String mesh, String type, long incarnation, JsonObject config) {
     return new SpawnActors(
         mesh,
         7,
@@ -177,25 +179,25 @@ final class ProcBench implements AutoCloseable {
         Optional.of(PATIENCE.multipliedBy(5)));
   }
 
-  void replace(SpawnActors spawn) {
+  public void replace(SpawnActors spawn) {
     get(ask(Action.REPLACE_ACTORS, spawn, Ack.class));
   }
 
-  Traffic traffic() {
+  public Traffic traffic() {
     return get(ask(Action.DESCRIBE_PROC, new DescribeProc(false), ProcState.class))
         .traffic()
         .get(0);
   }
 
-  static ProcBench foreign() {
+  public static ProcBench foreign() {
     return foreign(Map.of());
   }
 
-  static ProcBench worker(Duration lease) {
+  public static ProcBench worker(Duration lease) {
     return worker(lease, Map.of());
   }
 
-  static ProcBench worker(Duration lease, Map<String, String> settings) {
+  public static ProcBench worker(Duration lease, Map<String, String> settings) {
     ProcBootstrap bootstrap =
         new ProcBootstrap(
             "workers-1",
@@ -211,15 +213,15 @@ final class ProcBench implements AutoCloseable {
     return new ProcBench(settings, Optional.of(bootstrap));
   }
 
-  static SpawnActors spawn(Class<?> type, int count) {
+  public static SpawnActors spawn(Class<?> type, int count) {
     return spawn(type.getName(), count, Threading.EVENT_LOOP, Duration.ZERO);
   }
 
-  static SpawnActors spawn(Class<?> type, int count, EscapeAction onEscape) {
+  public static SpawnActors spawn(Class<?> type, int count, EscapeAction onEscape) {
     return spawn(type.getName(), count, Threading.EVENT_LOOP, Duration.ZERO, Optional.of(onEscape));
   }
 
-  static SpawnActors spawn(String type, int count, Threading threading, Duration lease) {
+  public static SpawnActors spawn(String type, int count, Threading threading, Duration lease) {
     return spawn(type, count, threading, lease, Optional.empty());
   }
 
@@ -248,50 +250,69 @@ final class ProcBench implements AutoCloseable {
         Optional.empty());
   }
 
-  Ack spawned(SpawnActors spawn) {
+  public static SpawnActors named(SpawnActors spawn, String mesh) {
+    return new SpawnActors(
+        mesh,
+        spawn.epoch(),
+        spawn.controller(),
+        spawn.lease(),
+        spawn.extent(),
+        spawn.ranks(),
+        spawn.incarnation(),
+        spawn.type(),
+        spawn.config(),
+        spawn.threading(),
+        spawn.onEscape(),
+        spawn.inbox(),
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  public Ack spawned(SpawnActors spawn) {
     return get(ask(Action.SPAWN_ACTORS, spawn, Ack.class));
   }
 
-  StateReport running(SpawnActors spawn) {
+  public StateReport running(SpawnActors spawn) {
     spawned(spawn);
     return waitFor(Status.RUNNING);
   }
 
-  StateReport waitFor(Status status) {
+  public StateReport waitFor(Status status) {
     return get(ask(Action.WAIT_STATUS, new WaitStatus(MESH, status, PATIENCE), StateReport.class));
   }
 
-  StateReport states(String mesh) {
+  public StateReport states(String mesh) {
     return get(ask(Action.GET_STATES, new GetStates(mesh, Optional.empty()), StateReport.class));
   }
 
   /** What it says of a mesh to who knows that {@code ended} have ended. */
-  StateReport states(String mesh, Ranks ended) {
+  public StateReport states(String mesh, Ranks ended) {
     GetStates question = new GetStates(mesh, Optional.empty(), Optional.of(ended));
     return get(ask(Action.GET_STATES, question, StateReport.class));
   }
 
-  void stop(Ranks ranks, Duration deadline) {
+  public void stop(Ranks ranks, Duration deadline) {
     get(ask(Action.STOP_ACTORS, new StopRanks(MESH, 7, ranks, "enough", deadline), Ack.class));
   }
 
-  void kill(Ranks ranks) {
+  public void kill(Ranks ranks) {
     StopRanks order = new StopRanks(MESH, 7, ranks, "enough", Duration.ZERO);
     get(ask(Action.KILL_ACTORS, order, Ack.class));
   }
 
-  <R> Future<R> ask(Action action, Object message, Class<R> reply) {
+  public <R> Future<R> ask(Action action, Object message, Class<R> reply) {
     return Contexts.on(agentLoop, () -> caller.ask(address, action, message, reply, PATIENCE));
   }
 
-  <R> R deliver(Action action, Ranks ranks, Object body, Class<R> reply, Duration timeout) {
+  public <R> R deliver(Action action, Ranks ranks, Object body, Class<R> reply, Duration timeout) {
     Message<Object> answer = get(request(action, ranks, body, timeout));
     answer.reply(null);
     return Json.read(reply, answer.body());
   }
 
   /** The answer, which is not confirmed yet. */
-  Future<Message<Object>> request(Action action, Ranks ranks, Object body, Duration timeout) {
+  public Future<Message<Object>> request(
+      Action action, Ranks ranks, Object body, Duration timeout) {
     DeliveryOptions options =
         new DeliveryOptions()
             .setSendTimeout(PATIENCE.toMillis())
@@ -304,11 +325,11 @@ final class ProcBench implements AutoCloseable {
   }
 
   /** The state of one rank, as the agent tells it. */
-  ResourceState state(int rank) {
+  public ResourceState state(int rank) {
     return stateIn(states(MESH), rank);
   }
 
-  static ResourceState stateIn(StateReport report, int rank) {
+  public static ResourceState stateIn(StateReport report, int rank) {
     return report.states().stream()
         .filter(one -> one.ranks().contains(rank))
         .map(RankReport::state)
@@ -316,13 +337,13 @@ final class ProcBench implements AutoCloseable {
         .orElseThrow();
   }
 
-  ResourceState awaitStatus(int rank, Status status) {
+  public ResourceState awaitStatus(int rank, Status status) {
     Awaitility.await().atMost(PATIENCE).until(() -> state(rank).status() == status);
     return state(rank);
   }
 
   /** The statuses of one rank in the order in which the controller was told. */
-  List<Status> told(int rank) {
+  public List<Status> told(int rank) {
     return reports.stream()
         .flatMap(report -> report.states().stream())
         .filter(one -> one.ranks().contains(rank))
@@ -331,7 +352,7 @@ final class ProcBench implements AutoCloseable {
         .toList();
   }
 
-  static <T> T get(Future<T> future) {
+  public static <T> T get(Future<T> future) {
     try {
       return future
           .toCompletionStage()

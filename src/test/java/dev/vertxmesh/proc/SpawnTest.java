@@ -226,22 +226,4 @@ class SpawnTest {
         Optional.empty(),
         Optional.empty());
   }
-
-  static SpawnActors named(SpawnActors spawn, String mesh) {
-    return new SpawnActors(
-        mesh,
-        spawn.epoch(),
-        spawn.controller(),
-        spawn.lease(),
-        spawn.extent(),
-        spawn.ranks(),
-        spawn.incarnation(),
-        spawn.type(),
-        spawn.config(),
-        spawn.threading(),
-        spawn.onEscape(),
-        spawn.inbox(),
-        Optional.empty(),
-        Optional.empty());
-  }
 }

@@ -22,7 +22,7 @@ public final class TestActors {
 
   /** Does what it is told, one word a message. */
   public static class Obedient extends VerticleBase {
-    static final AtomicInteger KEPT = new AtomicInteger();
+    public static final AtomicInteger KEPT = new AtomicInteger();
 
     @Override
     public Future<?> start() {

@@ -1,0 +1,69 @@
+package dev.vertxmesh.proc;
+
+import dev.vertxmesh.model.MeshEvent.Subject;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.UpdateOrder;
+import dev.vertxmesh.proc.intercept.ActorType;
+import dev.vertxmesh.protocol.ActorAddress;
+import dev.vertxmesh.protocol.ActorAddress.ActorAddresses;
+import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.protocol.ServiceDefinition;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.ThreadingModel;
+import io.vertx.core.json.JsonObject;
+import java.util.LinkedHashMap;
+import java.util.Optional;
+
+/** What one spawn deploys: the names, addresses and deployment options of its actors. */
+record Spawn(SpawnActors request, ActorType type, ActorAddresses addresses) {
+
+  private static final int MOST_RUNS_IN_A_NAME = 4;
+
+  Spawn(SpawnActors request, ActorType type) {
+    this(
+        request,
+        type,
+        new ActorAddresses(request.mesh(), request.fencingToken(), request.extent()));
+  }
+
+  Optional<ServiceDefinition> service() {
+    return type.service();
+  }
+
+  boolean startsFirst() {
+    return request.updateOrder().orElse(UpdateOrder.STOP_FIRST) == UpdateOrder.START_FIRST;
+  }
+
+  DeploymentOptions options(int rank) {
+    ThreadingModel threading =
+        switch (request.threading()) {
+          case EVENT_LOOP -> ThreadingModel.EVENT_LOOP;
+          case WORKER -> ThreadingModel.WORKER;
+          case VIRTUAL_THREAD -> ThreadingModel.VIRTUAL_THREAD;
+        };
+    return new DeploymentOptions()
+        .setConfig(config(rank))
+        .setClassLoader(type.loader())
+        .setThreadingModel(threading);
+  }
+
+  private JsonObject config(int rank) {
+    if (service().isPresent()) {
+      return service().get().config().copy();
+    }
+    return new JsonObject(new LinkedHashMap<>(request.config().getMap()))
+        .put(ActorAddress.CONFIG_KEY, addresses.address(rank));
+  }
+
+  Subject subject(Ranks ranks) {
+    return new Subject(Subject.Kind.ACTOR, name(ranks));
+  }
+
+  String name(Ranks ranks) {
+    if (ranks.size() == 1) {
+      return request.mesh() + "[" + ranks + "] " + request.extent().place(ranks.first());
+    }
+    boolean few = ranks.runs().size() <= MOST_RUNS_IN_A_NAME;
+    return request.mesh() + "[" + (few ? ranks : ranks.size() + " ranks") + "]";
+  }
+}

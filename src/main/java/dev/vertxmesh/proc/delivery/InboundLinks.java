@@ -1,0 +1,251 @@
+package dev.vertxmesh.proc.delivery;
+
+import dev.vertxmesh.agent.Contexts;
+import dev.vertxmesh.agent.MessageSpans;
+import dev.vertxmesh.model.NameRules;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.proc.delivery.ActorRouter.Route;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Action.Headers;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.Batches;
+import dev.vertxmesh.protocol.Batches.Request;
+import dev.vertxmesh.protocol.Batches.Requests;
+import dev.vertxmesh.protocol.Batches.Result;
+import dev.vertxmesh.protocol.Batches.Results;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.Outcome;
+import dev.vertxmesh.protocol.Payload;
+import dev.vertxmesh.protocol.Payloads;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.eventbus.Message;
+import io.vertx.core.tracing.TracingPolicy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** A proc's side of the links that {@link Batches} describes. Belongs to the agent's event loop. */
+public final class InboundLinks {
+
+  private static final long RETENTION = Batches.MAX_IDLE.plusSeconds(5).toNanos();
+  private static final long RECENT = Duration.ofSeconds(2).toNanos();
+
+  /** How long the exit waits for a sender that was idle, and may be gone. */
+  private static final Duration IDLE_SENDER_TIMEOUT = Duration.ofMillis(250);
+
+  private final ActorRouter router;
+  private final Payloads payloads;
+
+  /** Belongs to no deployment, which would keep a close hook for each request and its timer. */
+  private final Context context;
+
+  private final DeliveryOptions resultOptions =
+      new DeliveryOptions()
+          .setCodecName(Batches.RESULTS_CODEC)
+          .setTracingPolicy(TracingPolicy.IGNORE);
+  private final Map<Long, Link> links = new HashMap<>();
+  private long prunedAt = System.nanoTime();
+  private boolean exiting;
+
+  public InboundLinks(Vertx vertx, ActorRouter router) {
+    this.router = router;
+    this.context = Contexts.eventBus(vertx);
+    this.payloads = new Payloads(context.owner());
+  }
+
+  /** Handles {@link Action#OPEN_LINK}; the reply says whether the link is open. */
+  public void open(Message<Object> message) {
+    String mesh =
+        NameRules.require("header '" + Headers.MESH + "'", message.headers().get(Headers.MESH));
+    if (!(message.body() instanceof Long id)) {
+      throw notForApplications();
+    }
+    message.reply(!exiting);
+    prune();
+    if (!exiting) {
+      links.computeIfAbsent(id, fresh -> new Link(id, mesh, message));
+    }
+  }
+
+  /** Handles {@link Action#DELIVER}. */
+  public void deliver(Message<Object> message) {
+    if (!(message.body() instanceof Requests batch)) {
+      throw notForApplications();
+    }
+    Link link = links.computeIfAbsent(batch.link(), id -> forgotten(batch, message));
+    Contexts.dispatch(context, () -> link.accept(batch));
+  }
+
+  private static RuntimeException notForApplications() {
+    return ErrorCode.BAD_REQUEST.because(
+        "links are internal to the library: use the action 'ask' or 'cast'");
+  }
+
+  /** Earlier requests of a link that is no longer known may have been delivered. */
+  private Link forgotten(Requests batch, Message<Object> message) {
+    Link link = new Link(batch.link(), "", message);
+    link.received = batch.first() - 1;
+    link.closed = true;
+    return link;
+  }
+
+  private void prune() {
+    long now = System.nanoTime();
+    if (now - prunedAt > RECENT) {
+      prunedAt = now;
+      links.values().removeIf(link -> link.openRanks == 0 && now - link.usedAt > RETENTION);
+    }
+  }
+
+  /** Closes all links before the proc exits; completes once their senders know, or time out. */
+  public Future<Void> close(Duration timeout) {
+    exiting = true;
+    prune();
+    return Future.join(links.values().stream().map(link -> link.close(timeout)).toList())
+        .<Void>mapEmpty()
+        .otherwiseEmpty();
+  }
+
+  private final class Link {
+
+    private final long id;
+    private final String mesh;
+
+    /** Replies to this message reach the sender's node without a lookup in the cluster. */
+    private final Message<Object> sender;
+
+    private List<Result> results = new ArrayList<>();
+    private int bytes;
+    private long received;
+    private long openRanks;
+    private long usedAt = System.nanoTime();
+    private boolean closed;
+    private boolean flushDue;
+
+    Link(long id, String mesh, Message<Object> sender) {
+      this.id = id;
+      this.mesh = mesh;
+      this.sender = sender;
+      Payloads.redirectReplies(sender, Addresses.results());
+    }
+
+    void accept(Requests batch) {
+      closed |= batch.first() != received + 1;
+      Map<Ranks, Route> routes = new HashMap<>();
+      for (Request request : batch.requests()) {
+        if (closed) {
+          break;
+        }
+        accept(
+            request, routes.computeIfAbsent(request.ranks(), ranks -> router.route(mesh, ranks)));
+        received++;
+      }
+      if (closed || batch.confirm()) {
+        flushSoon();
+      }
+    }
+
+    private void accept(Request request, Route route) {
+      openRanks += request.ranks().size();
+      Delivery delivery = new Linked(this, received + 1, request);
+      MultiMap headers = delivery.options().getHeaders();
+      if (headers != null && MessageSpans.isEnabled(context)) {
+        String name = (delivery.isAsk() ? Action.ASK : Action.CAST).text() + " " + mesh;
+        MessageSpans.receive(context, name, headers, () -> router.deliver(route, delivery));
+      } else {
+        router.deliver(route, delivery);
+      }
+    }
+
+    void report(long request, Outcome outcome) {
+      results.add(new Result(request, outcome));
+      openRanks -= outcome.ranks().size();
+      closed |= outcome.returned();
+      bytes += outcome.body() instanceof Payload body ? body.bytes().length() : 0;
+      boolean full = results.size() >= Batches.MAX_ENTRIES || bytes >= Batches.MAX_BYTES;
+      // While a request is being accepted, a batch would count it as not received.
+      if (request <= received && (full || openRanks == 0)) {
+        flush();
+      } else {
+        flushSoon();
+      }
+    }
+
+    private void flushSoon() {
+      if (!flushDue) {
+        flushDue = true;
+        context.runOnContext(
+            turn -> {
+              if (flushDue) {
+                flush();
+              }
+            });
+      }
+    }
+
+    private void flush() {
+      sender.reply(takeResults(), resultOptions);
+    }
+
+    Future<?> close(Duration timeout) {
+      closed = true;
+      Duration limit =
+          flushDue || System.nanoTime() - usedAt < RECENT ? timeout : IDLE_SENDER_TIMEOUT;
+      return sender.replyAndRequest(
+          takeResults(),
+          new DeliveryOptions(resultOptions).setSendTimeout(Math.max(1, limit.toMillis())));
+    }
+
+    private Results takeResults() {
+      Results batch = new Results(id, received, closed, results);
+      results = new ArrayList<>();
+      bytes = 0;
+      flushDue = false;
+      usedAt = System.nanoTime();
+      return batch;
+    }
+  }
+
+  /** A request that came over a link. */
+  private final class Linked extends Delivery {
+
+    private final Link link;
+    private final long number;
+    private final Payload body;
+
+    Linked(Link link, long number, Request request) {
+      super(request.timeoutMillis());
+      this.link = link;
+      this.number = number;
+      this.body = request.body();
+      options().setCodecName(Batches.DECODED_CODEC);
+      request.headers().forEach(header -> options().addHeader(header.getKey(), header.getValue()));
+    }
+
+    @Override
+    Object body() {
+      return payloads.decode(body);
+    }
+
+    @Override
+    int bytes() {
+      return body.bytes().length();
+    }
+
+    @Override
+    Object bodyOf(Message<Object> reply) {
+      return payloads.encodeReply(reply);
+    }
+
+    @Override
+    void report(Outcome outcome) {
+      link.report(number, outcome);
+    }
+  }
+}

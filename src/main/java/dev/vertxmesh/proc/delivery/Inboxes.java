@@ -1,0 +1,274 @@
+package dev.vertxmesh.proc.delivery;
+
+import dev.vertxmesh.protocol.ActorAddress;
+import dev.vertxmesh.protocol.ProcMessages.ProcState.Backlog;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.ReplyFailure;
+import io.vertx.core.shareddata.LocalMap;
+import io.vertx.core.shareddata.Shareable;
+import io.vertx.core.spi.VertxMetricsFactory;
+import io.vertx.core.spi.metrics.EventBusMetrics;
+import io.vertx.core.spi.metrics.VertxMetrics;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Counts the messages that wait for each actor: Vert.x says when one comes, and when its handler
+ * begins. Only a Vertx that was built with it counts them; that of an application is not.
+ */
+public final class Inboxes implements VertxMetricsFactory, Shareable {
+
+  private static final String MAP = "dev.vertxmesh.agent";
+  private static final int MANY = 10;
+  private static final long LONG = 1_000_000_000;
+  private static final int MOST_TOLD = 20;
+
+  /** Decoded messages take several times their size on the wire, so they get an eighth. */
+  private static final long BYTE_LIMIT = Runtime.getRuntime().maxMemory() / 8;
+
+  private static final int OVERHEAD_BYTES = 128;
+
+  private static final EventBusMetrics<Object> NO_OTHERS = new EventBusMetrics<>() {};
+
+  private final Optional<VertxMetricsFactory> others;
+  private final Map<String, Inbox<?>> inboxes = new ConcurrentHashMap<>();
+  private final LongAdder refused = new LongAdder();
+  private final LongAdder total = new LongAdder();
+  private final LongAdder totalBytes = new LongAdder();
+
+  /** What waits for one consumer, and what others keep about it. */
+  private static final class Inbox<H> {
+    private final AtomicInteger waiting = new AtomicInteger();
+    private final AtomicLong bytes = new AtomicLong();
+    private final String address;
+    private final H kept;
+    private volatile long takenAt;
+
+    Inbox(String address, H kept) {
+      this.address = address;
+      this.kept = kept;
+    }
+
+    Backlog backlog(long now) {
+      ActorAddress actor = ActorAddress.parse(address);
+      Duration idle = Duration.ofNanos(Math.max(0, now - takenAt));
+      return new Backlog(actor.mesh(), actor.rank(), waiting.get(), idle);
+    }
+  }
+
+  /** Beside those counts, {@code others} count what they count. */
+  public Inboxes(Optional<VertxMetricsFactory> others) {
+    this.others = others;
+  }
+
+  public static Inboxes of(Vertx vertx) {
+    return map(vertx).getOrDefault(Inboxes.class.getName(), new Inboxes(Optional.empty()));
+  }
+
+  private static LocalMap<String, Inboxes> map(Vertx vertx) {
+    return vertx.sharedData().getLocalMap(MAP);
+  }
+
+  /** How many messages wait for all consumers. */
+  public long total() {
+    return total.sum();
+  }
+
+  int waiting(String address) {
+    Inbox<?> inbox = inboxes.get(address);
+    return inbox == null ? 0 : inbox.waiting.get();
+  }
+
+  /**
+   * Accounts for the memory of a cast, which its sender no longer limits once it is accepted. When
+   * the proc is at its limit, an inbox still takes an equal share of it.
+   *
+   * @return whether the inbox has room for it
+   */
+  boolean reserve(String address, int bytes) {
+    Inbox<?> inbox = inboxes.get(address);
+    if (inbox == null) {
+      return true;
+    }
+    if (totalBytes.sum() >= BYTE_LIMIT
+        && inbox.waiting.get() > 0
+        && inbox.bytes.get() * inboxes.size() >= BYTE_LIMIT) {
+      return false;
+    }
+    long size = (long) bytes + OVERHEAD_BYTES;
+    inbox.bytes.addAndGet(size);
+    totalBytes.add(size);
+    return true;
+  }
+
+  /** Releases the mean size of so many messages: Vert.x does not say which one was taken. */
+  private void release(Inbox<?> inbox, int waiting) {
+    if (inbox.bytes.get() > 0) {
+      long before = inbox.bytes.getAndUpdate(bytes -> bytes - bytes / waiting);
+      totalBytes.add(-(before / waiting));
+    }
+  }
+
+  /** Actors did not get so many messages, because they are busy. */
+  void refused(int messages) {
+    refused.add(messages);
+  }
+
+  /** How many messages busy actors did not get. */
+  public long refused() {
+    return refused.sum();
+  }
+
+  /** The actors that are behind, the longest queues first. */
+  public List<Backlog> backlogs() {
+    if (total() == 0) {
+      return List.of();
+    }
+    long now = System.nanoTime();
+    return inboxes.values().stream()
+        .filter(inbox -> inbox.waiting.get() > 0)
+        .map(inbox -> inbox.backlog(now))
+        .filter(one -> one.messages() >= MANY || one.idle().toNanos() >= LONG)
+        .sorted(Comparator.comparingInt(Backlog::messages).reversed())
+        .limit(MOST_TOLD)
+        .toList();
+  }
+
+  @Override
+  public VertxMetrics metrics(VertxOptions options) {
+    VertxMetrics more =
+        others.map(factory -> factory.metrics(options)).orElse(new VertxMetrics() {});
+    return (VertxMetrics)
+        Proxy.newProxyInstance(
+            VertxMetrics.class.getClassLoader(),
+            new Class<?>[] {VertxMetrics.class},
+            (self, method, arguments) -> {
+              try {
+                Object made = method.invoke(more, arguments);
+                if (method.getName().equals("vertxCreated")) {
+                  map((Vertx) arguments[0]).put(Inboxes.class.getName(), this);
+                }
+                if (method.getName().equals("createEventBusMetrics")) {
+                  EventBusMetrics<?> theirs = (EventBusMetrics<?>) made;
+                  return theirs == null ? counting(NO_OTHERS) : counting(theirs);
+                }
+                return made;
+              } catch (InvocationTargetException thrown) {
+                throw thrown.getCause();
+              }
+            });
+  }
+
+  private <H> EventBusMetrics<Inbox<H>> counting(EventBusMetrics<H> more) {
+    return new Counting<>(more);
+  }
+
+  /**
+   * Called by the event bus; hands everything on. A message that comes just as its consumer begins
+   * has no inbox yet.
+   */
+  private final class Counting<H> implements EventBusMetrics<Inbox<H>> {
+
+    private final EventBusMetrics<H> more;
+
+    Counting(EventBusMetrics<H> more) {
+      this.more = more;
+    }
+
+    @Override
+    public Inbox<H> handlerRegistered(String address) {
+      Inbox<H> inbox = new Inbox<>(address, more.handlerRegistered(address));
+      if (ActorAddress.isInbox(address)) {
+        inboxes.put(address, inbox);
+      }
+      return inbox;
+    }
+
+    @Override
+    public void handlerUnregistered(Inbox<H> inbox) {
+      inboxes.remove(inbox.address, inbox);
+      release(inbox, 1);
+      more.handlerUnregistered(inbox.kept);
+    }
+
+    @Override
+    public void scheduleMessage(Inbox<H> inbox, boolean local) {
+      if (inbox == null) {
+        return;
+      }
+      if (inbox.waiting.getAndIncrement() == 0) {
+        inbox.takenAt = System.nanoTime();
+      }
+      total.increment();
+      more.scheduleMessage(inbox.kept, local);
+    }
+
+    @Override
+    public void discardMessage(Inbox<H> inbox, boolean local, Message<?> message) {
+      if (inbox != null) {
+        took(inbox, local);
+        more.discardMessage(inbox.kept, local, message);
+      }
+    }
+
+    @Override
+    public void messageDelivered(Inbox<H> inbox, boolean local) {
+      if (inbox != null) {
+        took(inbox, local);
+        more.messageDelivered(inbox.kept, local);
+      }
+    }
+
+    private void took(Inbox<H> inbox, boolean local) {
+      inbox.takenAt = System.nanoTime();
+      int waiting = inbox.waiting.getAndUpdate(count -> Math.max(0, count - 1));
+      release(inbox, Math.max(1, waiting));
+      if (waiting > 0) {
+        total.decrement();
+      } else {
+        more.scheduleMessage(inbox.kept, local);
+      }
+    }
+
+    @Override
+    public void messageSent(String address, boolean publish, boolean local, boolean remote) {
+      more.messageSent(address, publish, local, remote);
+    }
+
+    @Override
+    public void messageReceived(String address, boolean publish, boolean local, int handlers) {
+      more.messageReceived(address, publish, local, handlers);
+    }
+
+    @Override
+    public void messageWritten(String address, int bytes) {
+      more.messageWritten(address, bytes);
+    }
+
+    @Override
+    public void messageRead(String address, int bytes) {
+      more.messageRead(address, bytes);
+    }
+
+    @Override
+    public void replyFailure(String address, ReplyFailure failure) {
+      more.replyFailure(address, failure);
+    }
+
+    @Override
+    public void close() {
+      more.close();
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package dev.vertxmesh.proc.delivery;
+
+import dev.vertxmesh.model.NameRules;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Action.Headers;
+import dev.vertxmesh.protocol.JsonOutcomes;
+import dev.vertxmesh.protocol.Outcome;
+import dev.vertxmesh.protocol.ProcMessages.AskReply;
+import dev.vertxmesh.protocol.ProcMessages.CastReply;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.eventbus.Message;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** A message with the action {@code cast} or {@code ask}, which is answered with JSON. */
+public final class JsonDelivery extends Delivery {
+
+  private static final Pattern MILLISECONDS = Pattern.compile("[1-9][0-9]{0,9}");
+
+  private final Message<Object> message;
+  private final List<Outcome> outcomes = new ArrayList<>();
+
+  private JsonDelivery(Message<Object> message, long timeoutMillis) {
+    super(timeoutMillis);
+    this.message = message;
+    MultiMap forActors =
+        MultiMap.caseInsensitiveMultiMap()
+            .addAll(message.headers())
+            .remove(Headers.ACTION)
+            .remove(Headers.MESH)
+            .remove(Headers.RANKS)
+            .remove(Headers.TIMEOUT_MS);
+    if (!forActors.isEmpty()) {
+      options().setHeaders(forActors);
+    }
+  }
+
+  public static Future<CastReply> cast(ActorRouter router, Message<Object> message) {
+    return new JsonDelivery(message, 0).deliver(router).map(JsonOutcomes::toCastReply);
+  }
+
+  public static Future<AskReply> ask(
+      ActorRouter router, Message<Object> message, Duration defaultTimeout) {
+    String text = message.headers().get(Headers.TIMEOUT_MS);
+    if (text != null && !MILLISECONDS.matcher(text).matches()) {
+      throw new IllegalArgumentException(
+          "header '" + Headers.TIMEOUT_MS + "' must be whole milliseconds, not '" + text + "'");
+    }
+    long timeout = text == null ? Math.max(1, defaultTimeout.toMillis()) : Long.parseLong(text);
+    return new JsonDelivery(message, timeout).deliver(router).map(JsonOutcomes::toAskReply);
+  }
+
+  private Future<List<Outcome>> deliver(ActorRouter router) {
+    String mesh =
+        NameRules.require("header '" + Headers.MESH + "'", message.headers().get(Headers.MESH));
+    return router.deliver(router.route(mesh, ranks()), this).map(outcomes);
+  }
+
+  private Ranks ranks() {
+    String text = message.headers().get(Headers.RANKS);
+    if (text == null) {
+      throw new IllegalArgumentException(
+          "header '" + Headers.RANKS + "' is missing; it names the ranks, as in 0-3,8");
+    }
+    Ranks ranks = Ranks.parse(text);
+    if (ranks.isEmpty()) {
+      throw new IllegalArgumentException("header '" + Headers.RANKS + "' names no rank");
+    }
+    return ranks;
+  }
+
+  @Override
+  Object body() {
+    return message.body();
+  }
+
+  @Override
+  Object bodyOf(Message<Object> reply) {
+    return AskReply.Reply.of(0, reply.body()).body();
+  }
+
+  @Override
+  void report(Outcome outcome) {
+    outcomes.add(outcome);
+  }
+}

@@ -1,0 +1,81 @@
+package dev.vertxmesh.proc.intercept;
+
+import io.vertx.core.Context;
+import io.vertx.core.eventbus.EventBus;
+import io.vertx.core.eventbus.MessageCodec;
+import io.vertx.core.internal.ContextInternal;
+import java.lang.reflect.Method;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The message codecs that actors have registered. A codec outlives its verticle, and Vert.x rejects
+ * a second registration, so such a verticle could neither restart nor overlap with its successor.
+ */
+final class ActorCodecs {
+
+  private record Registration(Class<?> codecType, Set<Context> users) {}
+
+  private final EventBus bus;
+
+  /** By the message class of a default codec, otherwise by the codec's name. */
+  private final Map<Object, Registration> registrations = new HashMap<>();
+
+  ActorCodecs(EventBus bus) {
+    this.bus = bus;
+  }
+
+  /** Shares a codec of the same class that is in use, and replaces one that no verticle uses. */
+  synchronized EventBus register(Method method, Object[] arguments)
+      throws ReflectiveOperationException {
+    MessageCodec<?, ?> codec = (MessageCodec<?, ?>) arguments[arguments.length - 1];
+    Object key = arguments.length > 1 ? arguments[0] : codec.name();
+    if (caller().isPresent()
+        && registrations.containsKey(key)
+        && registrations.get(key).users().isEmpty()) {
+      remove(key);
+    }
+    if (!registrations.containsKey(key) || registrations.get(key).codecType() != codec.getClass()) {
+      Object[] given = arguments.clone();
+      if (Caller.current().filter(Caller::isService).isPresent()) {
+        given[given.length - 1] = new ServiceCodec<>(codec);
+      }
+      method.invoke(bus, given);
+      registrations.put(key, new Registration(codec.getClass(), ConcurrentHashMap.newKeySet()));
+    }
+    Set<Context> users = registrations.get(key).users();
+    caller()
+        .filter(users::add)
+        .ifPresent(
+            user -> user.closeFuture().future().onComplete(undeployed -> users.remove(user)));
+    return bus;
+  }
+
+  /** Removes a codec unless another verticle still uses it. */
+  synchronized EventBus unregister(Object key) {
+    Registration known = registrations.get(key);
+    if (known != null) {
+      caller().ifPresent(known.users()::remove);
+    }
+    if (known == null || known.users().isEmpty()) {
+      remove(key);
+    }
+    return bus;
+  }
+
+  private void remove(Object key) {
+    registrations.remove(key);
+    if (key instanceof Class<?> messageType) {
+      bus.unregisterDefaultCodec(messageType);
+    } else {
+      bus.unregisterCodec((String) key);
+    }
+  }
+
+  private static Optional<ContextInternal> caller() {
+    return Optional.ofNullable(ContextInternal.current()).map(ContextInternal::unwrap);
+  }
+}

@@ -1,0 +1,112 @@
+package dev.vertxmesh.proc.intercept;
+
+import dev.vertxmesh.agent.Contexts;
+import dev.vertxmesh.protocol.ServiceDefinition;
+import io.vertx.core.Deployable;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.spi.VerticleFactory;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Modifier;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+
+/**
+ * What an actor deploys: a class, or a verticle of a {@link VerticleFactory}.
+ *
+ * @param service present if the actor runs the service of its proc
+ */
+public record ActorType(
+    String name,
+    ClassLoader loader,
+    Callable<? extends Deployable> creator,
+    Optional<ServiceDefinition> service) {
+
+  /** Asks the factories for the prefix of {@code name} in their order; empty if there is none. */
+  public static Optional<Future<ActorType>> fromFactory(
+      Vertx vertx, String name, ClassLoader loader) {
+    List<VerticleFactory> factories =
+        vertx.verticleFactories().stream()
+            .filter(factory -> name.startsWith(factory.prefix() + ":"))
+            .sorted(Comparator.comparingInt(VerticleFactory::order))
+            .toList();
+    if (factories.isEmpty()) {
+      return Optional.empty();
+    }
+    Future<Callable<? extends Deployable>> found = Future.failedFuture("no factory was asked");
+    for (VerticleFactory factory : factories) {
+      found =
+          found.recover(
+              previous -> Future.future(promise -> factory.createVerticle2(name, loader, promise)));
+    }
+    Promise<ActorType> onCaller = Contexts.promise(vertx);
+    found
+        .map(creator -> new ActorType(name, loader, creator, Optional.empty()))
+        .onComplete(onCaller);
+    return Optional.of(onCaller.future());
+  }
+
+  /**
+   * Loads and initializes the class of that name. Runs its static initializer, which may block.
+   *
+   * @throws IllegalArgumentException naming the class and what is wrong with it
+   */
+  public static ActorType load(String name, ClassLoader loader) {
+    String className = name.replaceFirst("^java:", "");
+    if (className.contains(":")) {
+      throw new IllegalArgumentException(
+          "no VerticleFactory on the class path of this proc has the prefix of %s; list one in META-INF/services/%s"
+              .formatted(name, VerticleFactory.class.getName()));
+    }
+    try {
+      Class<?> type = Class.forName(className, true, loader);
+      if (!Deployable.class.isAssignableFrom(type)) {
+        throw unfit(name, "is neither an io.vertx.core.Deployable nor an io.vertx.core.Verticle");
+      }
+      if (Modifier.isAbstract(type.getModifiers())) {
+        throw unfit(name, "is abstract");
+      }
+      Constructor<? extends Deployable> constructor =
+          type.asSubclass(Deployable.class).getConstructor();
+      if (!Modifier.isPublic(type.getModifiers())) {
+        throw unfit(name, "is not public");
+      }
+      return new ActorType(
+          type.getName(), type.getClassLoader(), constructor::newInstance, Optional.empty());
+    } catch (ClassNotFoundException missing) {
+      throw unfit(
+          name,
+          "is not on the class path of this proc: a proc has the class path of the host that"
+              + " started it, and the entries mesh.host.classpath.* that its spawn names");
+    } catch (NoSuchMethodException missing) {
+      throw unfit(name, "has no public constructor without parameters");
+    } catch (LinkageError error) {
+      Throwable cause = error.getCause() == null ? error : error.getCause();
+      throw new IllegalArgumentException("class " + name + " fails to load: " + cause, error);
+    }
+  }
+
+  private static IllegalArgumentException unfit(String name, String reason) {
+    return new IllegalArgumentException("class " + name + " " + reason);
+  }
+
+  public ActorType asService(ServiceDefinition definition) {
+    return new ActorType(name, loader, creator, Optional.of(definition));
+  }
+
+  /** A new verticle; throws what its constructor threw. */
+  public Deployable create() throws Exception {
+    try {
+      return creator.call();
+    } catch (InvocationTargetException thrown) {
+      if (thrown.getCause() instanceof Error error) {
+        throw error;
+      }
+      throw thrown.getCause() instanceof Exception failure ? failure : thrown;
+    }
+  }
+}

@@ -1,0 +1,156 @@
+package dev.vertxmesh.proc.intercept;
+
+import dev.vertxmesh.logging.StderrLogging;
+import dev.vertxmesh.model.Ranks;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+
+/**
+ * Takes the consumers and servers of stopping actors out of service, and finds out when each actor
+ * has finished its requests. Confined to the agent's context.
+ */
+public final class Drain {
+
+  private static final Logger LOG = StderrLogging.logger(Drain.class);
+  private static final long POLL_MS = 25;
+
+  /** Senders do not confirm that they have seen a withdrawal, so only silence shows it. */
+  private static final Duration QUIET = Duration.ofMillis(250);
+
+  /** With a successor in service, a wider margin costs no availability. */
+  private static final Duration QUIET_WITH_SUCCESSOR = Duration.ofSeconds(1);
+
+  /** Servers close their connections this much later, so that those can be counted first. */
+  private static final Duration COUNTING = Duration.ofMillis(100);
+
+  private final Vertx vertx;
+  private final SpawnEndpoints spawn;
+  private final Duration quiet;
+  private final Consumer<Ranks> onDrained;
+  private final Map<Integer, Progress> actors = new TreeMap<>();
+  private long timer = -1;
+
+  private static final class Progress {
+    private final Endpoints endpoints;
+    private final Future<?> withdrawn;
+    private final Future<?> closed;
+
+    /** Polls are counted instead of time, so that a stall of this JVM is not taken for silence. */
+    private final long quietPolls;
+
+    private long silentPolls;
+
+    Progress(Endpoints endpoints, Future<?> withdrawn, Future<?> closed, long quietPolls) {
+      this.endpoints = endpoints;
+      this.withdrawn = withdrawn;
+      this.closed = closed;
+      this.quietPolls = quietPolls;
+    }
+
+    boolean poll() {
+      boolean idle = closed.isComplete() && !endpoints.hasOpenMessages();
+      silentPolls = endpoints.pollRemoteActivity() || !withdrawn.isComplete() ? 0 : silentPolls + 1;
+      return idle && silentPolls > quietPolls;
+    }
+  }
+
+  public Drain(Vertx vertx, SpawnEndpoints spawn, boolean startsFirst, Consumer<Ranks> onDrained) {
+    this.vertx = vertx;
+    this.spawn = spawn;
+    this.quiet = startsFirst ? QUIET_WITH_SUCCESSOR : QUIET;
+    this.onDrained = onDrained;
+  }
+
+  /** Starts to drain the actors; their connections are closed after {@code limit}. */
+  public void begin(Ranks ranks, Duration limit) {
+    Map<Integer, Endpoints> stopping = spawn.existing(ranks);
+    if (stopping.isEmpty()) {
+      return;
+    }
+    Duration linger = linger(limit);
+    Future<?> withdrawn = withdraw(stopping.values(), limit);
+    stopping.forEach(
+        (rank, endpoints) -> {
+          Future<?> closed =
+              Future.join(endpoints.closingServers().stream().map(TrackedServer::closed).toList());
+          long quietPolls =
+              serving(endpoints).findAny().isPresent() ? linger.toMillis() / POLL_MS : 0;
+          actors.put(rank, new Progress(endpoints, withdrawn, closed, quietPolls));
+        });
+    vertx.cancelTimer(timer);
+    timer = vertx.setTimer(1, fired -> poll());
+  }
+
+  /** Makes the actors take no more traffic. */
+  public void withdraw(Ranks ranks, Duration limit) {
+    withdraw(spawn.existing(ranks).values(), limit);
+  }
+
+  /** Completes when their consumers are withdrawn. */
+  private Future<?> withdraw(Collection<Endpoints> leaving, Duration limit) {
+    Future<?> withdrawn =
+        Registrations.withdraw(vertx.eventBus(), leaving.stream().flatMap(Drain::serving).toList())
+            .onFailure(
+                failure -> LOG.warn("Cannot withdraw the consumers of stopping actors", failure));
+    List<TrackedServer> servers =
+        leaving.stream().flatMap(endpoints -> endpoints.servers().stream()).toList();
+    servers.forEach(TrackedServer::markDraining);
+    servers.forEach(server -> server.shutDown(linger(limit), limit.plus(COUNTING)));
+    return withdrawn;
+  }
+
+  private Duration linger(Duration limit) {
+    return Collections.min(List.of(quiet, limit.dividedBy(2)));
+  }
+
+  /** Local subscribers are left alone: a request in flight may depend on them. */
+  private static Stream<TrackedConsumer> serving(Endpoints endpoints) {
+    return endpoints.consumers().stream()
+        .filter(consumer -> !consumer.isLocal() || consumer.isPointToPoint());
+  }
+
+  /** The ranks that are still draining. */
+  public Ranks ranks() {
+    Ranks.Builder ranks = Ranks.builder();
+    actors.keySet().forEach(ranks::add);
+    return ranks.build();
+  }
+
+  /** How many requests the given ranks have not finished. */
+  public int inFlight(Ranks ranks) {
+    return actors.entrySet().stream()
+        .filter(actor -> ranks.contains(actor.getKey()))
+        .mapToInt(actor -> actor.getValue().endpoints.inFlight())
+        .sum();
+  }
+
+  public void cancel(Ranks ranks) {
+    if (!actors.isEmpty()) {
+      ranks.stream().forEach(actors::remove);
+      if (actors.isEmpty()) {
+        vertx.cancelTimer(timer);
+      }
+    }
+  }
+
+  private void poll() {
+    Ranks before = ranks();
+    actors.values().removeIf(Progress::poll);
+    if (!actors.isEmpty()) {
+      timer = vertx.setTimer(POLL_MS, fired -> poll());
+    }
+    Ranks drained = before.minus(ranks());
+    if (!drained.isEmpty()) {
+      onDrained.accept(drained);
+    }
+  }
+}

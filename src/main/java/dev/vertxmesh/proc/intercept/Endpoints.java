@@ -1,0 +1,186 @@
+package dev.vertxmesh.proc.intercept;
+
+import dev.vertxmesh.protocol.ActorAddress;
+import dev.vertxmesh.serving.Call;
+import dev.vertxmesh.serving.Recorder;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The consumers and servers of one actor and its child verticles, and the requests that they
+ * handle. Only an actor that has any gets an instance. Thread-safe.
+ */
+public final class Endpoints {
+
+  private static final int FIRST_PRUNING = 16;
+
+  private final Consumer<Throwable> reporter;
+  private final Set<TrackedConsumer> consumers = new HashSet<>();
+  private final List<TrackedServer> servers = new ArrayList<>();
+  private final List<Future<?>> starting = new ArrayList<>();
+  private final Recorder recorder;
+  private final Set<Integer> fixedPorts = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger openMessages = new AtomicInteger();
+  private final AtomicInteger connections = new AtomicInteger();
+  private final List<Supplier<Future<?>>> held = new ArrayList<>();
+  private boolean holding;
+  private int pruneAt = FIRST_PRUNING;
+  private boolean started;
+  private Optional<Throwable> listenFailure = Optional.empty();
+  private volatile boolean remoteActivity;
+
+  /**
+   * {@code reporter} receives the failures of {@code listen()} that do not fail the start. If
+   * {@code holding}, servers get no connections before {@link #release}.
+   */
+  Endpoints(boolean started, boolean holding, Recorder recorder, Consumer<Throwable> reporter) {
+    this.recorder = recorder;
+    this.holding = holding;
+    this.started = started;
+    this.reporter = reporter;
+  }
+
+  void add(TrackedConsumer consumer) {
+    awaitAtStart(consumer.consumer().completion());
+    synchronized (this) {
+      consumers.add(consumer);
+      if (consumers.size() >= pruneAt) {
+        consumers.removeIf(known -> !known.consumer().isRegistered());
+        pruneAt = Math.max(FIRST_PRUNING, 2 * consumers.size());
+      }
+    }
+  }
+
+  synchronized void add(TrackedServer server) {
+    servers.removeIf(known -> known == server || !(known.isListening() || known.isClosing()));
+    servers.add(server);
+    if (started) {
+      listenFailure = Optional.empty();
+    }
+  }
+
+  synchronized List<TrackedConsumer> consumers() {
+    return consumers.stream().filter(known -> known.consumer().isRegistered()).toList();
+  }
+
+  synchronized List<TrackedServer> servers() {
+    return servers.stream().filter(TrackedServer::isListening).toList();
+  }
+
+  /** The servers that a stop must wait for. */
+  synchronized List<TrackedServer> closingServers() {
+    return servers.stream().filter(TrackedServer::isClosing).toList();
+  }
+
+  /** The ports that the actor has chosen and bound, also through a Vertx that is not supervised. */
+  Set<Integer> fixedPorts() {
+    return fixedPorts;
+  }
+
+  // Starting
+
+  /** The actor is not ready before {@code step} completes, even if its start() does not wait. */
+  synchronized void awaitAtStart(Future<?> step) {
+    if (!started) {
+      starting.add(step);
+    }
+  }
+
+  synchronized void onListenFailure(Throwable failure) {
+    recorder.thrown(failure);
+    listenFailure = Optional.of(failure);
+    if (started) {
+      reporter.accept(failure);
+    }
+  }
+
+  /** Why the actor has no server, if it has tried to start one. */
+  synchronized Optional<Throwable> listenFailure() {
+    return listenFailure.filter(failure -> servers().isEmpty());
+  }
+
+  /** Completes when everything that start() began has; fails with {@link #listenFailure}. */
+  synchronized Future<Void> ready() {
+    starting.removeIf(Future::isComplete);
+    if (!starting.isEmpty()) {
+      return Future.join(List.copyOf(starting)).transform(done -> ready());
+    }
+    started = true;
+    if (listenFailure().isPresent()) {
+      return Future.failedFuture(listenFailure.orElseThrow());
+    }
+    listenFailure.ifPresent(reporter);
+    return Future.succeededFuture();
+  }
+
+  synchronized boolean isHolding() {
+    return holding;
+  }
+
+  /** Runs {@code bind} at the release, or now if that has happened. */
+  synchronized void onRelease(Supplier<Future<?>> bind) {
+    if (holding) {
+      held.add(bind);
+    } else {
+      bind.get().onFailure(this::onListenFailure);
+    }
+  }
+
+  /** Lets the servers listen; completes when they do. */
+  synchronized Future<?> release() {
+    holding = false;
+    List<Future<?>> binds = held.stream().<Future<?>>map(Supplier::get).toList();
+    held.clear();
+    return Future.all(binds);
+  }
+
+  // Traffic
+
+  /** Counts the open connections of the sockets that this actor has bound. */
+  AtomicInteger connections() {
+    return connections;
+  }
+
+  /** The messages and connections that a stop would interrupt, once idle ones have closed. */
+  int inFlight() {
+    return openMessages.get() + connections.get();
+  }
+
+  Recorder recorder() {
+    return recorder;
+  }
+
+  Call onMessage(String address) {
+    openMessages.incrementAndGet();
+    // The address of an inbox names its incarnation, and would differ between two versions.
+    return recorder.message(ActorAddress.isInbox(address) ? "(inbox)" : address);
+  }
+
+  void onMessageDone(boolean remote) {
+    if (remote && !remoteActivity) {
+      remoteActivity = true;
+    }
+    openMessages.decrementAndGet();
+  }
+
+  boolean hasOpenMessages() {
+    return openMessages.get() > 0;
+  }
+
+  /** Whether a message from another node was completed since the previous call. */
+  boolean pollRemoteActivity() {
+    boolean active = remoteActivity;
+    if (active) {
+      remoteActivity = false;
+    }
+    return active;
+  }
+}

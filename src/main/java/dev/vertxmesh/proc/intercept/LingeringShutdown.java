@@ -1,0 +1,75 @@
+package dev.vertxmesh.proc.intercept;
+
+import dev.vertxmesh.serving.netty.GoAway;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
+import io.netty.handler.codec.http.websocketx.WebSocketFrameEncoder;
+import io.vertx.core.net.impl.ShutdownEvent;
+import java.time.Duration;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Delays the shutdown of one connection, so that its client can leave first. Vert.x closes an idle
+ * connection at once, which fails a request that is on its way. Reads and writes bypass this
+ * handler.
+ */
+final class LingeringShutdown extends ChannelInboundHandlerAdapter {
+
+  private final Supplier<Duration> linger;
+
+  /** {@code linger} is zero unless the mesh is shutting a server down. */
+  LingeringShutdown(Supplier<Duration> linger) {
+    this.linger = linger;
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext connection, Object event) {
+    if (event instanceof ShutdownEvent shutdown
+        && !shutdown.timeout().isZero()
+        && !linger.get().isZero()) {
+      GoAway.announce(connection.pipeline());
+      ScheduledFuture<?> later =
+          connection
+              .executor()
+              .schedule(
+                  () -> shutDown(connection, shutdown),
+                  linger.get().toMillis(),
+                  TimeUnit.MILLISECONDS);
+      connection.channel().closeFuture().addListener(closed -> later.cancel(false));
+    } else {
+      connection.fireUserEventTriggered(event);
+    }
+  }
+
+  private static void shutDown(ChannelHandlerContext connection, ShutdownEvent shutdown) {
+    ChannelHandlerContext webSocket = connection.pipeline().context(WebSocketFrameEncoder.class);
+    if (webSocket != null) {
+      connection.pipeline().addAfter(webSocket.name(), null, new GoingAway());
+    }
+    connection.fireUserEventTriggered(shutdown);
+  }
+
+  /** Closes a WebSocket with 1001 instead of 1000, so that its client knows to reconnect. */
+  private static final class GoingAway extends ChannelOutboundHandlerAdapter {
+    @Override
+    public void write(ChannelHandlerContext connection, Object frame, ChannelPromise promise)
+        throws Exception {
+      if (frame instanceof CloseWebSocketFrame close
+          && close.statusCode() == WebSocketCloseStatus.NORMAL_CLOSURE.code()) {
+        close.release();
+        super.write(
+            connection,
+            new CloseWebSocketFrame(WebSocketCloseStatus.ENDPOINT_UNAVAILABLE),
+            promise);
+      } else {
+        super.write(connection, frame, promise);
+      }
+    }
+  }
+}

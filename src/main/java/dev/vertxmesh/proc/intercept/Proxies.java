@@ -1,0 +1,50 @@
+package dev.vertxmesh.proc.intercept;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Creates the stand-ins through which actors use Vert.x. */
+public final class Proxies {
+
+  public interface Interceptor {
+    Object call(Method method, Object[] arguments) throws Exception;
+  }
+
+  private Proxies() {}
+
+  static Method method(Class<?> type, String name, Class<?>... parameters) {
+    try {
+      Method method = type.getDeclaredMethod(name, parameters);
+      method.setAccessible(true);
+      return method;
+    } catch (NoSuchMethodException missing) {
+      throw new IllegalStateException(type.getName() + " has no method " + name, missing);
+    }
+  }
+
+  /** Has all interfaces of {@code target}, because libraries cast a Vertx to internal ones. */
+  public static Object of(Object target, Interceptor interceptor) {
+    Set<Class<?>> interfaces = new LinkedHashSet<>();
+    for (Class<?> type = target.getClass(); type != null; type = type.getSuperclass()) {
+      interfaces.addAll(List.of(type.getInterfaces()));
+    }
+    return Proxy.newProxyInstance(
+        target.getClass().getClassLoader(),
+        interfaces.toArray(Class<?>[]::new),
+        (self, method, arguments) -> {
+          if (method.getName().equals("equals")) {
+            return self == arguments[0];
+          }
+          try {
+            Object result = interceptor.call(method, arguments);
+            return result == target ? self : result;
+          } catch (InvocationTargetException thrown) {
+            throw thrown.getCause();
+          }
+        });
+  }
+}

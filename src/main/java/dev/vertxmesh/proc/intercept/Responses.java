@@ -1,0 +1,135 @@
+package dev.vertxmesh.proc.intercept;
+
+import dev.vertxmesh.serving.Call;
+import dev.vertxmesh.serving.Shedding.KeptAlive;
+import dev.vertxmesh.serving.netty.GoAway;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.vertx.core.Context;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.HttpVersion;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * The open requests of one HTTP connection. The handlers of a response belong to the application,
+ * so it looks at the responses whenever the connection has sent or received something.
+ */
+final class Responses extends ChannelDuplexHandler {
+
+  private static final int SWITCHING_PROTOCOLS = 101;
+
+  private final Channel channel;
+  private final Context server;
+  private final KeptAlive keptAlive;
+  private final Queue<Open> open = new ConcurrentLinkedQueue<>();
+  private boolean attached;
+  private volatile boolean checkQueued;
+
+  private record Open(HttpServerRequest request, Call call) {}
+
+  Responses(Channel channel, Context server, KeptAlive keptAlive) {
+    this.server = server;
+    this.channel = channel;
+    this.keptAlive = keptAlive;
+  }
+
+  /** Called before the application gets a request. */
+  void shedIfDue(HttpServerRequest request) {
+    if (keptAlive.isShed()) {
+      endKeepAlive(request);
+      channel.eventLoop().execute(() -> GoAway.announce(channel.pipeline()));
+    }
+  }
+
+  /** Called when the application's handler has returned. */
+  void await(HttpServerRequest request, Call call) {
+    if (!isCounted(request, call)) {
+      open.add(new Open(request, call));
+      if (channel.eventLoop().inEventLoop()) {
+        attach();
+      } else {
+        channel.eventLoop().execute(this::attach);
+        channel.eventLoop().execute(this::check);
+      }
+    }
+  }
+
+  /** A connection whose requests are all answered at once does not pay for another handler. */
+  private void attach() {
+    if (!attached && channel.isOpen()) {
+      attached = true;
+      channel.pipeline().addFirst(this);
+    }
+  }
+
+  private boolean isCounted(HttpServerRequest request, Call call) {
+    HttpServerResponse response = request.response();
+    if (response.headWritten()) {
+      int status = response.getStatusCode();
+      if (status == SWITCHING_PROTOCOLS) {
+        keptAlive.remove();
+      }
+      call.responded(status);
+    } else if (response.closed() || !channel.isOpen()) {
+      call.dropped();
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  private void check() {
+    if (!open.isEmpty()) {
+      open.removeIf(one -> isCounted(one.request(), one.call()));
+    }
+  }
+
+  @Override
+  public void flush(ChannelHandlerContext context) {
+    check();
+    context.flush();
+    checkLater();
+  }
+
+  /**
+   * Vert.x notes a WebSocket handshake, or the reset of a stream, a little later on its context.
+   */
+  private void checkLater() {
+    if (!open.isEmpty() && !checkQueued) {
+      checkQueued = true;
+      server.runOnContext(
+          later -> {
+            checkQueued = false;
+            check();
+          });
+    }
+  }
+
+  @Override
+  public void channelReadComplete(ChannelHandlerContext context) {
+    context.fireChannelReadComplete();
+    checkLater();
+  }
+
+  void onClose() {
+    keptAlive.remove();
+    check();
+  }
+
+  /** Makes the responses that have not begun the last of this connection. */
+  void endKeepAlive() {
+    open.forEach(one -> endKeepAlive(one.request()));
+  }
+
+  static void endKeepAlive(HttpServerRequest request) {
+    if (request.version() == HttpVersion.HTTP_1_1
+        && !request.headers().contains(HttpHeaders.UPGRADE)
+        && !request.response().headWritten()) {
+      request.response().headers().set(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
+    }
+  }
+}

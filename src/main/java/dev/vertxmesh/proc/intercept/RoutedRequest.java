@@ -1,0 +1,142 @@
+package dev.vertxmesh.proc.intercept;
+
+import dev.vertxmesh.serving.Call;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.internal.http.HttpServerRequestInternal;
+import io.vertx.core.internal.http.HttpServerRequestWrapper;
+import io.vertx.ext.web.Route;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import io.vertx.ext.web.impl.RoutingContextInternal;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * A request on its way through the routers of Vert.x Web, which tell a request each time that a
+ * route matches. To learn which one, and what it throws, each router gets a first route that passes
+ * everything on.
+ */
+final class RoutedRequest extends HttpServerRequestWrapper {
+
+  private static final String OBSERVED = "vertx-mesh.observed";
+
+  /** Deep enough for a lambda that uses a field of its verticle. */
+  private static final int SEARCH_DEPTH = 2;
+
+  private static final Field DELEGATE = delegateField();
+
+  private final Call call;
+  private RoutingContextInternal routing;
+
+  RoutedRequest(HttpServerRequest request, Call call) {
+    super((HttpServerRequestInternal) request);
+    this.call = call;
+  }
+
+  private static Field delegateField() {
+    try {
+      Field field = HttpServerRequestWrapper.class.getDeclaredField("delegate");
+      field.setAccessible(true);
+      return field;
+    } catch (NoSuchFieldException otherVersion) {
+      throw new IllegalStateException("This version of Vert.x is not supported", otherVersion);
+    }
+  }
+
+  /** Observes the routers that a request handler is or refers to; returns whether there are any. */
+  static boolean observeRoutersOf(Object handler) {
+    List<Router> routers = new ArrayList<>();
+    collect(handler, SEARCH_DEPTH, routers);
+    routers.forEach(RoutedRequest::observe);
+    return !routers.isEmpty();
+  }
+
+  private static void collect(Object owner, int depth, List<Router> routers) {
+    if (owner instanceof Router router) {
+      routers.add(router);
+    } else if (owner != null && depth > 0 && !owner.getClass().getModule().isNamed()) {
+      try {
+        for (Field field : owner.getClass().getDeclaredFields()) {
+          if (!Modifier.isStatic(field.getModifiers()) && field.trySetAccessible()) {
+            collect(field.get(owner), depth - 1, routers);
+          }
+        }
+      } catch (IllegalAccessException | LinkageError unreadable) {
+        // Its requests are named by their paths.
+      }
+    }
+  }
+
+  private static void observe(Router router) {
+    if (!isObserved(router)) {
+      synchronized (router) {
+        if (!isObserved(router)) {
+          router
+              .route()
+              .order(Integer.MIN_VALUE)
+              .handler(RoutedRequest::pass)
+              .failureHandler(RoutedRequest::pass);
+          router.putMetadata(OBSERVED, true);
+        }
+      }
+    }
+  }
+
+  private static boolean isObserved(Router router) {
+    return router.metadata() != null && router.metadata().containsKey(OBSERVED);
+  }
+
+  private static void pass(RoutingContext context) {
+    if (unwrap(context.request()) instanceof RoutedRequest request) {
+      if (!context.failed()) {
+        request.routing = (RoutingContextInternal) context;
+      } else if (context.failure() != null) {
+        request.call.caught(context.failure(), context.statusCode());
+      }
+    }
+    context.next();
+  }
+
+  private static Object unwrap(Object request) {
+    try {
+      return request instanceof HttpServerRequestWrapper && !(request instanceof RoutedRequest)
+          ? unwrap(DELEGATE.get(request))
+          : request;
+    } catch (IllegalAccessException hidden) {
+      return request;
+    }
+  }
+
+  @Override
+  public HttpServerRequest pause() {
+    super.pause();
+    return this;
+  }
+
+  @Override
+  public HttpServerRequest resume() {
+    super.resume();
+    return this;
+  }
+
+  /** The match is in the innermost router that was entered, or in one that it has returned to. */
+  @Override
+  public HttpServerRequest routed(String name) {
+    for (RoutingContextInternal at = routing; at != null && !at.failed(); at = at.parent()) {
+      Route route = at.currentRoute();
+      if (route != null && Objects.equals(route.getName(), name)) {
+        if (route.getSubRouter() != null) {
+          observe(route.getSubRouter());
+        }
+        if (route.getPath() != null) {
+          call.routed(at.mountPoint(), route.getPath(), route.isExactPath());
+        }
+        break;
+      }
+    }
+    return super.routed(name);
+  }
+}

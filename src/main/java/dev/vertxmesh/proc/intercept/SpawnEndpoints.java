@@ -1,0 +1,183 @@
+package dev.vertxmesh.proc.intercept;
+
+import dev.vertxmesh.agent.Deadlines;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.ActorAddress;
+import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
+import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.serving.Examiner;
+import dev.vertxmesh.serving.Heap;
+import dev.vertxmesh.serving.Recorder;
+import dev.vertxmesh.serving.Recorder.Totals;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.verdict.Evidence;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The {@link Endpoints} of the actors of one spawn, by rank, and their health probes. */
+public final class SpawnEndpoints {
+
+  private static final int MAX_LISTED = 100;
+
+  private final Vertx vertx;
+  private final Optional<String> healthPath;
+  private final Duration startTimeout;
+  private final BiConsumer<Integer, Throwable> reporter;
+  private final Map<Integer, Endpoints> endpoints = new ConcurrentHashMap<>();
+  private final Map<Integer, HealthProbe> probes = new HashMap<>();
+  private final Recorder recorder = new Recorder();
+  private final BitSet deployed = new BitSet();
+  private volatile boolean withdrawn;
+
+  public SpawnEndpoints(
+      Vertx vertx,
+      Settings settings,
+      Optional<ServiceDefinition> service,
+      BiConsumer<Integer, Throwable> reporter) {
+    this.vertx = vertx;
+    this.healthPath = service.flatMap(ServiceDefinition::health);
+    // The cause must reach the controller before it gives up on the spawn.
+    Duration byDefault = Deadlines.forAnswers(settings.get(MeshSettings.ACTOR_SPAWN_MAX_IDLE));
+    this.startTimeout = service.flatMap(ServiceDefinition::startTimeout).orElse(byDefault);
+    this.reporter = reporter;
+  }
+
+  /** Creates them at first use. Unlike the other methods, it may be called on any thread. */
+  public Endpoints of(int rank) {
+    return endpoints.computeIfAbsent(rank, this::create);
+  }
+
+  private Endpoints create(int rank) {
+    synchronized (deployed) {
+      return new Endpoints(
+          deployed.get(rank),
+          healthPath.isPresent(),
+          recorder,
+          failure -> reporter.accept(rank, failure));
+    }
+  }
+
+  Map<Integer, Endpoints> existing(Ranks ranks) {
+    return endpoints.isEmpty()
+        ? Map.of()
+        : ranks.stream()
+            .filter(endpoints::containsKey)
+            .boxed()
+            .collect(Collectors.toMap(rank -> rank, endpoints::get));
+  }
+
+  /** Completes, on any thread, when a deployed actor serves requests and its health path passes. */
+  public Future<?> ready(int rank) {
+    synchronized (deployed) {
+      deployed.set(rank);
+    }
+    Future<Void> serving =
+        endpoints.containsKey(rank) ? of(rank).ready() : Future.succeededFuture();
+    if (healthPath.isEmpty()) {
+      return serving;
+    }
+    HealthProbe probe = new HealthProbe(vertx, of(rank), healthPath.get());
+    probes.put(rank, probe);
+    return Future.all(serving, probe.start(startTimeout)).compose(healthy -> of(rank).release());
+  }
+
+  private Optional<String> unhealthy() {
+    return probes.values().stream()
+        .flatMap(probe -> probe.failure().stream())
+        .findFirst()
+        .or(() -> Optional.of(Examiner.WITHDRAWN).filter(any -> withdrawn));
+  }
+
+  /** What all these actors have served; for any thread. */
+  public Recorder recorder() {
+    return recorder;
+  }
+
+  public void shed(double share) {
+    endpoints.values().forEach(actor -> actor.servers().forEach(server -> server.shed(share)));
+  }
+
+  /** Stops probing, keeps the latest verdicts, and is unhealthy from now on. */
+  public void withdraw() {
+    withdrawn = true;
+    probes.values().forEach(HealthProbe::close);
+  }
+
+  public void stopProbes(Ranks ranks) {
+    List.copyOf(probes.keySet()).stream()
+        .filter(ranks::contains)
+        .map(probes::remove)
+        .forEach(HealthProbe::close);
+  }
+
+  /**
+   * Sums up what the given ranks of the spawns of a mesh serve.
+   *
+   * @param blocked for how long the owner of a recorder has held an event loop
+   */
+  public static Traffic traffic(
+      String mesh,
+      Map<SpawnEndpoints, Ranks> spawns,
+      boolean withEvidence,
+      Function<Recorder, Optional<Duration>> blocked) {
+    List<Recorder> recorders = spawns.keySet().stream().map(SpawnEndpoints::recorder).toList();
+    List<Endpoints> actors = new ArrayList<>();
+    spawns.forEach((spawn, ranks) -> actors.addAll(spawn.existing(ranks).values()));
+    List<Integer> ports =
+        actors.stream()
+            .flatMap(
+                actor ->
+                    Stream.concat(
+                        actor.servers().stream().map(TrackedServer::port),
+                        actor.fixedPorts().stream()))
+            .filter(port -> port > 0)
+            .distinct()
+            .sorted()
+            .limit(MAX_LISTED)
+            .toList();
+    List<String> addresses =
+        actors.stream()
+            .flatMap(actor -> actor.consumers().stream())
+            .filter(known -> !known.isLocal())
+            .map(known -> known.consumer().address())
+            .filter(address -> !ActorAddress.isInbox(address))
+            .distinct()
+            .sorted()
+            .limit(MAX_LISTED)
+            .toList();
+    List<Totals> totals = recorders.stream().map(Recorder::totals).toList();
+    long failures = totals.stream().mapToLong(one -> one.failed() + one.uncaught()).sum();
+    long requests = totals.stream().mapToLong(Totals::requests).sum();
+    Stream<String> notListening =
+        actors.stream().flatMap(actor -> actor.listenFailure().stream()).map(Throwable::toString);
+    return new Traffic(
+        mesh,
+        ports,
+        addresses,
+        Math.max(requests, failures),
+        failures,
+        Stream.concat(
+                spawns.keySet().stream().flatMap(spawn -> spawn.unhealthy().stream()), notListening)
+            .findFirst(),
+        Optional.empty(),
+        withEvidence
+            ? recorders.stream().map(Recorder::evidence).reduce(Evidence::plus)
+            : Optional.empty(),
+        Heap.live(),
+        recorders.stream().map(blocked).flatMap(Optional::stream).max(Comparator.naturalOrder()));
+  }
+}

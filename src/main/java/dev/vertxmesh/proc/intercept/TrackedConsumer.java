@@ -1,0 +1,199 @@
+package dev.vertxmesh.proc.intercept;
+
+import dev.vertxmesh.model.Cause.ExceptionInfo;
+import dev.vertxmesh.serving.Call;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.MultiMap;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.MessageConsumer;
+import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.eventbus.impl.BodyReadStream;
+import io.vertx.core.eventbus.impl.clustered.ClusteredMessage;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.streams.ReadStream;
+import java.lang.reflect.Method;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+
+/** An actor's event-bus consumer: records its messages and reports what its handler throws. */
+final class TrackedConsumer {
+
+  private static final int NO_FAILURE_CODE = -1;
+
+  /** Called by reflection because the arguments of a proxy have lost their generic types. */
+  private static final Method HANDLER =
+      Proxies.method(TrackedConsumer.class, "handler", Handler.class);
+
+  private static final Method PROCESSOR =
+      Proxies.method(TrackedConsumer.class, "processor", Function.class);
+
+  private final MessageConsumer<Object> consumer;
+  private final boolean local;
+  private final Optional<Endpoints> endpoints;
+  private volatile boolean pointToPoint;
+
+  /** Without {@code endpoints}, it only reports exceptions. */
+  TrackedConsumer(MessageConsumer<Object> consumer, boolean local, Optional<Endpoints> endpoints) {
+    this.consumer = consumer;
+    this.local = local;
+    this.endpoints = endpoints;
+  }
+
+  MessageConsumer<?> consumer() {
+    return consumer;
+  }
+
+  boolean isLocal() {
+    return local;
+  }
+
+  /** Whether it has received a message that was not published. */
+  boolean isPointToPoint() {
+    return pointToPoint;
+  }
+
+  MessageConsumer<?> proxy() {
+    return (MessageConsumer<?>)
+        Proxies.of(
+            consumer,
+            (method, arguments) ->
+                switch (method.getName()) {
+                  case "handler" -> setHandler(arguments[0]);
+                  case "processor" -> PROCESSOR.invoke(this, arguments);
+                  case "bodyStream" -> bodies(proxy());
+                  default -> method.invoke(consumer, arguments);
+                });
+  }
+
+  private static <T> ReadStream<T> bodies(MessageConsumer<T> messages) {
+    return new BodyReadStream<>(messages);
+  }
+
+  Object setHandler(Object handler) throws ReflectiveOperationException {
+    return HANDLER.invoke(this, handler);
+  }
+
+  MessageConsumer<Object> handler(Handler<Message<Object>> handler) {
+    if (handler == null) {
+      return processor(null);
+    }
+    return processor(
+        message -> {
+          handler.handle(message);
+          return Future.succeededFuture();
+        });
+  }
+
+  MessageConsumer<Object> processor(Function<Message<Object>, Future<?>> processor) {
+    if (processor == null) {
+      return consumer.processor(null);
+    }
+    consumer.processor(
+        message ->
+            endpoints.isPresent()
+                ? track(processor, message, endpoints.get())
+                : process(processor, message, escaped -> {}));
+    endpoints.ifPresent(owner -> owner.add(this));
+    return consumer;
+  }
+
+  private Future<?> track(
+      Function<Message<Object>, Future<?>> processor, Message<Object> message, Endpoints owner) {
+    if (!pointToPoint && message.isSend()) {
+      pointToPoint = true;
+    }
+    boolean remote = message instanceof ClusteredMessage<?, ?> clustered && clustered.isFromWire();
+    Call call = owner.onMessage(consumer.address());
+    if (message.replyAddress() != null) {
+      return process(processor, new OpenRequest(message, owner, remote, call), call::threw);
+    }
+    Future<?> processed = process(processor, message, call::threw);
+    Objects.requireNonNullElse(processed, Future.succeededFuture())
+        .onComplete(
+            done -> {
+              call.replied(done.failed());
+              owner.onMessageDone(remote);
+            });
+    return processed;
+  }
+
+  /** The sender of a request gets an exception as its reply, once the agent has it. */
+  private static Future<?> process(
+      Function<Message<Object>, Future<?>> processor,
+      Message<Object> message,
+      Handler<Throwable> onThrown) {
+    try {
+      return processor.apply(message);
+    } catch (Throwable escaped) {
+      onThrown.handle(escaped);
+      ContextInternal.current().reportException(escaped);
+      message.fail(NO_FAILURE_CODE, ExceptionInfo.of(escaped).toString());
+      return Future.failedFuture(escaped);
+    }
+  }
+
+  /** A request that is in flight until its first reply. */
+  private static final class OpenRequest implements Message<Object> {
+
+    private final Message<Object> message;
+    private final Endpoints owner;
+    private final boolean remote;
+    private final Call call;
+    private final AtomicBoolean answered = new AtomicBoolean();
+
+    OpenRequest(Message<Object> message, Endpoints owner, boolean remote, Call call) {
+      this.call = call;
+      this.message = message;
+      this.owner = owner;
+      this.remote = remote;
+    }
+
+    @Override
+    public void reply(Object body, DeliveryOptions options) {
+      message.reply(body, options);
+      call.replied(body instanceof ReplyException);
+      onAnswer();
+    }
+
+    @Override
+    public <R> Future<Message<R>> replyAndRequest(Object body, DeliveryOptions options) {
+      call.replied(false);
+      return message.<R>replyAndRequest(body, options).onComplete(next -> onAnswer());
+    }
+
+    private void onAnswer() {
+      if (answered.compareAndSet(false, true)) {
+        owner.onMessageDone(remote);
+      }
+    }
+
+    @Override
+    public String address() {
+      return message.address();
+    }
+
+    @Override
+    public MultiMap headers() {
+      return message.headers();
+    }
+
+    @Override
+    public Object body() {
+      return message.body();
+    }
+
+    @Override
+    public String replyAddress() {
+      return message.replyAddress();
+    }
+
+    @Override
+    public boolean isSend() {
+      return message.isSend();
+    }
+  }
+}

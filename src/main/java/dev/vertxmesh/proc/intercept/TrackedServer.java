@@ -1,0 +1,247 @@
+package dev.vertxmesh.proc.intercept;
+
+import dev.vertxmesh.agent.Contexts;
+import dev.vertxmesh.serving.Call;
+import dev.vertxmesh.serving.Shedding;
+import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Promise;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.impl.HttpServerConnection;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.http.HttpServerInternal;
+import io.vertx.core.internal.net.NetServerInternal;
+import io.vertx.core.net.NetServer;
+import io.vertx.core.net.NetSocket;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** An actor's HTTP or TCP server: records its requests and shuts it down gracefully. */
+final class TrackedServer {
+
+  private static final AttributeKey<Responses> RESPONSES =
+      AttributeKey.valueOf(Responses.class, "responses");
+
+  private final Object server;
+  private final Endpoints owner;
+  private final Listeners listeners;
+  private final boolean tls;
+
+  /** Other actors are unavailable while they stop, and must not wait for idle connections. */
+  private final boolean drainsTcp;
+
+  private final Set<Responses> connections = ConcurrentHashMap.newKeySet();
+  private final Shedding shedding = new Shedding();
+  private final Promise<Void> closed = Promise.promise();
+  private final AtomicBoolean shuttingDown = new AtomicBoolean();
+
+  /** The handler that was searched for routers, at its first request; confined to its context. */
+  private Object searched;
+
+  private boolean hasRouter;
+  private boolean closing;
+  private volatile Handler<HttpServerRequest> handler;
+  private volatile Handler<NetSocket> connectHandler;
+  private volatile ContextInternal context;
+  private volatile int port;
+  private volatile boolean draining;
+
+  TrackedServer(Object server, boolean tls, Caller actor) {
+    this.server = server;
+    this.tls = tls;
+    this.owner = actor.endpoints();
+    this.drainsTcp = actor.startsFirst() || actor.isService();
+    this.listeners = actor.listeners();
+    this.context = ContextInternal.current().unwrap();
+  }
+
+  Object proxy() {
+    return Proxies.of(
+        server,
+        (method, arguments) ->
+            switch (method.getName()) {
+              case "listen" -> onListen((Future<?>) method.invoke(server, arguments));
+              case "requestHandler" ->
+                  arguments == null
+                      ? handler
+                      : intercept((HttpServer) method.invoke(server, arguments));
+              case "connectHandler" ->
+                  arguments == null
+                      ? connectHandler
+                      : intercept((NetServer) method.invoke(server, arguments));
+              default -> method.invoke(server, arguments);
+            });
+  }
+
+  private HttpServer intercept(HttpServer http) {
+    handler = http.requestHandler();
+    return handler == null ? http : http.requestHandler(this::handle);
+  }
+
+  private NetServer intercept(NetServer tcp) {
+    connectHandler = tcp.connectHandler();
+    return connectHandler == null || !drainsTcp ? tcp : tcp.connectHandler(this::connect);
+  }
+
+  /**
+   * Vert.x closes a socket without a shutdown handler as soon as its server shuts down. It also
+   * calls that handler, without a timeout, instead of closing a socket.
+   */
+  private void connect(NetSocket socket) {
+    socket.shutdownHandler(
+        timeout -> {
+          if (timeout.isZero() || !draining) {
+            socket.close();
+          }
+        });
+    connectHandler.handle(socket);
+  }
+
+  private Future<?> onListen(Future<?> bound) {
+    context = context.owner().getOrCreateContext().unwrap();
+    Future<?> recorded =
+        bound.andThen(
+            result -> {
+              if (result.failed()) {
+                owner.onListenFailure(result.cause());
+              } else {
+                port =
+                    server instanceof HttpServer http
+                        ? http.actualPort()
+                        : ((NetServer) server).actualPort();
+                owner.add(this);
+                listeners.add(this);
+              }
+            });
+    // One turn later the application's callbacks have run, and may have tried another port.
+    owner.awaitAtStart(recorded.eventually(() -> Contexts.on(context, Future::succeededFuture)));
+    return recorded;
+  }
+
+  int port() {
+    return port;
+  }
+
+  boolean usesTls() {
+    return tls;
+  }
+
+  Context context() {
+    return context;
+  }
+
+  /** The application's request handler; requests passed to it directly are not counted. */
+  Optional<Handler<HttpServerRequest>> handler() {
+    return Optional.ofNullable(handler);
+  }
+
+  boolean isListening() {
+    return !(server instanceof HttpServerInternal http
+        ? http.isClosed()
+        : ((NetServerInternal) server).isClosed());
+  }
+
+  boolean isDraining() {
+    return draining;
+  }
+
+  /** Whether it has begun to shut down, and still has connections. */
+  boolean isClosing() {
+    return shuttingDown.get() && !closed.future().isComplete();
+  }
+
+  void shed(double share) {
+    shedding.shed(share);
+  }
+
+  private void handle(HttpServerRequest request) {
+    Call call = owner.recorder().request(request.method().name(), request.uri());
+    Handler<HttpServerRequest> application = handler;
+    if (searched != application) {
+      searched = application;
+      hasRouter = RoutedRequest.observeRoutersOf(application);
+    }
+    Responses responses = responses(request);
+    responses.shedIfDue(request);
+    if (closing) {
+      Responses.endKeepAlive(request);
+    }
+    try {
+      application.handle(hasRouter ? new RoutedRequest(request, call) : request);
+    } catch (Throwable escaped) {
+      call.threw(escaped);
+      throw escaped;
+    } finally {
+      responses.await(request, call);
+    }
+  }
+
+  private Responses responses(HttpServerRequest request) {
+    Channel channel =
+        ((HttpServerConnection) request.connection()).channelHandlerContext().channel();
+    Responses known = channel.attr(RESPONSES).get();
+    if (known != null) {
+      return known;
+    }
+    Responses responses = new Responses(channel, context, shedding.add());
+    channel.attr(RESPONSES).set(responses);
+    connections.add(responses);
+    channel
+        .closeFuture()
+        .addListener(
+            gone -> {
+              connections.remove(responses);
+              responses.onClose();
+            });
+    return responses;
+  }
+
+  /** Must be called for all servers that stop together before any {@link #shutDown}. */
+  void markDraining() {
+    draining = true;
+  }
+
+  /**
+   * Completes when a shutdown has closed the connections; TCP connections that are not drained are
+   * left to the verticle's stop().
+   */
+  Future<?> closed() {
+    return closed.future();
+  }
+
+  /**
+   * Stops accepting connections, unless it has.
+   *
+   * @param linger how long an idle connection may still send a request
+   */
+  void shutDown(Duration linger, Duration timeout) {
+    if (shuttingDown.getAndSet(true)) {
+      return;
+    }
+    listeners.leave(
+        port,
+        linger,
+        () ->
+            Contexts.on(
+                context,
+                () -> {
+                  if (server instanceof HttpServer http) {
+                    closing = true;
+                    connections.forEach(Responses::endKeepAlive);
+                    http.shutdown(timeout).onComplete(closed);
+                  } else if (drainsTcp) {
+                    ((NetServer) server).shutdown(timeout).onComplete(closed);
+                  } else {
+                    closed.complete();
+                  }
+                  return Future.succeededFuture();
+                }));
+  }
+}

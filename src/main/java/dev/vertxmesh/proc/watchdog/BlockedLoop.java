@@ -1,0 +1,238 @@
+package dev.vertxmesh.proc.watchdog;
+
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Kind;
+import dev.vertxmesh.model.MeshEvent.Subject;
+import dev.vertxmesh.model.RankReport;
+import dev.vertxmesh.model.RankReport.ResourceState;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.proc.watchdog.EventLoopMonitor.Assignments;
+import dev.vertxmesh.protocol.ActorAddress;
+import dev.vertxmesh.protocol.AgentMessages.StateReport;
+import dev.vertxmesh.protocol.HostMessages.HangReport;
+import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryUsage;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A blocked thread and the actor that blocks it: the one for whose context the thread works. If
+ * that is unknown, it is the only actor whose class is on the stack. If there are several, the
+ * blocker is unknown, and all actors on the loop get a warning.
+ *
+ * @param actors all actors of that event loop
+ * @param timeout the end of the blocker, if there is one
+ * @param message one sentence
+ */
+record BlockedLoop(
+    Map<Assignments, Ranks> actors, Optional<Actor> blocker, MeshEvent timeout, String message) {
+
+  /** This many runs of ranks take less than half of the longest line of the control socket. */
+  private static final int MOST_RUNS = 2000;
+
+  private static final double NEARLY_FULL = 0.95;
+  private static final int TOP_FRAMES = 8;
+  private static final int SHOWN_FRAMES = 24;
+
+  record Actor(Assignments spawn, int rank) {
+
+    private Subject subject() {
+      return spawn.subject(rank);
+    }
+
+    String holdsUp() {
+      return "blocked by rank " + rank + " of " + spawn.spawn().mesh();
+    }
+  }
+
+  /** The report to a controller about its actors on an event loop. */
+  record Notice(String controller, HangReport report) {}
+
+  /** Examines {@code thread}, which has been blocked for longer than {@code limit}. */
+  static BlockedLoop on(Thread thread, Map<Assignments, Ranks> actors, Duration limit) {
+    StackTraceElement[] stack = thread.getStackTrace();
+    Optional<Actor> blocker = blocker(thread, stack, actors);
+    TimeoutException evidence =
+        new TimeoutException(thread.getName() + " is blocked (" + thread.getState() + ")");
+    evidence.setStackTrace(blocker.map(actor -> cut(stack, actor)).orElse(stack));
+    Subject subject = blocker.map(Actor::subject).orElse(new Subject(Subject.Kind.PROC, "a proc"));
+    String since = " for more than " + limit.toMillis() + " ms" + shortage(memory());
+    Cause cause =
+        Cause.thrown(DetectedBy.PING, evidence).says("it has blocked " + thread.getName() + since);
+    return new BlockedLoop(
+        actors,
+        blocker,
+        MeshEvent.ended(subject, Status.TIMEOUT, cause, Instant.now()),
+        thread.getName()
+            + " is blocked"
+            + since
+            + blocker.map(by -> " by " + subject).orElse("; the actor that blocks it is unknown"));
+  }
+
+  /** The pools of memory, by name: what the last collection left in them, where that is known. */
+  private static Map<String, MemoryUsage> memory() {
+    Map<String, MemoryUsage> pools = new TreeMap<>();
+    for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
+      if (!pool.getName().startsWith("Code")) {
+        pools.put(
+            pool.getName(),
+            Objects.requireNonNullElseGet(pool.getCollectionUsage(), pool::getUsage));
+      }
+    }
+    return pools;
+  }
+
+  /**
+   * Says which memory is nearly full: then the JVM collects garbage most of the time. Survivor
+   * spaces are small, and meant to be full.
+   */
+  static String shortage(Map<String, MemoryUsage> pools) {
+    String full =
+        pools.entrySet().stream()
+            .filter(pool -> !pool.getKey().contains("Survivor"))
+            .filter(pool -> pool.getValue().getMax() > 0)
+            .filter(pool -> pool.getValue().getUsed() > pool.getValue().getMax() * NEARLY_FULL)
+            .map(Map.Entry::getKey)
+            .collect(Collectors.joining(", "));
+    return full.isEmpty() ? "" : " (the JVM lacks memory: " + full + " is full)";
+  }
+
+  static Optional<Actor> blocker(
+      Thread thread, StackTraceElement[] stack, Map<Assignments, Ranks> actors) {
+    Optional<Actor> working =
+        EventLoopMonitor.contextOf(thread)
+            .flatMap(ActorAddress::of)
+            .flatMap(address -> all(actors).filter(one -> isAt(one, address)).findFirst());
+    return working.or(
+        () -> {
+          List<Actor> onStack =
+              all(actors).filter(actor -> frame(stack, actor) < stack.length).limit(2).toList();
+          return onStack.size() == 1 ? Optional.of(onStack.get(0)) : Optional.empty();
+        });
+  }
+
+  private static boolean isAt(Actor actor, Object address) {
+    SpawnActors spawn = actor.spawn().spawn();
+    return new ActorAddress(spawn.mesh(), actor.rank(), spawn.fencingToken(), spawn.extent())
+        .address()
+        .equals(address);
+  }
+
+  private static Stream<Actor> all(Map<Assignments, Ranks> actors) {
+    return actors.entrySet().stream()
+        .flatMap(
+            entry -> entry.getValue().stream().mapToObj(rank -> new Actor(entry.getKey(), rank)));
+  }
+
+  /** The innermost frame of the actor's class; the length of the stack if there is none. */
+  private static int frame(StackTraceElement[] stack, Actor actor) {
+    String type = actor.spawn().spawn().type();
+    int at = 0;
+    while (at < stack.length
+        && !stack[at].getClassName().equals(type)
+        && !stack[at].getClassName().startsWith(type + "$")) {
+      at++;
+    }
+    return at;
+  }
+
+  /** Leaves out the middle of a deep stack, so that the actor's own frames are among the first. */
+  private static StackTraceElement[] cut(StackTraceElement[] stack, Actor actor) {
+    int frame = frame(stack, actor);
+    if (frame <= SHOWN_FRAMES || frame == stack.length) {
+      return stack;
+    }
+    return Stream.concat(
+            Arrays.stream(stack, 0, TOP_FRAMES), Arrays.stream(stack, frame, stack.length))
+        .toArray(StackTraceElement[]::new);
+  }
+
+  /** The end of the blocker first, then warnings; the last may ask for the end of this JVM. */
+  List<Notice> notices(String proc, boolean endProc) {
+    List<Notice> notices = new ArrayList<>();
+    blocker.ifPresent(
+        actor ->
+            notices.add(
+                notice(
+                    proc,
+                    message,
+                    actor.spawn(),
+                    Ranks.of(actor.rank()),
+                    ResourceState.LAST_GENERATION,
+                    timeout)));
+    Subject subject =
+        blocker.map(Actor::subject).orElse(new Subject(Subject.Kind.PROC, "proc " + proc));
+    String who = blocker.map(Actor::holdsUp).orElse("blocked");
+    Cause cause = timeout.cause().says(who + ": " + message);
+    MeshEvent warning = new MeshEvent(Kind.STALLED, subject, Status.RUNNING, cause, timeout.time());
+    actors.forEach(
+        (spawn, ranks) -> {
+          Ranks blocking =
+              blocker
+                  .filter(actor -> actor.spawn() == spawn)
+                  .map(actor -> Ranks.of(actor.rank()))
+                  .orElseGet(Ranks::none);
+          notices.addAll(notices(proc, message, spawn, ranks.minus(blocking), warning));
+        });
+    if (endProc) {
+      Notice last = notices.remove(notices.size() - 1);
+      notices.add(
+          new Notice(last.controller(), new HangReport(message, true, last.report().report())));
+    }
+    return notices;
+  }
+
+  static List<Notice> recovered(String proc, String message, Map<Assignments, Ranks> actors) {
+    Subject subject = new Subject(Subject.Kind.PROC, "proc " + proc);
+    Cause cause = Cause.of(DetectedBy.PING, message);
+    MeshEvent event =
+        new MeshEvent(Kind.ANSWERS_AGAIN, subject, Status.RUNNING, cause, Instant.now());
+    List<Notice> notices = new ArrayList<>();
+    actors.forEach((spawn, ranks) -> notices.addAll(notices(proc, message, spawn, ranks, event)));
+    return notices;
+  }
+
+  /** In pieces that fit a line each. */
+  private static List<Notice> notices(
+      String proc, String message, Assignments spawn, Ranks ranks, MeshEvent event) {
+    List<Ranks.Run> runs = ranks.runs();
+    List<Notice> notices = new ArrayList<>();
+    for (int from = 0; from < runs.size(); from += MOST_RUNS) {
+      Ranks.Builder piece = Ranks.builder();
+      runs.subList(from, Math.min(runs.size(), from + MOST_RUNS))
+          .forEach(run -> piece.addRange(run.start(), run.end()));
+      notices.add(notice(proc, message, spawn, piece.build(), 0, event));
+    }
+    return notices;
+  }
+
+  private static Notice notice(
+      String proc,
+      String message,
+      Assignments spawn,
+      Ranks ranks,
+      long generation,
+      MeshEvent event) {
+    ResourceState state =
+        new ResourceState(
+            event.status(), spawn.spawn().incarnation(), generation, Optional.of(event));
+    StateReport report =
+        new StateReport(spawn.spawn().mesh(), proc, true, List.of(new RankReport(ranks, state)));
+    return new Notice(spawn.spawn().controller(), new HangReport(message, false, report));
+  }
+}

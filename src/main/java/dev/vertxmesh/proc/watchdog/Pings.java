@@ -1,0 +1,84 @@
+package dev.vertxmesh.proc.watchdog;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Whether one event loop answers: it gets one ping at a time, and is checked four times per
+ * timeout. Times are those of one monotonic clock.
+ */
+final class Pings {
+
+  private static final int LOOKS_PER_TIMEOUT = 4;
+
+  enum LoopChange {
+    NOTHING,
+    /** It answered late, but within the timeout: a warning. */
+    LATE,
+    /** It hangs: returned once for each hang. */
+    HANGS,
+    BACK
+  }
+
+  /** A finding, and how long the ping had waited by then. */
+  record Verdict(LoopChange finding, Duration silence) {}
+
+  private static final Verdict NOTHING = new Verdict(LoopChange.NOTHING, Duration.ZERO);
+
+  private final Duration timeout;
+  private Optional<Duration> waitingSince = Optional.empty();
+  private boolean hangs;
+
+  Pings(Duration timeout) {
+    this.timeout = timeout;
+  }
+
+  /** The time between two checks: a quarter of the timeout. */
+  static Duration interval(Duration timeout) {
+    return timeout.dividedBy(LOOKS_PER_TIMEOUT);
+  }
+
+  boolean isPingDue() {
+    return waitingSince.isEmpty();
+  }
+
+  /** A ping was sent; the first one that is unanswered counts. */
+  void pinged(Duration now) {
+    waitingSince = Optional.of(waitingSince.orElse(now));
+  }
+
+  Verdict answered(Duration at) {
+    if (waitingSince.isEmpty()) {
+      return NOTHING;
+    }
+    Duration silence = at.minus(waitingSince.get());
+    boolean hung = hangs;
+    waitingSince = Optional.empty();
+    hangs = false;
+    if (hung) {
+      return new Verdict(LoopChange.BACK, silence);
+    }
+    boolean late = silence.compareTo(interval(timeout)) > 0;
+    return late ? new Verdict(LoopChange.LATE, silence) : NOTHING;
+  }
+
+  /** The whole process may have been frozen: the time of an unanswered ping starts again. */
+  void excuse(Duration now) {
+    waitingSince = waitingSince.map(since -> hangs ? since : now);
+  }
+
+  /** It works, and has not come to the ping yet; its present task began then. */
+  void behind(Duration since) {
+    hangs = false;
+    waitingSince = Optional.of(since);
+  }
+
+  Verdict look(Duration now) {
+    if (waitingSince.isEmpty() || hangs) {
+      return NOTHING;
+    }
+    Duration silence = now.minus(waitingSince.get());
+    hangs = silence.compareTo(timeout) > 0;
+    return hangs ? new Verdict(LoopChange.HANGS, silence) : NOTHING;
+  }
+}

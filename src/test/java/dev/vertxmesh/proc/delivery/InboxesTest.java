@@ -1,0 +1,161 @@
+package dev.vertxmesh.proc.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.proc.Blocking;
+import dev.vertxmesh.proc.ProcBench;
+import dev.vertxmesh.proc.TestActors.Obedient;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ActorAddress;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.ProcMessages.AskReply;
+import dev.vertxmesh.protocol.ProcMessages.AskReply.Refused;
+import dev.vertxmesh.protocol.ProcMessages.CastReply;
+import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.spi.metrics.EventBusMetrics;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+class InboxesTest {
+
+  private static final Ranks FIRST = Ranks.of(2);
+  private static final Ranks OTHER = Ranks.of(3);
+  private static final Refused BUSY =
+      new Refused(
+          FIRST,
+          ErrorCode.UNAVAILABLE.code(),
+          "rank 2 of scores is busy: 3 messages are already queued");
+
+  private final ProcBench bench = ProcBench.foreign();
+
+  @AfterEach
+  void close() {
+    Blocking.letGo();
+    bench.close();
+  }
+
+  @Test
+  @DisplayName(
+      "What waits for an actor is limited: more is refused at once, until it has caught up")
+  void casts() {
+    bench.running(limited(ProcBench.spawn(Blocking.class, 2)));
+    Blocking.hold();
+    cast(FIRST, "message");
+    Awaitility.await().until(Blocking::isHolding);
+    for (int waiting = 0; waiting < 3; waiting++) {
+      assertThat(cast(FIRST, "work").accepted()).isEqualTo(FIRST);
+    }
+    assertThat(cast(FIRST, "work").refused()).containsExactly(BUSY);
+    assertThat(ask(FIRST).refused()).containsExactly(BUSY);
+    assertThat(cast(FIRST.union(OTHER), "stop").accepted()).isEqualTo(OTHER);
+    Blocking.letGo();
+    Awaitility.await().until(() -> cast(FIRST, "stop").accepted().equals(FIRST));
+  }
+
+  @Test
+  @DisplayName("So are the asks that an actor has begun and not answered")
+  void asks() {
+    bench.running(limited(ProcBench.spawn(Obedient.class, 2)));
+    for (int open = 0; open < 3; open++) {
+      bench.request(Action.ASK, FIRST, "silent", ProcBench.PATIENCE);
+    }
+    assertThat(ask(FIRST).refused()).containsExactly(BUSY);
+    assertThat(ask(OTHER).replies()).hasSize(1);
+  }
+
+  @Test
+  @DisplayName("An actor that ends leaves nothing that waits")
+  void ended() {
+    bench.running(limited(ProcBench.spawn(Blocking.class, 2)));
+    Blocking.hold();
+    cast(FIRST, "message");
+    Awaitility.await().until(Blocking::isHolding);
+    cast(FIRST, "work");
+    bench.kill(FIRST);
+    Blocking.letGo();
+    Awaitility.await().until(() -> Inboxes.of(bench.vertx).total() == 0);
+  }
+
+  private CastReply cast(Ranks ranks, String body) {
+    return bench.deliver(Action.CAST, ranks, body, CastReply.class, ProcBench.PATIENCE);
+  }
+
+  @Test
+  @DisplayName("A message may come just before the event bus says that its consumer is there")
+  void early() {
+    Inboxes inboxes = new Inboxes(Optional.empty());
+    EventBusMetrics<?> bus = inboxes.metrics(new VertxOptions()).createEventBusMetrics();
+    deliverEarly(bus);
+    assertThat(inboxes.total()).isZero();
+  }
+
+  @Test
+  @DisplayName("Queued casts are limited in bytes; other actors keep their share, and room returns")
+  void bytes() {
+    Inboxes inboxes = new Inboxes(Optional.empty());
+    EventBusMetrics<?> bus = inboxes.metrics(new VertxOptions()).createEventBusMetrics();
+    fill(inboxes, bus);
+  }
+
+  private static <H> void fill(Inboxes inboxes, EventBusMetrics<H> bus) {
+    String slow = ActorAddress.PREFIX + "/slow";
+    String other = ActorAddress.PREFIX + "/other";
+    H slowInbox = bus.handlerRegistered(slow);
+    H otherInbox = bus.handlerRegistered(other);
+    int tenth = (int) (Runtime.getRuntime().maxMemory() / 8 / 10);
+    assertThat(offer(inboxes, bus, slow, slowInbox, tenth)).isEqualTo(10);
+    assertThat(offer(inboxes, bus, other, otherInbox, tenth)).isEqualTo(5);
+
+    IntStream.range(0, 8).forEach(taken -> bus.messageDelivered(slowInbox, true));
+    assertThat(offer(inboxes, bus, slow, slowInbox, tenth)).isEqualTo(3);
+
+    bus.handlerUnregistered(otherInbox);
+    assertThat(offer(inboxes, bus, slow, slowInbox, tenth)).isEqualTo(5);
+  }
+
+  /** Offers twenty casts, and returns how many were accepted. */
+  private static <H> int offer(
+      Inboxes inboxes, EventBusMetrics<H> bus, String address, H inbox, int bytes) {
+    int accepted = 0;
+    while (accepted < 20 && inboxes.reserve(address, bytes)) {
+      bus.scheduleMessage(inbox, true);
+      accepted++;
+    }
+    return accepted;
+  }
+
+  private static <H> void deliverEarly(EventBusMetrics<H> bus) {
+    bus.scheduleMessage(null, true);
+    bus.messageDelivered(bus.handlerRegistered("mesh.actor.scores.1.0"), true);
+    bus.scheduleMessage(null, true);
+    bus.messageDelivered(null, true);
+  }
+
+  private AskReply ask(Ranks ranks) {
+    return bench.deliver(Action.ASK, ranks, "hello", AskReply.class, ProcBench.PATIENCE);
+  }
+
+  private static SpawnActors limited(SpawnActors spawn) {
+    return new SpawnActors(
+        spawn.mesh(),
+        spawn.epoch(),
+        spawn.controller(),
+        spawn.lease(),
+        spawn.extent(),
+        spawn.ranks(),
+        spawn.incarnation(),
+        spawn.type(),
+        spawn.config(),
+        spawn.threading(),
+        spawn.onEscape(),
+        Optional.of(3),
+        Optional.empty(),
+        Optional.empty());
+  }
+}

@@ -1,0 +1,121 @@
+package dev.vertxmesh.proc.watchdog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.proc.watchdog.Pings.LoopChange;
+import dev.vertxmesh.proc.watchdog.Pings.Verdict;
+import java.time.Duration;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class PingsTest {
+
+  private final Pings pings = new Pings(ms(1000));
+
+  private static Duration ms(long milliseconds) {
+    return Duration.ofMillis(milliseconds);
+  }
+
+  /** Looks each quarter until {@code end}, which is a look as well. */
+  private Verdict lookUntil(long end) {
+    for (long at = 250; at < end; at += 250) {
+      pings.look(ms(at));
+    }
+    return pings.look(ms(end));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, NOTHING",
+    "250, NOTHING",
+    "251, LATE",
+    "999, LATE",
+    "1000, LATE",
+  })
+  @DisplayName("An answer before the verdict costs nothing, or a warning if it is late")
+  void answeredInTime(long at, LoopChange finding) {
+    pings.pinged(ms(0));
+    if (at >= 250) {
+      lookUntil(at);
+    }
+
+    Verdict verdict = pings.answered(ms(at));
+
+    assertThat(verdict.finding()).isEqualTo(finding);
+    assertThat(verdict.silence()).isEqualTo(finding == LoopChange.NOTHING ? ms(0) : ms(at));
+    assertThat(pings.isPingDue()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"999, NOTHING", "1000, NOTHING", "1001, HANGS", "1240, HANGS"})
+  @DisplayName("The verdict falls once the ping has waited for more than the timeout")
+  void verdict(long at, LoopChange finding) {
+    pings.pinged(ms(0));
+
+    assertThat(lookUntil(at).finding()).isEqualTo(finding);
+    assertThat(pings.isPingDue()).isFalse();
+  }
+
+  @Test
+  @DisplayName("The verdict falls once; then it answers again, and may hang again")
+  void onceForEachHang() {
+    pings.pinged(ms(0));
+    assertThat(lookUntil(1100)).isEqualTo(new Verdict(LoopChange.HANGS, ms(1100)));
+    assertThat(pings.look(ms(1350)).finding()).isEqualTo(LoopChange.NOTHING);
+
+    assertThat(pings.answered(ms(1500))).isEqualTo(new Verdict(LoopChange.BACK, ms(1500)));
+
+    pings.pinged(ms(1600));
+    assertThat(pings.look(ms(1600)).finding()).isEqualTo(LoopChange.NOTHING);
+    for (long at = 1850; at <= 2600; at += 250) {
+      assertThat(pings.look(ms(at)).finding()).isEqualTo(LoopChange.NOTHING);
+    }
+    assertThat(pings.look(ms(2610)).finding()).isEqualTo(LoopChange.HANGS);
+  }
+
+  @Test
+  @DisplayName("Who may have stood still itself excuses the silence: the ping waits anew")
+  void excused() {
+    pings.pinged(ms(0));
+    pings.look(ms(250));
+    pings.excuse(ms(9000));
+
+    assertThat(pings.look(ms(9000)).finding()).isEqualTo(LoopChange.NOTHING);
+    for (long at = 9250; at <= 10_000; at += 250) {
+      assertThat(pings.look(ms(at)).finding()).isEqualTo(LoopChange.NOTHING);
+    }
+    assertThat(pings.look(ms(10_001))).isEqualTo(new Verdict(LoopChange.HANGS, ms(1001)));
+  }
+
+  @Test
+  @DisplayName("A verdict that has fallen is not excused, nor is anything without a ping")
+  void tooLateToExcuse() {
+    pings.excuse(ms(0));
+    assertThat(pings.isPingDue()).isTrue();
+    pings.pinged(ms(0));
+    lookUntil(1100);
+
+    pings.excuse(ms(1200));
+
+    assertThat(pings.answered(ms(1500))).isEqualTo(new Verdict(LoopChange.BACK, ms(1500)));
+  }
+
+  @Test
+  @DisplayName("Only the first of several unanswered pings counts")
+  void firstPingCounts() {
+    pings.pinged(ms(0));
+    pings.pinged(ms(900));
+
+    assertThat(lookUntil(1001).finding()).isEqualTo(LoopChange.HANGS);
+  }
+
+  @Test
+  @DisplayName("Without a ping nothing is late")
+  void withoutPing() {
+    assertThat(pings.isPingDue()).isTrue();
+    assertThat(lookUntil(5000).finding()).isEqualTo(LoopChange.NOTHING);
+    assertThat(pings.answered(ms(6000)).finding()).isEqualTo(LoopChange.NOTHING);
+  }
+}
