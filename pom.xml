@@ -683,6 +683,21 @@
             <version>3.11.2</version>
             <configuration>
               <doclint>all,-missing</doclint>
+              <!-- A package belongs to the group that names it exactly, else to the pattern. -->
+              <groups>
+                <group>
+                  <title>API</title>
+                  <packages>dev.vertxmesh:dev.vertxmesh.model:dev.vertxmesh.testing</packages>
+                </group>
+                <group>
+                  <title>Internal, except for the types that the package names</title>
+                  <packages>dev.vertxmesh.metrics:dev.vertxmesh.node:dev.vertxmesh.proc:dev.vertxmesh.protocol:dev.vertxmesh.registry:dev.vertxmesh.settings:dev.vertxmesh.subscription</packages>
+                </group>
+                <group>
+                  <title>Internal</title>
+                  <packages>dev.vertxmesh.*</packages>
+                </group>
+              </groups>
             </configuration>
             <executions>
               <execution>

@@ -12,6 +12,6 @@
  * dev.vertxmesh.node.HostVerticle}, {@link dev.vertxmesh.proc.ProcAgent}, {@link
  * dev.vertxmesh.metrics.MeshMetrics} and {@link dev.vertxmesh.testing.TestMesh}. A program that was
  * compiled against a release runs with every later one of the same major version. Enums may gain
- * constants: give a {@code switch} a default.
+ * constants: give a {@code switch} a default. Internal packages may change with any version.
  */
 package dev.vertxmesh;

@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -27,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.Temporal;
 import java.util.Date;
+import java.util.List;
 import java.util.Map;
 import java.util.Timer;
 import java.util.TreeMap;
@@ -45,12 +47,17 @@ class HouseTest {
   private static final String[] JDK_ONLY = {ROOT + ".model..", ROOT + ".settings.."};
   private static final String RECONCILER = ROOT + ".reconciler..";
   private static final String DECISIONS =
-      "dev\\.vertxmesh\\.(proc|host|controller|subscription|agent)\\.[^$]*(States|Policy|Leases|Log)(\\$.*)?";
+      "dev\\.vertxmesh\\.(proc|host|controller|subscription|agent)\\.[^$]*(States|Policy|Leases|Log|Pings)(\\$.*)?";
   private static final String JAVA_AGENT = ROOT + ".javaagent";
   private static final String[] LINKED = {
     JAVA_AGENT + ".netty", JAVA_AGENT + ".vertx", ROOT + ".serving.netty"
   };
   private static final Path SOURCES = Path.of("src/main/java");
+
+  private static final int LARGEST_CYCLE = 10;
+
+  /** The one package whose classes may still form a larger cycle. */
+  private static final String TANGLED = ROOT + ".controller";
 
   private static final DescribedPredicate<JavaClass> INTERNALS =
       resideInAnyPackage(
@@ -71,7 +78,7 @@ class HouseTest {
           Map.entry("proc.watchdog.EventLoopMonitor", "proc.watchdog.EventLoopMonitorTest"),
           Map.entry("proc.intercept.ActorCodecs", "proc.intercept.PlainVerticlesTest"),
           Map.entry("proc.intercept.Caller", "proc.FailureTest"),
- Map.entry("proc.intercept.HealthProbe", "proc.intercept.ServiceServersTest"),
+          Map.entry("proc.intercept.HealthProbe", "proc.intercept.ServiceServersTest"),
           Map.entry("proc.intercept.LingeringShutdown", "proc.intercept.HandoverTest"),
           Map.entry("proc.intercept.Registrations", "proc.intercept.HandoverTest"),
           Map.entry("proc.intercept.RoutedRequest", "proc.intercept.ClusteredEvidenceTest"),
@@ -267,9 +274,53 @@ class HouseTest {
               resideInAPackage(JAVA_AGENT + "..").and(not(nameMatching(".*\\.JavaAgent"))))
           .as("others know of the Java agent only how to install it");
 
+  /** Each package is a slice of its own, also a sub-package. */
   @ArchTest
   static final ArchRule NO_PACKAGE_CYCLES =
       slices().matching("dev.(**)").should().beFreeOfCycles().as("no package cycles");
+
+  @ArchTest
+  static void cyclesOfClassesAreSmall(JavaClasses classes) {
+    Graph uses = new Graph();
+    dependencies(classes)
+        .filter(use -> use.getOriginClass().getPackageName().equals(target(use).getPackageName()))
+        .filter(use -> !use.getOriginClass().getPackageName().equals(TANGLED))
+        .forEach(use -> uses.add(topLevel(use.getOriginClass()), topLevel(target(use))));
+    assertThat(uses.cyclesAbove(LARGEST_CYCLE))
+        .as("classes that all depend on each other: give a part an interface, not its parent")
+        .isEmpty();
+  }
+
+  @ArchTest
+  static void packagesAreAsTheDiagramShows(JavaClasses classes) {
+    Graph uses = new Graph();
+    classes.forEach(one -> uses.add(packageOf(one), packageOf(one)));
+    dependencies(classes)
+        .forEach(use -> uses.add(packageOf(use.getOriginClass()), packageOf(target(use))));
+    Path page = Path.of("docs/architecture.md");
+    assertThat(new PackageDiagram(read(page)).differences(uses))
+        .as("the diagram of " + page)
+        .isEmpty();
+  }
+
+  private static Stream<Dependency> dependencies(JavaClasses classes) {
+    return classes.stream()
+        .flatMap(one -> one.getDirectDependenciesFromSelf().stream())
+        .filter(use -> target(use).getName().startsWith(ROOT + "."));
+  }
+
+  private static JavaClass target(Dependency use) {
+    return use.getTargetClass().getBaseComponentType();
+  }
+
+  private static String topLevel(JavaClass type) {
+    return type.getName().replaceFirst("\\$.*", "");
+  }
+
+  /** The name in the diagram: {@code proc.delivery}, or {@code vertxmesh} for the root. */
+  private static String packageOf(JavaClass type) {
+    return type.getPackageName().replaceFirst("^dev\\.(vertxmesh\\.)?", "");
+  }
 
   @ArchTest
   static void fewUseInternals(JavaClasses classes) {
@@ -279,7 +330,7 @@ class HouseTest {
                     one ->
                         one.getDirectDependenciesFromSelf().stream()
                             .anyMatch(use -> INTERNALS.test(use.getTargetClass())))
-                .map(one -> one.getName().replaceFirst("\\$.*", ""))
+                .map(HouseTest::topLevel)
                 .distinct())
         .as("each class that uses internals of Vert.x or Hazelcast is named, with its test")
         .containsExactlyInAnyOrderElementsOf(
@@ -301,6 +352,20 @@ class HouseTest {
   @ArchTest
   static void everythingIsImported(JavaClasses classes) {
     assertThat(classes.size()).isGreaterThan(100);
+  }
+
+  @Test
+  @DisplayName("the Javadoc of each internal package says so")
+  void internalPackagesAreMarked() throws IOException {
+    Path root = SOURCES.resolve(ROOT.replace('.', '/'));
+    List<Path> api = List.of(root, root.resolve("model"), root.resolve("testing"));
+    assertThat(sources().keySet().stream().map(Path::getParent).distinct())
+        .filteredOn(folder -> !api.contains(folder))
+        .allSatisfy(
+            folder ->
+                assertThat(folder.resolve("package-info.java"))
+                    .content()
+                    .containsPattern("Internal[:,.] |<b>Not API</b>"));
   }
 
   @Test

@@ -8,6 +8,7 @@ import dev.vertxmesh.node.ClusterOptions;
 import dev.vertxmesh.node.ClusteredVertx;
 import dev.vertxmesh.node.HostVerticle;
 import dev.vertxmesh.proc.ProcAgent;
+import dev.vertxmesh.testing.TestMesh;
 import java.io.IOException;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -49,7 +50,8 @@ class PublicApiTest {
           ClusteredVertx.class,
           HostVerticle.class,
           MeshMetrics.class,
-          ProcAgent.class);
+          ProcAgent.class,
+          TestMesh.class);
 
   /** What configurations and commands name: classes with a constructor without parameters. */
   private static final List<String> BY_NAME =

@@ -1,6 +1,2 @@
-/**
- * What the agents of hosts, procs and meshes share.
- *
- * <p><b>Not API</b>: it may change with any version.
- */
+/** Internal: what the agents of hosts, procs and meshes share. */
 package dev.vertxmesh.agent;

@@ -1,2 +1,2 @@
-/** Internal. What exists only for the nodes and the records of earlier releases. */
+/** Internal: what exists only for the nodes and the records of earlier releases. */
 package dev.vertxmesh.compat;

@@ -1,6 +1,2 @@
-/**
- * How this JVM logs.
- *
- * <p><b>Not API</b>: it may change with any version.
- */
+/** Internal: how this JVM logs. */
 package dev.vertxmesh.logging;

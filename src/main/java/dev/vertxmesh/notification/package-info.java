@@ -1,5 +1,5 @@
 /**
- * Posts changes of state to a webhook.
+ * Internal: posts changes of state to a webhook.
  *
  * <p>Each host compares the services that it controls, and the membership, with what the cluster
  * has reported so far. That record is shared, and only the host that replaces it sends the changes,

@@ -1,5 +1,6 @@
 /**
- * Decides which side of a network partition may act, and when a lost host must have fenced itself.
+ * Internal: decides which side of a network partition may act, and when a lost host must have
+ * fenced itself.
  *
  * <p>Hosts exchange heartbeats that carry a {@code Roster} of voter lists. {@code QuorumState}
  * holds the rules, {@code VotingQuorum} runs them on a scheduler, a transport and a disk, and

@@ -1,6 +1,2 @@
-/**
- * The keys by which nodes know each other, and who may connect.
- *
- * <p><b>Not API</b>: it may change with any version.
- */
+/** Internal: the keys by which nodes know each other, and who may connect. */
 package dev.vertxmesh.security;

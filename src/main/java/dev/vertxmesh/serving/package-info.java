@@ -1,8 +1,6 @@
 /**
- * What both runtimes do inside the JVM that serves: port bookings, the health verdict, recording
- * evidence, watching event loops and the heap, and thread dumps. The Java agent loads these
- * classes, so they use no logger, and no library but HdrHistogram.
- *
- * <p><b>Not API</b>: it may change with any version.
+ * Internal: what both runtimes do inside the JVM that serves: port bookings, the health verdict,
+ * recording evidence, watching event loops and the heap, and thread dumps. The Java agent loads
+ * these classes, so they use no logger, and no library but HdrHistogram.
  */
 package dev.vertxmesh.serving;

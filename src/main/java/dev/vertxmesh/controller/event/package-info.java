@@ -1,2 +1,2 @@
-/** Internal. The events of a mesh: their log, and the notices to its owner and its subscribers. */
+/** Internal: the events of a mesh: their log, and the notices to its owner and its subscribers. */
 package dev.vertxmesh.controller.event;

@@ -1,5 +1,5 @@
 /**
- * Internal. Samples the replicas of a service, and acts on the decisions of {@code verdict}: the
+ * Internal: samples the replicas of a service, and acts on the decisions of {@code verdict}: the
  * trial during an update, the watch after it, and liveness at all times.
  */
 package dev.vertxmesh.controller.health;

@@ -1,5 +1,5 @@
 /**
- * Internal. What the parts of a controller use: its node, the registry, the quorum, a read-only
+ * Internal: what the parts of a controller use: its node, the registry, the quorum, a read-only
  * view of the mesh, and the interfaces through which they report.
  */
 package dev.vertxmesh.controller.port;

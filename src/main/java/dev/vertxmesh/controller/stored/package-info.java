@@ -1,2 +1,2 @@
-/** Internal. What a controller stores for its successor, as values and as JSON. */
+/** Internal: what a controller stores for its successor, as values and as JSON. */
 package dev.vertxmesh.controller.stored;

@@ -1,2 +1,2 @@
-/** Internal. Polls the agents of a mesh, and finds the nodes that are lost. */
+/** Internal: polls the agents of a mesh, and finds the nodes that are lost. */
 package dev.vertxmesh.controller.watch;

@@ -1,7 +1,5 @@
 /**
- * The only classes of the agent that the application can see. They are on the boot class path, and
- * use only the JDK.
- *
- * <p><b>Not API</b>: it may change with any version.
+ * Internal: the only classes of the agent that the application can see. They are on the boot class
+ * path, and use only the JDK.
  */
 package dev.vertxmesh.javaagent.boot;

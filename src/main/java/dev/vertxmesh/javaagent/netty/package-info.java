@@ -1,7 +1,5 @@
 /**
- * Counts and drains the connections of Netty servers. These classes are linked to the application's
- * own Netty, so they use only what 4.1 and 4.2 have in common.
- *
- * <p><b>Not API</b>: it may change with any version.
+ * Internal: counts and drains the connections of Netty servers. These classes are linked to the
+ * application's own Netty, so they use only what 4.1 and 4.2 have in common.
  */
 package dev.vertxmesh.javaagent.netty;

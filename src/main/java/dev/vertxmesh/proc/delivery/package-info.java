@@ -1,6 +1,5 @@
 /**
- * A proc's side of casts and asks: the links from senders, routing to actors, and inbox limits.
- *
- * <p><b>Not API</b>: it may change with any version.
+ * Internal: a proc's side of casts and asks: the links from senders, routing to actors, and inbox
+ * limits.
  */
 package dev.vertxmesh.proc.delivery;

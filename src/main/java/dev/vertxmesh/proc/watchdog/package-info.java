@@ -1,7 +1,5 @@
 /**
- * Watches that run on threads of their own, so that they work while every event loop is blocked: of
- * the event loops, and of the host's quorum lease.
- *
- * <p><b>Not API</b>: it may change with any version.
+ * Internal: watches that run on threads of their own, so that they work while every event loop is
+ * blocked: of the event loops, and of the host's quorum lease.
  */
 package dev.vertxmesh.proc.watchdog;

@@ -1,7 +1,5 @@
 /**
- * Drain steps of both runtimes. The Java agent links them to the application's own Netty, 4.1 or
- * 4.2.
- *
- * <p><b>Not API</b>: it may change with any version.
+ * Internal: drain steps of both runtimes. The Java agent links them to the application's own Netty,
+ * 4.1 or 4.2.
  */
 package dev.vertxmesh.serving.netty;
