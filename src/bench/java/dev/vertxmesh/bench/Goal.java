@@ -53,6 +53,8 @@ enum Goal {
   J8_ALTERNATING(Target.valueAtMost(16)),
   /** One rank's change: microseconds. */
   J8_CHANGE(Target.valueAtMost(2)),
+  /** One rank's change with its plan: microseconds. */
+  J8_PLAN(Target.valueAtMost(20)),
   /** A report of 1,000 runs: milliseconds. */
   J8_REPORT(Target.valueAtMost(1)),
 

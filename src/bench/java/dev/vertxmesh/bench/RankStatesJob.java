@@ -136,7 +136,7 @@ final class RankStatesJob implements Job {
               result.getPrimaryResult().getSampleCount());
         } else if (result != null) {
           run.figure(
-              Goal.J8_CHANGE,
+              what.equals("health") ? Goal.J8_PLAN : Goal.J8_CHANGE,
               "a rank's change, " + what + ", " + order.text(),
               nanos(result) / Run.MICROSECOND,
               "µs",

@@ -14,17 +14,51 @@ import java.util.stream.IntStream;
 
 /**
  * An immutable set of ranks, stored as runs of consecutive ranks. The cost of an operation depends
- * on the number of runs, not of ranks.
+ * on the number of runs, not of ranks. A set of many runs is a balanced tree, so that a change of
+ * neighbouring ranks shares all other runs with the original.
  */
 public final class Ranks {
   private static final int MOST_NAMED = 20;
+  private static final int MOST_LEAF_BOUNDS = 128;
+
+  /** One half of a tree may have so many times the runs of the other. */
+  private static final int MOST_IMBALANCE = 3;
+
   private static final Ranks NONE = new Ranks();
 
-  /** Start and end of each run in turn, strictly ascending. */
+  /** Start and end of each run in turn, strictly ascending; of a tree only the outermost two. */
   private final int[] bounds;
 
+  /** The lower and the upper half of a tree, with a gap between them; empty for a leaf. */
+  private final List<Ranks> halves;
+
+  private final int boundCount;
+  private final int size;
+
   private Ranks(int... bounds) {
+    int ranks = 0;
+    for (int run = 0; run < bounds.length; run += 2) {
+      ranks += bounds[run + 1] - bounds[run];
+    }
     this.bounds = bounds;
+    this.halves = List.of();
+    this.boundCount = bounds.length;
+    this.size = ranks;
+  }
+
+  private Ranks(Ranks lower, Ranks upper) {
+    this.bounds = new int[] {lower.first(), upper.end()};
+    this.halves = List.of(lower, upper);
+    this.boundCount = lower.boundCount + upper.boundCount;
+    this.size = lower.size + upper.size;
+  }
+
+  private static Ranks ofBounds(int[] all, int from, int to) {
+    if (to - from <= MOST_LEAF_BOUNDS) {
+      return from == to ? NONE : new Ranks(Arrays.copyOfRange(all, from, to));
+    }
+    int middle = from + (to - from) / 4 * 2;
+    return new Ranks(ofBounds(all, from, middle), ofBounds(all, middle, to));
   }
 
   /**
@@ -111,11 +145,14 @@ public final class Ranks {
   }
 
   public Ranks intersect(Ranks other) {
-    return combine(other, (here, there) -> here && there);
+    if (other.size == 1) {
+      return contains(other.first()) ? other : NONE;
+    }
+    return other.spans(this) ? this : combine(other, (here, there) -> here && there);
   }
 
   public Ranks minus(Ranks other) {
-    return combine(other, (here, there) -> here && !there);
+    return other.spans(this) ? NONE : combine(other, (here, there) -> here && !there);
   }
 
   /** Each rank moved up by a number, or down by a negative one. */
@@ -123,17 +160,20 @@ public final class Ranks {
     if (isEmpty() || by == 0) {
       return this;
     }
-    long first = (long) bounds[0] + by;
-    long end = (long) bounds[bounds.length - 1] + by;
+    long first = (long) first() + by;
+    long end = (long) end() + by;
     if (first < 0 || end > Integer.MAX_VALUE) {
       throw new IllegalArgumentException(
           "cannot shift ranks %s to %s by %s: they must stay within 0 and %s"
               .formatted(first(), end - 1 - by, by, Integer.MAX_VALUE - 1));
     }
-    return new Ranks(Arrays.stream(bounds).map(bound -> bound + by).toArray());
+    return ofBounds(Arrays.stream(allBounds()).map(bound -> bound + by).toArray(), 0, boundCount);
   }
 
   public boolean contains(int rank) {
+    if (!halves.isEmpty()) {
+      return halves.get(rank < halves.get(1).first() ? 0 : 1).contains(rank);
+    }
     int position = Arrays.binarySearch(bounds, rank);
     int boundsUpToRank = position >= 0 ? position + 1 : -position - 1;
     return isOdd(boundsUpToRank);
@@ -146,8 +186,8 @@ public final class Ranks {
   public boolean intersects(Ranks other) {
     return !isEmpty()
         && !other.isEmpty()
-        && bounds[0] < other.bounds[other.bounds.length - 1]
-        && other.bounds[0] < bounds[bounds.length - 1]
+        && first() < other.end()
+        && other.first() < end()
         && !intersect(other).isEmpty();
   }
 
@@ -156,10 +196,6 @@ public final class Ranks {
   }
 
   public int size() {
-    int size = 0;
-    for (int run = 0; run < bounds.length; run += 2) {
-      size += bounds[run + 1] - bounds[run];
-    }
     return size;
   }
 
@@ -177,27 +213,31 @@ public final class Ranks {
 
   /** The runs, ascending, with at least one absent rank between neighbours. */
   public List<Run> runs() {
-    Run[] runs = new Run[bounds.length / 2];
+    int[] all = allBounds();
+    Run[] runs = new Run[all.length / 2];
     for (int run = 0; run < runs.length; run++) {
-      runs[run] = new Run(bounds[2 * run], bounds[2 * run + 1]);
+      runs[run] = new Run(all[2 * run], all[2 * run + 1]);
     }
     return List.of(runs);
   }
 
   /** Each rank, ascending. */
   public IntStream stream() {
-    return IntStream.range(0, bounds.length / 2)
-        .flatMap(run -> IntStream.range(bounds[2 * run], bounds[2 * run + 1]));
+    int[] all = allBounds();
+    return IntStream.range(0, all.length / 2)
+        .flatMap(run -> IntStream.range(all[2 * run], all[2 * run + 1]));
   }
 
   @Override
   public boolean equals(Object other) {
-    return other instanceof Ranks ranks && Arrays.equals(bounds, ranks.bounds);
+    return other instanceof Ranks ranks
+        && size == ranks.size
+        && (this == ranks || Arrays.equals(allBounds(), ranks.allBounds()));
   }
 
   @Override
   public int hashCode() {
-    return Arrays.hashCode(bounds);
+    return Arrays.hashCode(allBounds());
   }
 
   /**
@@ -256,7 +296,7 @@ public final class Ranks {
           bounds[length++] = run.end();
         }
       }
-      return length == 0 ? NONE : new Ranks(Arrays.copyOf(bounds, length));
+      return ofBounds(bounds, 0, length);
     }
 
     private boolean extendsLast(int start, int end) {
@@ -278,25 +318,82 @@ public final class Ranks {
     boolean test(boolean here, boolean there);
   }
 
-  /** Walks the bounds of both sets together, and keeps those at which membership changes. */
+  /** Descends into the larger set for as long as the other one concerns only one of its halves. */
   private Ranks combine(Ranks other, Membership membership) {
-    int[] combined = new int[bounds.length + other.bounds.length];
+    if (!other.halves.isEmpty() && other.boundCount > boundCount) {
+      return other.combine(this, (there, here) -> membership.test(here, there));
+    }
+    boolean keepsRest = membership.test(true, false);
+    if (other.isEmpty()) {
+      return keepsRest ? this : NONE;
+    }
+    if (!halves.isEmpty()) {
+      Ranks lower = halves.get(0);
+      Ranks upper = halves.get(1);
+      if (other.end() <= upper.first()) {
+        return join(lower.combine(other, membership), keepsRest ? upper : NONE);
+      }
+      if (other.first() >= upper.first()) {
+        return join(keepsRest ? lower : NONE, upper.combine(other, membership));
+      }
+    }
+    return merge(allBounds(), other.allBounds(), membership);
+  }
+
+  /** Rebuilds the tree if its halves touch, or are out of balance. */
+  private static Ranks join(Ranks lower, Ranks upper) {
+    if (lower.isEmpty() || upper.isEmpty()) {
+      return lower.isEmpty() ? upper : lower;
+    }
+    int fewer = Math.min(lower.boundCount, upper.boundCount);
+    int more = Math.max(lower.boundCount, upper.boundCount);
+    return lower.end() < upper.first() && more / MOST_IMBALANCE <= fewer
+        ? new Ranks(lower, upper)
+        : merge(lower.allBounds(), upper.allBounds(), (here, there) -> here || there);
+  }
+
+  /** Walks the bounds of two sets together, and keeps those at which membership changes. */
+  private static Ranks merge(int[] one, int[] other, Membership membership) {
+    int[] combined = new int[one.length + other.length];
     int length = 0;
     int here = 0;
     int there = 0;
-    while (here < bounds.length || there < other.bounds.length) {
-      int bound = Math.min(boundAt(here), other.boundAt(there));
-      here += here < bounds.length && bounds[here] == bound ? 1 : 0;
-      there += there < other.bounds.length && other.bounds[there] == bound ? 1 : 0;
+    while (here < one.length || there < other.length) {
+      int bound = Math.min(boundAt(one, here), boundAt(other, there));
+      here += here < one.length && one[here] == bound ? 1 : 0;
+      there += there < other.length && other[there] == bound ? 1 : 0;
       if (membership.test(isOdd(here), isOdd(there)) != isOdd(length)) {
         combined[length++] = bound;
       }
     }
-    return length == 0 ? NONE : new Ranks(Arrays.copyOf(combined, length));
+    return ofBounds(combined, 0, length);
   }
 
-  private int boundAt(int index) {
-    return index < bounds.length ? bounds[index] : Integer.MAX_VALUE;
+  private static int boundAt(int[] all, int index) {
+    return index < all.length ? all[index] : Integer.MAX_VALUE;
+  }
+
+  private int[] allBounds() {
+    return halves.isEmpty() ? bounds : copyBounds(new int[boundCount], 0);
+  }
+
+  private int[] copyBounds(int[] all, int from) {
+    if (halves.isEmpty()) {
+      System.arraycopy(bounds, 0, all, from, boundCount);
+      return all;
+    }
+    Ranks lower = halves.get(0);
+    return halves.get(1).copyBounds(lower.copyBounds(all, from), from + lower.boundCount);
+  }
+
+  /** One more than the highest rank of a set that is not empty. */
+  private int end() {
+    return bounds[bounds.length - 1];
+  }
+
+  /** Whether this is a single run that has all ranks of {@code other}. */
+  private boolean spans(Ranks other) {
+    return boundCount == 2 && !other.isEmpty() && first() <= other.first() && other.end() <= end();
   }
 
   /** After an odd number of bounds one is inside a run. */

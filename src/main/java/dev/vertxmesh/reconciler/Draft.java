@@ -263,7 +263,7 @@ final class Draft {
   }
 
   private List<Assignment> merged() {
-    Map<Slot, Assignment> bySlot = new LinkedHashMap<>();
+    Map<Slot, Assignment> bySlot = new LinkedHashMap<>(2 * slots.size());
     for (Assignment one : slots) {
       bySlot.merge(
           one.slot(),

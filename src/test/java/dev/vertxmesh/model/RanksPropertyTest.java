@@ -2,8 +2,10 @@ package dev.vertxmesh.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -76,6 +78,44 @@ class RanksPropertyTest {
     Set<Integer> moved = set.stream().map(rank -> rank + by).collect(Collectors.toSet());
     assertThat(ranks(set).shift(by)).isEqualTo(ranks(moved));
     assertThat(ranks(set).shift(by).shift(-by)).isEqualTo(ranks(set));
+  }
+
+  @Property(tries = 60)
+  @Label("a set of many runs stays that of the model through changes of any width")
+  void manyRuns(@ForAll long seed) {
+    Random random = new Random(seed);
+    int limit = 1 + random.nextInt(6_000);
+    BitSet model = new BitSet();
+    random.ints(limit / 2, 0, limit).forEach(model::set);
+    Ranks ranks = Ranks.of(model.stream().toArray());
+    for (int step = 0; step < 200; step++) {
+      int start = random.nextInt(limit);
+      int width = 1 + random.nextInt(random.nextInt(20) == 0 ? limit : 8);
+      BitSet some = new BitSet();
+      if (random.nextInt(4) == 0) {
+        some.set(start, start + width);
+      } else {
+        random.ints(width / 2 + 1, start, start + width).forEach(some::set);
+      }
+      Ranks other = Ranks.of(some.stream().toArray());
+      Ranks common = Ranks.of(some.stream().filter(model::get).toArray());
+      Ranks missing = Ranks.of(some.stream().filter(rank -> !model.get(rank)).toArray());
+      assertThat(List.of(ranks.intersect(other), other.intersect(ranks))).containsOnly(common);
+      assertThat(other.minus(ranks)).isEqualTo(missing);
+      assertThat(ranks.contains(start)).isEqualTo(model.get(start));
+      if (random.nextBoolean()) {
+        ranks = random.nextBoolean() ? ranks.union(other) : other.union(ranks);
+        model.or(some);
+      } else {
+        ranks = ranks.minus(other);
+        model.andNot(some);
+      }
+      assertThat(ranks.size()).isEqualTo(model.cardinality());
+    }
+    Ranks built = Ranks.of(model.stream().toArray());
+    assertThat(ranks.stream().toArray()).isEqualTo(model.stream().toArray());
+    assertThat(ranks).isEqualTo(built).hasSameHashCodeAs(built).hasToString(built.toString());
+    assertThat(ranks.shift(7).shift(-7)).isEqualTo(built);
   }
 
   @Provide

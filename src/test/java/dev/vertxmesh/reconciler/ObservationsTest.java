@@ -2,14 +2,17 @@ package dev.vertxmesh.reconciler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Observed.Evidence;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -100,6 +103,30 @@ class ObservationsTest {
     mesh.step();
     assertThat(mesh.assignments.leftovers()).isEmpty();
     assertThat(mesh.ends).isEmpty();
+  }
+
+  @Test
+  @DisplayName("a report of one rank allocates hardly more among 1,000,000 runs than among 10,000")
+  void independentOfOtherRanks() {
+    assertThat(bytesOfOneChange(1_000_000)).isLessThan(2 * bytesOfOneChange(10_000));
+  }
+
+  /** The mean of 100 plans, while every second rank is stopping. */
+  private static long bytesOfOneChange(int size) {
+    MeshFixture large = MeshFixture.actors(size, Restart.never());
+    Instance running = large.slot(0).current();
+    Ranks even = Ranks.of(IntStream.range(0, size / 2).map(half -> 2 * half).toArray());
+    large.reconcile(List.of(MeshFixture.report(new Placed(even, running), Status.STOPPING)));
+    ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+    long before = threads.getCurrentThreadAllocatedBytes();
+    for (int change = 0; change < 100; change++) {
+      Placed odd = new Placed(Ranks.of(change * (size / 100) + 21), running);
+      large.reconcile(List.of(MeshFixture.report(odd, Status.STOPPING)));
+    }
+    long bytes = threads.getCurrentThreadAllocatedBytes() - before;
+    assertThat(large.ranks(slot -> slot.status() == Status.STOPPING).size())
+        .isEqualTo(size / 2 + 100);
+    return bytes / 100;
   }
 
   @Test
