@@ -22,6 +22,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.vertxmesh.reconciler.Reconciler;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,9 +56,6 @@ class HouseTest {
   private static final Path SOURCES = Path.of("src/main/java");
 
   private static final int LARGEST_CYCLE = 10;
-
-  /** The one package whose classes may still form a larger cycle. */
-  private static final String TANGLED = ROOT + ".controller";
 
   private static final DescribedPredicate<JavaClass> INTERNALS =
       resideInAnyPackage(
@@ -190,6 +188,15 @@ class HouseTest {
           .as("the reconciler uses model, settings and the JDK, and no clock, randomness or log");
 
   @ArchTest
+  static final ArchRule ONLY_THE_LOOP_CALLS_THE_RECONCILER =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages(RECONCILER, ROOT + ".controller.loop")
+          .should()
+          .dependOnClassesThat(belongToAnyOf(Reconciler.class))
+          .as("only controller.loop calls the reconciler");
+
+  @ArchTest
   static final ArchRule THE_VERDICT_IS_PURE =
       classes()
           .that()
@@ -284,7 +291,6 @@ class HouseTest {
     Graph uses = new Graph();
     dependencies(classes)
         .filter(use -> use.getOriginClass().getPackageName().equals(target(use).getPackageName()))
-        .filter(use -> !use.getOriginClass().getPackageName().equals(TANGLED))
         .forEach(use -> uses.add(topLevel(use.getOriginClass()), topLevel(target(use))));
     assertThat(uses.cyclesAbove(LARGEST_CYCLE))
         .as("classes that all depend on each other: give a part an interface, not its parent")

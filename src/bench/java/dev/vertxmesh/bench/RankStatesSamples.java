@@ -86,7 +86,8 @@ final class RankStatesSamples {
             Map.of(),
             List.of(),
             Observed.Check.NONE,
-            0);
+            0,
+            Observed.Followers.NONE);
     return Reconciler.reconcile(POLICY, DESIRED, assignments, observed, 0).assignments();
   }
 

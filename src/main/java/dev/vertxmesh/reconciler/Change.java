@@ -68,33 +68,18 @@ public record Change(
     REVERTING
   }
 
-  /** A change that has passed no comparison. */
-  public Change(
-      Reason reason,
-      String message,
-      int version,
-      long after,
-      long stopDeadline,
-      long since,
-      Stage stage,
-      long stageSince,
-      Optional<Instance> replacement) {
-    this(
+  static Change of(Reason reason, String message, int version, long stopDeadline, long now) {
+    return new Change(
         reason,
         message,
         version,
-        after,
+        0,
         stopDeadline,
-        since,
-        stage,
-        stageSince,
-        replacement,
+        now,
+        Stage.STARTING,
+        now,
+        Optional.empty(),
         Optional.empty());
-  }
-
-  static Change of(Reason reason, String message, int version, long stopDeadline, long now) {
-    return new Change(
-        reason, message, version, 0, stopDeadline, now, Stage.STARTING, now, Optional.empty());
   }
 
   /** The same change from its beginning, as the replacement of {@code incarnation}. */
@@ -108,6 +93,7 @@ public record Change(
         since,
         Stage.STARTING,
         stageSince,
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -34,30 +34,6 @@ public record Observed(
     double jitter,
     Followers followers) {
 
-  /** The observations of a mesh that is no service. */
-  public Observed(
-      List<Report> reports,
-      Set<String> lostNodes,
-      Optional<String> noQuorum,
-      Takeover takeover,
-      Hosts hosts,
-      Map<String, Drain> drains,
-      List<Target> targets,
-      Check check,
-      double jitter) {
-    this(
-        reports,
-        lostNodes,
-        noQuorum,
-        takeover,
-        hosts,
-        drains,
-        targets,
-        check,
-        jitter,
-        Followers.NONE);
-  }
-
   /**
    * The actor mesh of a service is as that generation needs it for so many replicas.
    *

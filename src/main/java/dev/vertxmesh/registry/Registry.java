@@ -38,7 +38,7 @@ import java.util.function.Supplier;
  * What the cluster remembers of its hosts, procs and meshes. A node has one, which is never closed,
  * and safe from any thread.
  */
-public final class Registry implements Shareable {
+public final class Registry implements MeshRegistry, Shareable {
 
   /**
    * Every call is answered or fails within this time, unless its caller's context is blocked. A
@@ -141,20 +141,24 @@ public final class Registry implements Shareable {
   }
 
   /** Hosts by name. Claim a name first; put changes what this node owns. */
+  @Override
   public RecordMap<HostRecord> hosts() {
     return hosts;
   }
 
+  @Override
   public RecordMap<ProcRecord> procs() {
     return procs;
   }
 
   /** Meshes by name. Claim a name first; put by a later epoch takes it over. */
+  @Override
   public RecordMap<MeshRecord> meshes() {
     return meshes;
   }
 
   /** What hosts need to take over controllers, by mesh. A proc cannot read it. */
+  @Override
   public ControllerStore controllers() {
     return controllerStore;
   }
@@ -169,6 +173,7 @@ public final class Registry implements Shareable {
     return controllers;
   }
 
+  @Override
   public Membership membership() {
     return membership;
   }
@@ -224,6 +229,7 @@ public final class Registry implements Shareable {
    * The same, of the mesh that has this name now. Fails at once if its controller's node leaves the
    * cluster while it is asked: what it was to do may be done.
    */
+  @Override
   public <T> Future<T> askController(String mesh, Duration patience, Supplier<Future<T>> ask) {
     return meshes
         .get(mesh)
@@ -264,7 +270,7 @@ public final class Registry implements Shareable {
         .isPresent();
   }
 
-  /** All nodes of the cluster: its members, and those that are attached to one of them. */
+  @Override
   public Future<Set<String>> nodes() {
     return blocking(
         "list nodes",
@@ -282,6 +288,7 @@ public final class Registry implements Shareable {
    * An epoch above all earlier ones in the whole cluster: the present millisecond, or the last
    * epoch plus one if that is more. During a partition each side counts for itself.
    */
+  @Override
   public Future<Long> nextEpoch() {
     String what = "next epoch";
     return instance.isPresent()

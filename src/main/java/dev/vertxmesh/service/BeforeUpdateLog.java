@@ -29,6 +29,7 @@ public record BeforeUpdateLog(ServiceCluster cluster) {
     String mesh = ServiceMessages.procMesh(service);
     ServiceQuery query = new ServiceQuery(mesh, Optional.empty(), Duration.ZERO);
     return cluster
+        .registry()
         .meshes()
         .get(mesh)
         .compose(

@@ -96,11 +96,13 @@ public final class Deployer {
         .compose(
             stored ->
                 cluster
+                    .registry()
                     .meshes()
                     .list()
                     .compose(
                         meshes ->
                             cluster
+                                .registry()
                                 .hosts()
                                 .list()
                                 .compose(hosts -> attempt(request, stored, meshes, hosts))));
@@ -461,6 +463,7 @@ public final class Deployer {
   private Future<Map<String, List<String>>> addresses() {
     Map<String, List<String>> byService = new HashMap<>();
     return cluster
+        .registry()
         .meshes()
         .list()
         .map(all -> all.stream().filter(mesh -> mesh.isService() && mesh.isRunning()).toList())

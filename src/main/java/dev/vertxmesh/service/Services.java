@@ -57,13 +57,18 @@ public final class Services {
   /** Finds a service by its name, also if it has recently stopped. */
   public Future<Optional<Service>> find(String name) {
     return cluster
+        .registry()
         .meshes()
         .get(Set.of(name, ServiceMessages.procMesh(name)))
         .compose(
             meshes ->
                 Service.of(name, meshes, List.of()).isEmpty()
                     ? Future.succeededFuture(Optional.empty())
-                    : cluster.hosts().list().map(hosts -> Service.of(name, meshes, hosts)));
+                    : cluster
+                        .registry()
+                        .hosts()
+                        .list()
+                        .map(hosts -> Service.of(name, meshes, hosts)));
   }
 
   /** The state of the replicas, in whichever mesh has them now. */
@@ -296,12 +301,15 @@ public final class Services {
   }
 
   <R> Future<R> ask(String mesh, Action action, Object request, Class<R> reply, Duration deadline) {
-    return cluster.askController(
-        mesh,
-        FAILOVER,
-        () ->
-            cluster
-                .transport()
-                .ask(Addresses.controller(mesh), action, request, reply, deadline.plus(MARGIN)));
+    return cluster
+        .registry()
+        .askController(
+            mesh,
+            FAILOVER,
+            () ->
+                cluster
+                    .transport()
+                    .ask(
+                        Addresses.controller(mesh), action, request, reply, deadline.plus(MARGIN)));
   }
 }

@@ -173,7 +173,8 @@ class ReleasedStateTest {
             Map.of(),
             List.of(),
             Check.NONE,
-            0);
+            0,
+            Observed.Followers.NONE);
     return Reconciler.reconcile(policy, plan.desired(), plan.assignments(), observed, plan.clock());
   }
 }

@@ -3,7 +3,6 @@ package dev.vertxmesh.controller;
 import dev.vertxmesh.agent.AgentMetrics;
 import dev.vertxmesh.agent.LocalHub;
 import dev.vertxmesh.agent.Scheduler;
-import dev.vertxmesh.controller.port.MeshRegistry;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
@@ -11,6 +10,7 @@ import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
@@ -22,9 +22,6 @@ import java.util.function.Supplier;
 
 /** The shipped controllers and failover of one simulated host. */
 public final class SimulatedControllers {
-
-  /** Makes the registry of controllers public. */
-  public interface Storage extends MeshRegistry {}
 
   /** The context of a verticle. */
   public interface Deployment {
@@ -42,7 +39,7 @@ public final class SimulatedControllers {
 
     Transport transport(long takeovers);
 
-    Storage storage();
+    MeshRegistry storage();
 
     Quorum quorum();
 

@@ -19,6 +19,7 @@ import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Majority;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.service.Deployer;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
@@ -187,7 +188,7 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
   Future<Deployed> deploy(DeployService request) {
     Promise<Deployed> deployed = Promise.promise();
     SimulatedDeployer ports = new SimulatedDeployer(this);
-    jvm.execute(() -> new Deployer(ports, ports).deploy(request).onComplete(deployed));
+    jvm.execute(() -> new Deployer(ports.cluster(), ports).deploy(request).onComplete(deployed));
     return deployed.future();
   }
 
@@ -265,7 +266,7 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
   }
 
   @Override
-  public SimulatedControllers.Storage storage() {
+  public MeshRegistry storage() {
     return registry;
   }
 

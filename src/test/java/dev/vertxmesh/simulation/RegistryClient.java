@@ -1,6 +1,5 @@
 package dev.vertxmesh.simulation;
 
-import dev.vertxmesh.controller.SimulatedControllers;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.registry.ControllerRecord;
@@ -10,6 +9,7 @@ import dev.vertxmesh.registry.Majority;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.Records;
 import dev.vertxmesh.registry.Registry;
@@ -32,7 +32,7 @@ import java.util.function.Supplier;
  * effect. It waits while a member that it needs is unreachable but not yet removed. A write needs
  * only the owner of its key: it succeeds late if the backup does not answer.
  */
-final class RegistryClient implements SimulatedControllers.Storage {
+final class RegistryClient implements MeshRegistry {
 
   private static final long RETRY_MILLIS = 250;
 

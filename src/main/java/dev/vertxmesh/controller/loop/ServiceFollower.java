@@ -16,6 +16,7 @@ import dev.vertxmesh.protocol.ServiceControl.Followed;
 import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.reconciler.Desired;
 import dev.vertxmesh.service.Service;
+import dev.vertxmesh.service.ServiceCluster;
 import dev.vertxmesh.service.Services;
 import io.vertx.core.Future;
 import java.util.Optional;
@@ -113,7 +114,9 @@ public final class ServiceFollower {
       boolean stops,
       BiFunction<Services, Service, Future<MeshState>> verb,
       Supplier<Future<MeshState>> here) {
-    Services services = new Services(new ServiceNode(scope));
+    Services services =
+        new Services(
+            new ServiceCluster(scope.scheduler(), scope.node().transport(0), scope.registry()));
     return procs
         .refresh()
         .compose(listed -> services.find(scope.mesh()))

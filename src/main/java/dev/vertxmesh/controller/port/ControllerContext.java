@@ -20,6 +20,7 @@ import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Policy;
+import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Setting;
 import dev.vertxmesh.settings.Settings;

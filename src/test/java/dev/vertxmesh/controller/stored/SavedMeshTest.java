@@ -476,10 +476,20 @@ class SavedMeshTest {
             80_000,
             Stage.VERIFYING,
             88_000,
-            Optional.of(instance(ALPHA, 2, 5, Status.RUNNING)));
+            Optional.of(instance(ALPHA, 2, 5, Status.RUNNING)),
+            Optional.empty());
     Change restart =
         new Change(
-            Reason.FAILURE, "restart 2", 1, 3, 0, 89_000, Stage.STARTING, 89_500, Optional.empty());
+            Reason.FAILURE,
+            "restart 2",
+            1,
+            3,
+            0,
+            89_000,
+            Stage.STARTING,
+            89_500,
+            Optional.empty(),
+            Optional.empty());
     List<Slot> slots =
         List.of(
             Slot.of(2, instance(ALPHA, 2, 4, Status.RUNNING), Outcome.NONE),

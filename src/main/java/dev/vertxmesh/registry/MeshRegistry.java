@@ -1,17 +1,11 @@
-package dev.vertxmesh.controller.port;
+package dev.vertxmesh.registry;
 
-import dev.vertxmesh.registry.ControllerStore;
-import dev.vertxmesh.registry.HostRecord;
-import dev.vertxmesh.registry.Members;
-import dev.vertxmesh.registry.MeshRecord;
-import dev.vertxmesh.registry.ProcRecord;
-import dev.vertxmesh.registry.Records;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** The registry and the membership of the cluster, as controllers use them. */
+/** The registry and the membership of the cluster, as controllers and services use them. */
 public interface MeshRegistry {
 
   Members membership();
