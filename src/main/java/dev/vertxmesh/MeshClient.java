@@ -1,6 +1,7 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.agent.Contexts;
+import dev.vertxmesh.compat.CompatibleClient;
 import dev.vertxmesh.controller.MeshSpawnService;
 import dev.vertxmesh.controller.MeshSpawnService.SpawnedMesh;
 import dev.vertxmesh.logging.StderrLogging;
@@ -93,7 +94,7 @@ final class MeshClient {
     this.settings = settings;
     this.registry = Registry.of(vertx);
     this.hub = SubscriptionHub.of(vertx);
-    this.eventBus = new EventBusClient(vertx);
+    this.eventBus = new CompatibleClient(vertx);
     this.spawner = spawner;
     this.outbox = Outbox.of(vertx);
     this.pending = PendingCalls.of(vertx);

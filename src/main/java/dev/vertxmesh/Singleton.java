@@ -1,7 +1,7 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.model.Restart;
-import dev.vertxmesh.protocol.EventBusClient;
 import io.vertx.core.Future;
 import java.util.Optional;
 
@@ -46,7 +46,7 @@ record Singleton(MeshClient client, ActorSpec actor, ProcSpec proc) {
         .spawnOrFind(proc, Optional.empty())
         .recover(
             failure -> {
-              if (failure.getCause() == null || !EventBusClient.isOlder(failure.getCause())) {
+              if (failure.getCause() == null || !Releases.isTooNew(failure.getCause())) {
                 return Future.failedFuture(failure);
               }
               proc.fastFailover = Optional.empty();

@@ -15,6 +15,7 @@ import dev.vertxmesh.reconciler.Instance;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed.Target;
 import dev.vertxmesh.reconciler.Rollout;
+import dev.vertxmesh.reconciler.Rollout.State;
 import dev.vertxmesh.reconciler.Shape;
 import dev.vertxmesh.reconciler.Slot;
 import dev.vertxmesh.reconciler.Slot.Outcome;
@@ -134,9 +135,15 @@ public record ReleasedState(
   }
 
   private Desired desired(Shape shape) {
+    int latest = order.latest().number();
+    int before = order.before().number();
+    Rollout.Terms terms = Desired.of(shape).rollout().terms();
     Rollout rollout =
-        Rollout.adopted(
-            order.latest().number(), order.before().number(), order.earlier().isEmpty());
+        order.earlier().isEmpty()
+            ? new Rollout(
+                State.COMPLETE, latest, latest, before == latest ? 0 : before, false, "", 0, terms)
+            : new Rollout(
+                State.HALTED, latest, before, 0, false, "its controller failed over", 0, terms);
     Stop stop = new Stop("it was stopped before the controller failed over", 10_000, false, false);
     Desired desired =
         Desired.of(shape)

@@ -4,7 +4,7 @@ import dev.vertxmesh.agent.AgentMetrics;
 import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.agent.LocalHub;
 import dev.vertxmesh.agent.Scheduler;
-import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.compat.CompatibleClient;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.registry.MeshRegistry;
@@ -25,7 +25,7 @@ record VertxNode(Vertx vertx, Scheduler scheduler, MeshRegistry registry)
 
   @Override
   public Transport transport(long takeovers) {
-    return new EventBusClient(vertx, takeovers);
+    return new CompatibleClient(vertx, takeovers);
   }
 
   @Override

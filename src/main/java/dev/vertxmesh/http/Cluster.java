@@ -7,6 +7,7 @@ import dev.vertxmesh.LogReader.LogFollowing;
 import dev.vertxmesh.LogStream;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshHandle;
+import dev.vertxmesh.compat.CompatibleClient;
 import dev.vertxmesh.http.TrafficReport.Query;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshKind;
@@ -92,7 +93,7 @@ class Cluster {
   Cluster(Vertx vertx, Mesh mesh) {
     this.vertx = vertx;
     this.mesh = mesh;
-    this.client = new EventBusClient(vertx);
+    this.client = new CompatibleClient(vertx);
   }
 
   String name() {
@@ -374,12 +375,7 @@ class Cluster {
   Future<List<ReplicaExit>> exits(HostRecord host, ListExits request) {
     return client
         .ask(host.address(), Action.LIST_EXITS, request, Exits.class, EXITS_TIMEOUT)
-        .map(Exits::exits)
-        .recover(
-            failure ->
-                EventBusClient.isOlder(failure)
-                    ? Future.succeededFuture(List.of())
-                    : Future.failedFuture(failure));
+        .map(Exits::exits);
   }
 
   Future<List<String>> threads(String proc) {

@@ -2,7 +2,6 @@ package dev.vertxmesh.protocol;
 
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
-import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -21,7 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Sends requests to agents, controllers and subscribers. Every request has its own timeout. */
-public final class EventBusClient implements Transport {
+public class EventBusClient implements Transport {
 
   private final Vertx vertx;
   private final long takeovers;
@@ -50,24 +49,7 @@ public final class EventBusClient implements Transport {
     Supplier<Future<Message<Object>>> send =
         () -> send(address, message, body, options(action, timeout));
     return (action == Action.GET_STATE ? askTwice(send, timeout) : send.get())
-        .map(answer -> read(address, action, reply, answer.body()))
-        .recover(
-            failure ->
-                message instanceof DescribeProc question && isTooNew(question, failure)
-                    ? ask(address, action, new DescribeProc(question.metrics()), reply, timeout)
-                    : Future.failedFuture(failure))
-        .recover(
-            failure ->
-                isOlder(failure)
-                    ? new OlderControllers(vertx, this, address)
-                        .answer(message, failure)
-                        .map(reply::cast)
-                    : Future.failedFuture(failure));
-  }
-
-  /** The agents of earlier releases refuse the fields that they do not know. */
-  private static boolean isTooNew(DescribeProc question, Throwable failure) {
-    return (question.evidence() || question.shed() > 0) && isOlder(failure);
+        .map(answer -> read(address, action, reply, answer.body()));
   }
 
   /**
@@ -172,12 +154,6 @@ public final class EventBusClient implements Transport {
     return ErrorCode.of(failure)
         .<Throwable>map(refusal -> refusal.because(failure.getMessage()))
         .orElse(failure);
-  }
-
-  /** A record of ours has no unknown action or field, unless the receiver is older. */
-  public static boolean isOlder(Throwable failure) {
-    return ErrorCode.of(failure).filter(ErrorCode.BAD_REQUEST::equals).isPresent()
-        && String.valueOf(failure.getMessage()).contains("; known here: ");
   }
 
   /** Whether the address has no handler. */

@@ -158,7 +158,7 @@ public final class ProcMessages {
    * Anyone → proc agent: tell what waits for your actors, and what they serve.
    *
    * <p>The last two fields are sent only if they are set. An agent of an earlier release refuses
-   * them; {@link EventBusClient} then asks it again without them, and gets no evidence.
+   * them; {@code CompatibleClient} then asks it again without them, and gets no evidence.
    *
    * @param evidence whether {@link ProcState.Traffic#evidence} is wanted
    * @param shed the share, from 0 to 1 and rounded up, of the open HTTP connections that are asked

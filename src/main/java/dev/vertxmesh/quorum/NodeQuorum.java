@@ -2,6 +2,8 @@ package dev.vertxmesh.quorum;
 
 import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.compat.QuorumUpgrade;
+import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.QuorumLease;
 import dev.vertxmesh.protocol.Transport;
@@ -34,19 +36,12 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The quorum of a Vert.x instance. A host answers by {@link VotingQuorum}. The older rule, {@link
  * Majority}, applies on other nodes, and while the cluster has a host that knows no other.
  */
 public final class NodeQuorum implements Quorum, Shareable {
-
-  private static final Logger LOG = LoggerFactory.getLogger(NodeQuorum.class);
-
-  /** A host that is partitioned as an upgrade completes keeps the older rule, and fences later. */
-  private static final Duration UPGRADE_OVERLAP = Duration.ofMinutes(2);
 
   private final Ports ports;
   private final Majority majority;
@@ -264,7 +259,7 @@ public final class NodeQuorum implements Quorum, Shareable {
   @Override
   public boolean fencesItself(String node) {
     return rule().fencesItself(node)
-        && vote().filter(own -> scheduler.now().compareTo(own.upgradedAt) >= 0).isPresent();
+        && vote().filter(own -> own.upgrade.isComplete(scheduler.now())).isPresent();
   }
 
   @Override
@@ -309,7 +304,7 @@ public final class NodeQuorum implements Quorum, Shareable {
     private final VotingQuorum voting;
     private final Consumer<QuorumLease> leases;
     private final List<Registration> watches = new ArrayList<>();
-    private volatile Duration upgradedAt = scheduler.now();
+    private final QuorumUpgrade upgrade = new QuorumUpgrade(scheduler.now());
     private volatile Optional<Duration> expiresAt = Optional.empty();
     private Future<?> looking = Future.succeededFuture();
     private Verdict notified = majority.verdict();
@@ -324,7 +319,9 @@ public final class NodeQuorum implements Quorum, Shareable {
       this.self = self;
       this.isLoopback = HostLock.isLoopback(self.machine());
       this.leases = leases;
-      this.entry = Majority.Voter.current(self.name(), self.node(), address, self.startedAt());
+      this.entry =
+          new Majority.Voter(
+              self.name(), self.node(), Releases.withHeartbeats(address), self.startedAt());
       this.voting =
           new VotingQuorum(self, scheduler, ports.transport(), ports.hosts(), store, settings);
     }
@@ -382,18 +379,13 @@ public final class NodeQuorum implements Quorum, Shareable {
 
     private void onVerdict(Verdict verdict) {
       voting.useReplica(hasReplica && !verdict.hasOlderHosts());
+      upgrade.observe(verdict.hasOlderHosts(), scheduler.now());
       if (verdict.hasOlderHosts()) {
         followOlderRule(verdict);
       } else {
         verdict.silent().stream()
             .filter(lost -> voting.fencedFor(lost.node()).isPresent())
             .forEach(majority::leave);
-      }
-      if (verdict.hasOlderHosts() != notified.hasOlderHosts()) {
-        LOG.info(
-            verdict.hasOlderHosts()
-                ? "the cluster has hosts of an older version: their failover rules apply"
-                : "the cluster has no host of an older version any more");
       }
       if (!verdict.equals(notified)) {
         notified = verdict;
@@ -402,7 +394,6 @@ public final class NodeQuorum implements Quorum, Shareable {
     }
 
     private void followOlderRule(Verdict verdict) {
-      upgradedAt = scheduler.now().plus(UPGRADE_OVERLAP);
       if (verdict.holds()) {
         leases.accept(new QuorumLease(scheduler.now().plus(self.timeout()), List.of()));
         // Hosts that are dead by the older rule must not block the quorum after the upgrade.

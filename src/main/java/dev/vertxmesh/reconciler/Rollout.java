@@ -91,22 +91,6 @@ public record Rollout(
     this(state, target, lastGood, previous, back, failure, upTo, terms, Optional.empty());
   }
 
-  /** The state of a mesh whose controller was of a release without rollouts. */
-  public static Rollout adopted(int latest, int before, boolean complete) {
-    return complete
-        ? new Rollout(
-            State.COMPLETE,
-            latest,
-            latest,
-            before == latest ? 0 : before,
-            false,
-            "",
-            0,
-            INITIAL.terms)
-        : new Rollout(
-            State.HALTED, latest, before, 0, false, "its controller failed over", 0, INITIAL.terms);
-  }
-
   public boolean isRunning() {
     return state == State.RUNNING;
   }

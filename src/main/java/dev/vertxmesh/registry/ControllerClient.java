@@ -1,5 +1,7 @@
 package dev.vertxmesh.registry;
 
+import dev.vertxmesh.compat.CompatibleClient;
+import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
@@ -32,7 +34,7 @@ public final class ControllerClient {
 
   public ControllerClient(Vertx vertx) {
     this.vertx = vertx;
-    this.client = new EventBusClient(vertx);
+    this.client = new CompatibleClient(vertx);
   }
 
   /** Sends a request that the controller answers with the mesh's state. */
@@ -63,7 +65,7 @@ public final class ControllerClient {
         .whilePresent(node, request.mesh(), ask.apply(Addresses.spawn(node)))
         .recover(
             failure ->
-                EventBusClient.isNobodyThere(failure) || EventBusClient.isOlder(failure)
+                EventBusClient.isNobodyThere(failure) || Releases.isTooNew(failure)
                     ? ask.apply(Addresses.spawn())
                     : Future.failedFuture(failure));
   }

@@ -32,12 +32,6 @@ public record ControllerRecord(
     generation = Objects.requireNonNullElse(generation, 0L);
   }
 
-  /** A record of generation 0. */
-  public ControllerRecord(
-      String mesh, long epoch, long takeovers, SpawnMesh order, JsonObject state) {
-    this(mesh, epoch, takeovers, order, state, 0L);
-  }
-
   /** The list is a part of the state, because hosts of every release pass that on whole. */
   public static void listJars(JsonObject state, List<String> jars) {
     state.put(JARS, JsonObject.of("version", JARS_VERSION, "names", new JsonArray(jars)));

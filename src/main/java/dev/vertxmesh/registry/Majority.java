@@ -2,6 +2,7 @@ package dev.vertxmesh.registry;
 
 import com.hazelcast.core.HazelcastJsonValue;
 import com.hazelcast.replicatedmap.ReplicatedMap;
+import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.registry.Membership.Registration;
 import io.vertx.core.Future;
@@ -43,20 +44,7 @@ public final class Majority implements Quorum, Shareable {
    * @param address where its member listens, as {@code host:port}
    * @param since by its own clock
    */
-  public record Voter(String name, String node, String address, Instant since) {
-
-    /**
-     * A host that sends heartbeats, marked by a zero before its port. An extra field would not do:
-     * older hosts remove an entry only if it equals their own encoding of it.
-     */
-    public static Voter current(String name, String node, String address, Instant since) {
-      return new Voter(name, node, address.replaceFirst(":(\\d+)$", ":0$1"), since);
-    }
-
-    boolean isOlder() {
-      return !address.startsWith(":0", address.lastIndexOf(':'));
-    }
-  }
+  public record Voter(String name, String node, String address, Instant since) {}
 
   /**
    * What a host knows of the others.
@@ -121,7 +109,8 @@ public final class Majority implements Quorum, Shareable {
             .filter(voter -> isPresent.test(voter.node()))
             .isPresent();
     boolean holds = more > 0 || (more == 0 && (oldest || voters.isEmpty()));
-    boolean hasOlderHosts = voters.stream().anyMatch(Voter::isOlder);
+    boolean hasOlderHosts =
+        !voters.stream().map(Voter::address).allMatch(Releases::sendsHeartbeats);
     return new Verdict(holds, sides.get(true), sides.get(false), hasOlderHosts);
   }
 

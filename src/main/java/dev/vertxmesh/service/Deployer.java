@@ -1,5 +1,6 @@
 package dev.vertxmesh.service;
 
+import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
@@ -8,7 +9,6 @@ import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
@@ -219,8 +219,7 @@ public final class Deployer {
               .formatted(request.service(), service.releasedHost().get().name()));
     }
     return resolve(request, stored, hosts)
-        .compose(
-            target -> services.deployOn(service.releasedHost().get(), Target.released(request)))
+        .compose(target -> services.deployOn(service.releasedHost().get(), request))
         .map(Optional::of);
   }
 
@@ -280,7 +279,7 @@ public final class Deployer {
 
   /** The mesh has stopped, or a host of an earlier release has taken it over. */
   private static boolean hasGone(Throwable failure) {
-    return EventBusClient.isOlder(failure)
+    return Releases.isTooNew(failure)
         || ErrorCode.of(failure).equals(Optional.of(ErrorCode.NOT_FOUND));
   }
 
@@ -304,9 +303,7 @@ public final class Deployer {
                                     .compose(news -> conclude(seen, target, state.get(), news)))
                     .recover(
                         failure ->
-                            EventBusClient.isOlder(failure)
-                                ? again()
-                                : Future.failedFuture(failure)));
+                            Releases.isTooNew(failure) ? again() : Future.failedFuture(failure)));
   }
 
   /** A request whose controller was lost is repeated, and the successor knows if it was stored. */

@@ -1,7 +1,7 @@
 package dev.vertxmesh.service;
 
 import dev.vertxmesh.agent.Scheduler;
-import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.compat.CompatibleClient;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.registry.Registry;
@@ -12,6 +12,6 @@ public record ServiceCluster(Scheduler scheduler, Transport transport, MeshRegis
 
   /** The cluster of a clustered Vert.x instance. */
   public static ServiceCluster of(Vertx vertx) {
-    return new ServiceCluster(Scheduler.of(vertx), new EventBusClient(vertx), Registry.of(vertx));
+    return new ServiceCluster(Scheduler.of(vertx), new CompatibleClient(vertx), Registry.of(vertx));
   }
 }

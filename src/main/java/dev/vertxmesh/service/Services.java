@@ -1,5 +1,6 @@
 package dev.vertxmesh.service;
 
+import dev.vertxmesh.compat.OlderServiceHosts;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;
@@ -208,10 +209,11 @@ public final class Services {
     return scaled.compose(done -> state(service.name()));
   }
 
-  Future<Deployed> deployOn(HostRecord host, DeployService request) {
+  Future<Deployed> deployOn(HostRecord older, DeployService deployment) {
+    DeployService request = OlderServiceHosts.readable(deployment);
     return cluster
         .transport()
-        .ask(host.address(), Action.DEPLOY, request, Deployed.class, DeployService.TIMEOUT);
+        .ask(older.address(), Action.DEPLOY, request, Deployed.class, DeployService.TIMEOUT);
   }
 
   // What replicas have reported

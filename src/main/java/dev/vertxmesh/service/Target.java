@@ -1,11 +1,10 @@
 package dev.vertxmesh.service;
 
+import dev.vertxmesh.compat.OlderServiceHosts;
 import dev.vertxmesh.model.UpdateOrder;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
-import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.InternalNames;
-import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ServiceControl.ApplyService;
 import dev.vertxmesh.protocol.ServiceControl.ServiceState;
 import dev.vertxmesh.protocol.ServiceDefinition;
@@ -14,7 +13,6 @@ import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.protocol.ServiceMessages.Deployed;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.service.VersionResolver.Resolved;
-import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -75,27 +73,6 @@ record Target(
     return spec.classPath().stream().filter(InternalNames::isUploadedJar).findFirst();
   }
 
-  /** The same request with only the fields that the third release reads. */
-  static DeployService released(DeployService request) {
-    JsonObject fields = Json.toJson(request);
-    fields
-        .fieldNames()
-        .retainAll(
-            List.of(
-                "service",
-                "jar",
-                "verticle",
-                "replicas",
-                "instances",
-                "config",
-                "env",
-                "unset-env",
-                "memory",
-                "health",
-                "min-healthy-ms"));
-    return Json.read(DeployService.class, fields);
-  }
-
   String jar() {
     return version.jar().orElseThrow();
   }
@@ -146,26 +123,9 @@ record Target(
         replicas());
   }
 
-  /** Refuses what a host of an earlier release would run wrongly, or drop from the record. */
   Target requireSupportedBy(List<HostRecord> hosts) {
     List<String> older = hosts.stream().filter(HostRecord::isOlder).map(HostRecord::name).toList();
-    ServiceDefinition definition = definition();
-    List<String> used =
-        Stream.of(
-                definition.standalone().map(any -> "the standalone runtime"),
-                definition.jvmOptions().map(any -> "--jvm-option"),
-                definition.beforeUpdate().map(any -> "--before-update"),
-                definition.workdir().map(any -> "--workdir"),
-                Optional.of("--update-order stop-first").filter(any -> !spec.startsFirst()),
-                definition.startTimeout().map(any -> "--start-timeout"),
-                definition.stopTimeout().map(any -> "--stop-timeout"))
-            .flatMap(Optional::stream)
-            .toList();
-    if (!older.isEmpty() && !used.isEmpty()) {
-      throw ErrorCode.CONFLICT.because(
-          "service %s needs %s, which hosts of an earlier release do not support: upgrade %s first"
-              .formatted(service, String.join(", ", used), String.join(", ", older)));
-    }
+    OlderServiceHosts.requireSupport(service, spec, older);
     return this;
   }
 

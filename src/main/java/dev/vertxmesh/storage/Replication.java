@@ -1,5 +1,6 @@
 package dev.vertxmesh.storage;
 
+import dev.vertxmesh.compat.OlderReplicas;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.Endpoint;
@@ -12,12 +13,10 @@ import dev.vertxmesh.storage.StoredMesh.Revision;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -35,9 +34,7 @@ final class Replication {
   private final Replica replica;
   private final Transport transport;
   private final Round.Hosts hosts;
-
-  /** The other hosts that have shown that they fence and read a majority before a takeover. */
-  private final Set<String> fencing = new HashSet<>();
+  private final OlderReplicas older = new OlderReplicas();
 
   private Future<?> reading = Future.succeededFuture();
   private Optional<Promise<Optional<String>>> nextRead = Optional.empty();
@@ -181,13 +178,11 @@ final class Replication {
   private Future<Answer> ask(String node, Action action, Record request, Duration timeout) {
     return transport
         .ask(Addresses.store(node), action, request, Answer.class, timeout)
-        .onSuccess(answer -> answer.roster().ifPresent(any -> fencing.add(node)));
+        .onSuccess(answer -> older.onAnswer(node, answer.roster()));
   }
 
   /** Whether a host of an earlier release may take over, from what the registry has. */
   boolean hasOlderHosts() {
-    List<String> replicas = hosts.quorum().replicas();
-    fencing.retainAll(replicas);
-    return hosts.quorum().roster().isEmpty() || !fencing.containsAll(replicas);
+    return older.areAmong(hosts.quorum().replicas(), hosts.quorum().roster());
   }
 }

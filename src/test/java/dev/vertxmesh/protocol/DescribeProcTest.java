@@ -4,12 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
-import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.verdict.Evidence;
 import dev.vertxmesh.verdict.Latencies;
-import io.vertx.core.Future;
-import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -17,9 +14,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class DescribeProcTest {
-
-  /** The request as earlier releases read it. */
-  record Released(boolean metrics) {}
 
   @Test
   void newFieldsAreSentOnlyIfSet() {
@@ -51,26 +45,5 @@ class DescribeProcTest {
             Optional.of(0.5),
             Optional.of(Duration.ofSeconds(2)));
     assertThat(Json.readNews(Traffic.class, Json.toJson(traffic))).isEqualTo(traffic);
-  }
-
-  @Test
-  void anEarlierAgentIsAskedAgainWithoutTheNewFields() {
-    Vertx vertx = Vertx.vertx();
-    try {
-      ProcState state = new ProcState("old", List.of(), Optional.empty(), List.of());
-      ActionConsumer.at(vertx, "old")
-          .on(Action.DESCRIBE_PROC, Released.class, any -> Future.succeededFuture(state))
-          .open()
-          .await();
-      DescribeProc question = new DescribeProc(false, true, 0.5);
-      Duration patience = Duration.ofSeconds(30);
-      assertThat(
-              new EventBusClient(vertx)
-                  .ask("old", Action.DESCRIBE_PROC, question, ProcState.class, patience)
-                  .await())
-          .isEqualTo(state);
-    } finally {
-      vertx.close().await();
-    }
   }
 }

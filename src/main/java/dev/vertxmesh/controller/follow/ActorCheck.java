@@ -2,6 +2,7 @@ package dev.vertxmesh.controller.follow;
 
 import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.compat.OlderActorControllers;
+import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.controller.health.HealthGate;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshView;
@@ -187,7 +188,7 @@ public final class ActorCheck {
             TIMEOUT)
         .recover(
             failure -> {
-              if (EventBusClient.isOlder(failure)) {
+              if (Releases.isTooNew(failure)) {
                 return older.follow(actors.name(), publisher.listing(), mesh.assignments());
               }
               boolean returns = actors.takeovers().isPresent() && actors.isRunning();

@@ -1,6 +1,7 @@
 package dev.vertxmesh.controller.follow;
 
 import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.PlanLoop;
@@ -311,7 +312,7 @@ public final class ProcWatcher {
             })
         .recover(
             failure -> {
-              unlisted = EventBusClient.isOlder(failure);
+              unlisted = Releases.isTooNew(failure);
               return unlisted ? askForState().map(false) : Future.failedFuture(failure);
             });
   }

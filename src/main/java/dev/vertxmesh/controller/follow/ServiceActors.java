@@ -2,6 +2,7 @@ package dev.vertxmesh.controller.follow;
 
 import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.controller.event.MeshMeters;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshLifecycle;
@@ -285,7 +286,7 @@ public final class ServiceActors {
         .client()
         .ask(Addresses.controller(name), Action.FOLLOW_SERVICE, request, Followed.class, TIMEOUT)
         .map(Followed::reached)
-        .andThen(answer -> older = answer.failed() && EventBusClient.isOlder(answer.cause()))
+        .andThen(answer -> older = answer.failed() && Releases.isTooNew(answer.cause()))
         .recover(failure -> older ? Future.succeededFuture(true) : Future.failedFuture(failure));
   }
 

@@ -8,7 +8,6 @@ import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.AgentMessages.StopRanks;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
-import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Instance;
 import dev.vertxmesh.reconciler.Observed.Report;
@@ -58,32 +57,23 @@ abstract class AgentSteps implements MemberSteps {
     return Collections.min(List.of(ATTEMPT, startLimit()));
   }
 
-  /** Sends a stop. An agent of the first release only takes one for all incarnations. */
   final Future<List<Report>> sendStop(Placed placed, Action action) {
     Instance instance = placed.instance();
     Stop stop = instance.stop().orElseThrow();
     Duration deadline =
         stop.kill() ? Duration.ZERO : Deadlines.forThoseBelow(Duration.ofMillis(stop.deadline()));
-    StopRanks plain =
-        new StopRanks(scope.mesh(), scope.epoch(), placed.ranks(), stop.reason(), deadline);
-    StopRanks exact =
+    StopRanks request =
         new StopRanks(
-            plain.mesh(),
-            plain.epoch(),
-            plain.ranks(),
-            plain.reason(),
+            scope.mesh(),
+            scope.epoch(),
+            placed.ranks(),
+            stop.reason(),
             deadline,
             Optional.of(instance.incarnation()),
             Optional.of(true).filter(yes -> stop.moving() && scope.kind() == Policy.Kind.PROCS));
-    String address = scope.addressOf(instance.member());
     return scope
         .client()
-        .tell(address, action, exact, ATTEMPT)
-        .recover(
-            failure ->
-                EventBusClient.isOlder(failure)
-                    ? scope.client().tell(address, action, plain, ATTEMPT)
-                    : Future.failedFuture(failure))
+        .tell(scope.addressOf(instance.member()), action, request, ATTEMPT)
         .map(List.of(Reports.of(placed, Status.INITIALIZING)));
   }
 }

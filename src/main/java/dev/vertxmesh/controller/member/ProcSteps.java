@@ -1,5 +1,6 @@
 package dev.vertxmesh.controller.member;
 
+import dev.vertxmesh.compat.OlderProcHosts;
 import dev.vertxmesh.controller.follow.ServiceActors;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.Reports;
@@ -8,8 +9,8 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
+import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Instance;
 import dev.vertxmesh.reconciler.Member;
@@ -23,13 +24,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /** Has hosts start and stop procs. */
 final class ProcSteps extends AgentSteps {
-
-  /** On a host of an earlier release, a JVM starts and its actors move within one request. */
-  private static final Duration LONGEST_REPLACEMENT = Duration.ofMinutes(10);
 
   private final HostSurvey survey;
   private final Optional<ServiceActors> service;
@@ -66,24 +63,13 @@ final class ProcSteps extends AgentSteps {
             settings());
     String host = scope.addressOf(proc.member());
     List<Report> accepted = List.of(Reports.of(placed, Status.INITIALIZING));
-    Supplier<Future<Void>> spawn =
-        () -> scope.client().tell(host, Action.SPAWN_PROCS, request, attemptTimeout());
     Optional<Slot> replaced = replacedBy(placed);
+    Transport client = scope.client();
     if (replaced.isEmpty()) {
-      return spawn.get().map(accepted);
+      return client.tell(host, Action.SPAWN_PROCS, request, attemptTimeout()).map(accepted);
     }
-    return scope
-        .client()
-        .tell(host, Action.SPAWN_BESIDE, request, attemptTimeout())
-        .recover(
-            failure -> {
-              if (!EventBusClient.isOlder(failure)) {
-                return Future.failedFuture(failure);
-              }
-              return replaced.get().current().member().equals(proc.member())
-                  ? scope.client().tell(host, Action.REPLACE_PROCS, request, LONGEST_REPLACEMENT)
-                  : spawn.get();
-            })
+    boolean sameHost = replaced.get().current().member().equals(proc.member());
+    return OlderProcHosts.spawnBeside(client, host, request, sameHost, attemptTimeout())
         .map(accepted);
   }
 

@@ -1,15 +1,18 @@
-package dev.vertxmesh.protocol;
+package dev.vertxmesh.compat;
 
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ControllerMessages.EventPage;
 import dev.vertxmesh.protocol.ControllerMessages.EventsQuery;
 import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
+import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.Transport;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
@@ -28,26 +31,13 @@ final class OlderControllers {
   private static final Duration PAUSE = Duration.ofMillis(200);
 
   private final Vertx vertx;
-  private final EventBusClient client;
+  private final Transport client;
   private final String address;
 
-  OlderControllers(Vertx vertx, EventBusClient client, String address) {
+  OlderControllers(Vertx vertx, Transport client, String address) {
     this.vertx = vertx;
     this.client = client;
     this.address = address;
-  }
-
-  /** The answer to {@code question}, or a refusal that says why if the state does not have it. */
-  Future<?> answer(Object question, Throwable refusal) {
-    if (question instanceof FindRanks query) {
-      return find(query, System.nanoTime() + query.patience().toNanos());
-    }
-    if (question instanceof EventsQuery query) {
-      return state(query.mesh()).map(state -> events(query, state));
-    }
-    return Future.failedFuture(
-        ErrorCode.BAD_REQUEST.because(
-            "an older version of vertx-mesh runs there: " + refusal.getMessage()));
   }
 
   private Future<MeshState> state(String mesh) {
@@ -55,10 +45,15 @@ final class OlderControllers {
         address, Action.GET_STATE, new MeshQuery(mesh), MeshState.class, STATE_TIMEOUT);
   }
 
-  private static EventPage events(EventsQuery query, MeshState state) {
-    List<MeshEvent> all = state.failures();
-    return new EventPage(
-        all.subList(Math.max(0, all.size() - query.limit()), all.size()), Optional.empty());
+  Future<EventPage> events(EventsQuery query) {
+    return state(query.mesh())
+        .map(MeshState::failures)
+        .map(all -> all.subList(Math.max(0, all.size() - query.limit()), all.size()))
+        .map(latest -> new EventPage(latest, Optional.empty()));
+  }
+
+  Future<FoundRanks> find(FindRanks query) {
+    return find(query, System.nanoTime() + query.patience().toNanos());
   }
 
   private Future<FoundRanks> find(FindRanks query, long deadline) {
@@ -76,7 +71,7 @@ final class OlderControllers {
   }
 
   /** It names no incarnations: what runs counts as the life after the last known one. */
-  static FoundRanks found(FindRanks query, MeshState state) {
+  private static FoundRanks found(FindRanks query, MeshState state) {
     Ranks running = Ranks.none();
     Ranks over = Ranks.none();
     for (MeshState.StatusRun run : state.statuses()) {

@@ -1,17 +1,31 @@
-package dev.vertxmesh.protocol;
+package dev.vertxmesh.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ActionConsumer;
+import dev.vertxmesh.protocol.ActionConsumer.Ack;
+import dev.vertxmesh.protocol.AgentMessages.StopRanks;
 import dev.vertxmesh.protocol.ControllerMessages.EventPage;
 import dev.vertxmesh.protocol.ControllerMessages.EventsQuery;
 import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.RestartRanks;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.HostMessages.Exits;
+import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
+import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxExtension;
@@ -19,9 +33,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -29,8 +47,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(VertxExtension.class)
-@DisplayName("a controller of release 0.1 answers by its state")
-class OlderControllersTest {
+@DisplayName("a client asks the nodes of earlier releases in their terms")
+class CompatibleClientTest {
 
   private static final String ADDRESS = "mesh.controller.scores";
   private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -39,12 +57,12 @@ class OlderControllersTest {
   private volatile JsonObject state;
 
   private final AtomicInteger asked = new AtomicInteger();
-  private EventBusClient client;
+  private CompatibleClient client;
 
   @BeforeEach
   void controller(Vertx vertx) throws Exception {
     state = released().getJsonObject("mesh-state");
-    client = new EventBusClient(vertx);
+    client = new CompatibleClient(vertx);
     await(
         ActionConsumer.at(vertx, ADDRESS)
             .on(
@@ -114,5 +132,95 @@ class OlderControllersTest {
                     .hasMessage(
                         "an older version of vertx-mesh runs there: the message asks for 'restart';"
                             + " known here: get-state"));
+  }
+
+  record ReleasedDescribe(boolean metrics) {}
+
+  @Test
+  @DisplayName("an earlier agent is asked to describe itself again without the new fields")
+  void describe(Vertx vertx) throws Exception {
+    ProcState proc = new ProcState("old", List.of(), Optional.empty(), List.of());
+    await(
+        ActionConsumer.at(vertx, "old")
+            .on(Action.DESCRIBE_PROC, ReleasedDescribe.class, any -> Future.succeededFuture(proc))
+            .open());
+    DescribeProc question = new DescribeProc(false, true, 0.5);
+
+    assertThat(await(client.ask("old", Action.DESCRIBE_PROC, question, ProcState.class, PATIENCE)))
+        .isEqualTo(proc);
+  }
+
+  @Test
+  @DisplayName("an earlier host remembers no exits")
+  void exits() throws Exception {
+    assertThat(
+            await(client.ask(ADDRESS, Action.LIST_EXITS, JsonObject.of(), Exits.class, PATIENCE))
+                .exits())
+        .isEmpty();
+  }
+
+  @Test
+  @DisplayName("a stop names no incarnation only if the agent has refused that field")
+  void stop(Vertx vertx) throws Exception {
+    List<JsonObject> received = new CopyOnWriteArrayList<>();
+    vertx
+        .eventBus()
+        .<Buffer>consumer(
+            "old",
+            message -> {
+              JsonObject body = message.body().toJsonObject();
+              received.add(body);
+              if (body.getString("reason").equals("invalid")) {
+                message.fail(400, "field 'reason' is wrong");
+              } else if (body.containsKey("incarnation")) {
+                message.fail(400, "field 'incarnation' is not known; known here: epoch, mesh");
+              } else {
+                message.reply(null);
+              }
+            });
+    Function<String, Future<Void>> stop =
+        reason ->
+            client.tell(
+                "old",
+                Action.STOP_PROCS,
+                new StopRanks(
+                    "workers",
+                    3,
+                    Ranks.of(1),
+                    reason,
+                    PATIENCE,
+                    Optional.of(2L),
+                    Optional.of(true)),
+                PATIENCE);
+
+    await(stop.apply("done"));
+    assertThatThrownBy(() -> await(stop.apply("invalid")))
+        .hasRootCauseMessage("field 'reason' is wrong");
+
+    assertThat(received)
+        .extracting(body -> body.containsKey("incarnation"))
+        .containsExactly(true, false, true);
+    assertThat(Json.read(StopRanks.class, received.get(1)))
+        .isEqualTo(new StopRanks("workers", 3, Ranks.of(1), "done", PATIENCE));
+  }
+
+  @Test
+  @DisplayName("a host without spawn-beside replaces its own proc, and spawns any other")
+  void spawnBeside(Vertx vertx) throws Exception {
+    List<Action> received = new CopyOnWriteArrayList<>();
+    ActionConsumer host = ActionConsumer.at(vertx, "old");
+    for (Action known : List.of(Action.SPAWN_PROCS, Action.REPLACE_PROCS)) {
+      host.on(
+          known, SpawnProcs.class, request -> Future.succeededFuture(new Ack(received.add(known))));
+    }
+    await(host.open());
+    SpawnMesh spec = Json.read(SpawnMesh.class, JsonObject.of("mesh", "workers", "kind", "procs"));
+    SpawnProcs request =
+        SpawnProcs.of(spec, 3, ADDRESS, PATIENCE, Extent.of("procs", 2), Ranks.of(1), 2, Map.of());
+
+    await(OlderProcHosts.spawnBeside(client, "old", request, true, PATIENCE));
+    await(OlderProcHosts.spawnBeside(client, "old", request, false, PATIENCE));
+
+    assertThat(received).containsExactly(Action.REPLACE_PROCS, Action.SPAWN_PROCS);
   }
 }

@@ -1,0 +1,79 @@
+package dev.vertxmesh.compat;
+
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.AgentMessages.StopRanks;
+import dev.vertxmesh.protocol.ControllerMessages.EventsQuery;
+import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.HostMessages.Exits;
+import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
+import dev.vertxmesh.protocol.ProcMessages.ProcState;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * A client that repeats a request in the terms of an earlier release if that refuses it. Where the
+ * release has no equivalent, the refusal says that the node is older.
+ */
+public final class CompatibleClient extends EventBusClient {
+
+  private final Vertx vertx;
+
+  public CompatibleClient(Vertx vertx) {
+    this(vertx, 0);
+  }
+
+  public CompatibleClient(Vertx vertx, long takeovers) {
+    super(vertx, takeovers);
+    this.vertx = vertx;
+  }
+
+  @Override
+  public <R> Future<R> ask(
+      String address, Action action, Object message, Class<R> reply, Duration timeout) {
+    return super.ask(address, action, message, reply, timeout)
+        .recover(
+            failure ->
+                Releases.isTooNew(failure)
+                    ? askOlder(address, action, message, timeout, failure).map(reply::cast)
+                    : Future.failedFuture(failure));
+  }
+
+  private Future<?> askOlder(
+      String address, Action action, Object message, Duration timeout, Throwable refusal) {
+    if (message instanceof DescribeProc query && (query.evidence() || query.shed() > 0)) {
+      return ask(address, action, new DescribeProc(query.metrics()), ProcState.class, timeout);
+    }
+    if (message instanceof FindRanks query) {
+      return new OlderControllers(vertx, this, address).find(query);
+    }
+    if (message instanceof EventsQuery query) {
+      return new OlderControllers(vertx, this, address).events(query);
+    }
+    if (action == Action.LIST_EXITS) {
+      return Future.succeededFuture(new Exits(List.of()));
+    }
+    return Future.failedFuture(
+        ErrorCode.BAD_REQUEST.because(
+            "an older version of vertx-mesh runs there: " + refusal.getMessage()));
+  }
+
+  /** An agent of the first two releases takes a stop only for all incarnations. */
+  @Override
+  public Future<Void> tell(String address, Action action, Object message, Duration timeout) {
+    Future<Void> told = super.tell(address, action, message, timeout);
+    if (!(message instanceof StopRanks stop)) {
+      return told;
+    }
+    StopRanks all =
+        new StopRanks(stop.mesh(), stop.epoch(), stop.ranks(), stop.reason(), stop.deadline());
+    return told.recover(
+        failure ->
+            Releases.isTooNew(failure)
+                ? super.tell(address, action, all, timeout)
+                : Future.failedFuture(failure));
+  }
+}

@@ -1,0 +1,32 @@
+package dev.vertxmesh.compat;
+
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
+import dev.vertxmesh.protocol.Transport;
+import io.vertx.core.Future;
+import java.time.Duration;
+
+/** Replaces procs also on hosts that do not know {@code spawn-beside}. */
+public final class OlderProcHosts {
+
+  /** Such a host starts a JVM and moves its actors within one request. */
+  private static final Duration LONGEST_REPLACEMENT = Duration.ofMinutes(10);
+
+  private OlderProcHosts() {}
+
+  /** Starts a proc beside the one that it replaces, which may be on the {@code sameHost}. */
+  public static Future<Void> spawnBeside(
+      Transport client, String host, SpawnProcs request, boolean sameHost, Duration timeout) {
+    return client
+        .tell(host, Action.SPAWN_BESIDE, request, timeout)
+        .recover(
+            failure -> {
+              if (!Releases.isTooNew(failure)) {
+                return Future.failedFuture(failure);
+              }
+              return sameHost
+                  ? client.tell(host, Action.REPLACE_PROCS, request, LONGEST_REPLACEMENT)
+                  : client.tell(host, Action.SPAWN_PROCS, request, timeout);
+            });
+  }
+}

@@ -1,0 +1,39 @@
+package dev.vertxmesh.compat;
+
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Knows until when some host may follow the quorum rule of the first two releases. */
+public final class QuorumUpgrade {
+
+  private static final Logger LOG = LoggerFactory.getLogger(QuorumUpgrade.class);
+
+  /** A host that is partitioned as an upgrade completes keeps the older rule, and fences later. */
+  private static final Duration OVERLAP = Duration.ofMinutes(2);
+
+  private volatile Duration completeAt;
+  private boolean hadOlderHosts;
+
+  public QuorumUpgrade(Duration now) {
+    completeAt = now;
+  }
+
+  public void observe(boolean hasOlderHosts, Duration now) {
+    if (hasOlderHosts) {
+      completeAt = now.plus(OVERLAP);
+    }
+    if (hasOlderHosts != hadOlderHosts) {
+      hadOlderHosts = hasOlderHosts;
+      LOG.info(
+          hasOlderHosts
+              ? "the cluster has hosts of an older version: their failover rules apply"
+              : "the cluster has no host of an older version any more");
+    }
+  }
+
+  /** Whether every host fences itself when its quorum expires. */
+  public boolean isComplete(Duration now) {
+    return now.compareTo(completeAt) >= 0;
+  }
+}

@@ -1,0 +1,32 @@
+package dev.vertxmesh.compat;
+
+import dev.vertxmesh.protocol.ErrorCode;
+
+/**
+ * Recognizes the nodes of the releases that announce no protocol number. Those recognize this
+ * version by the same signs, so it has to keep giving them.
+ */
+public final class Releases {
+
+  private Releases() {}
+
+  /** Whether the receiver of one of our records has refused its action, or a field, as unknown. */
+  public static boolean isTooNew(Throwable failure) {
+    return ErrorCode.of(failure).filter(ErrorCode.BAD_REQUEST::equals).isPresent()
+        && String.valueOf(failure.getMessage()).contains("; known here: ");
+  }
+
+  /**
+   * The address under which a host that sends heartbeats is listed: with a zero before its port. An
+   * extra field would not do, because older hosts remove an entry only if it equals their own
+   * encoding of it.
+   */
+  public static String withHeartbeats(String address) {
+    return address.replaceFirst(":(\\d+)$", ":0$1");
+  }
+
+  /** False for the listed address of a host of the first two releases. */
+  public static boolean sendsHeartbeats(String address) {
+    return address.startsWith(":0", address.lastIndexOf(':'));
+  }
+}
