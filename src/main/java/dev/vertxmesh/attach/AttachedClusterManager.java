@@ -140,7 +140,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
         .getOrCreateContext()
         .runOnContext(
             begin ->
-                ask(Want.JOIN, "", 0, Optional.empty())
+                ask(Want.JOIN, "", 0)
                     .<Void>map(
                         answer -> {
                           joined = Json.readNews(Joined.class, answer);
@@ -205,13 +205,15 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
   public void setNodeInfo(NodeInfo info, Completable<Void> promise) {
     own = info;
     Place place = new Place(info.host(), info.port(), Optional.ofNullable(info.metadata()));
-    ask(Want.LISTEN, "", 0, Optional.of(place)).<Void>mapEmpty().onComplete(promise);
+    ask(new Request(calls.incrementAndGet(), Want.LISTEN, "", 0, Optional.of(place)))
+        .<Void>mapEmpty()
+        .onComplete(promise);
   }
 
   @Override
   public void getNodeInfo(String node, Completable<NodeInfo> promise) {
     Future<NodeInfo> found =
-        ask(Want.LOCATE, node, 0, Optional.empty())
+        ask(Want.LOCATE, node, 0)
             .map(
                 answer -> {
                   Place place = Json.readNews(Place.class, answer);
@@ -227,9 +229,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
       NodeLookups.forget(address, addresses);
       promise.succeed();
     } else {
-      ask(Want.REGISTER, address, info.seq(), Optional.empty())
-          .<Void>mapEmpty()
-          .onComplete(promise);
+      ask(Want.REGISTER, address, info.seq()).<Void>mapEmpty().onComplete(promise);
     }
   }
 
@@ -241,9 +241,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
       NodeLookups.forget(address, addresses);
       promise.succeed();
     } else {
-      ask(Want.UNREGISTER, address, info.seq(), Optional.empty())
-          .<Void>mapEmpty()
-          .onComplete(promise);
+      ask(Want.UNREGISTER, address, info.seq()).<Void>mapEmpty().onComplete(promise);
     }
   }
 
@@ -255,7 +253,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
       promise.succeed(List.of(new RegistrationInfo(hostNode(), 0, false)));
       return;
     }
-    ask(Want.LOOK_UP, address, localOnly.getOrDefault(address, Set.of()).size(), Optional.empty())
+    ask(Want.LOOK_UP, address, localOnly.getOrDefault(address, Set.of()).size())
         .map(
             answer -> {
               List<RegistrationInfo> all =
@@ -275,8 +273,8 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
    * Completes on the agents' event loop: others may wait for the same answer, and must not wait for
    * an actor that asked first and blocks its own.
    */
-  private Future<JsonObject> ask(Want want, String name, long sequence, Optional<Place> place) {
-    return ask(new Request(calls.incrementAndGet(), want, name, sequence, place));
+  private Future<JsonObject> ask(Want want, String name, long sequence) {
+    return ask(new Request(calls.incrementAndGet(), want, name, sequence, Optional.empty()));
   }
 
   private Future<JsonObject> ask(Request request) {
@@ -453,7 +451,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
     public void release() {
       if (locks.remove(this)) {
         verticle.remove(this);
-        ask(Want.UNLOCK, "", call, Optional.empty());
+        ask(Want.UNLOCK, "", call);
       }
     }
 

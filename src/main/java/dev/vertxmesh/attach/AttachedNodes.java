@@ -26,10 +26,10 @@ import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.MembershipChange.Kind;
 import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.registry.Membership.View;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.Registry;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
@@ -50,6 +50,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -191,16 +192,11 @@ public final class AttachedNodes {
   }
 
   private void onChange(MembershipChange change) {
-    News news =
-        new News(
-            Optional.empty(),
-            Optional.of(
-                new Change(
-                    change.kind().name(),
-                    change.node(),
-                    change.data(),
-                    change.dataMembersLeft(),
-                    registry.membership().view())));
+    View view = registry.membership().view();
+    Change told =
+        new Change(
+            change.kind().name(), change.node(), change.data(), change.dataMembersLeft(), view);
+    News news = new News(Optional.empty(), Optional.of(told));
     sessions.values().forEach(session -> session.tell(news));
     if (change.kind() == Kind.MERGED) {
       sessions.values().forEach(Session::onMerged);
@@ -326,11 +322,7 @@ public final class AttachedNodes {
     private Future<Void> listen(Place own) {
       NodeInfo info = new NodeInfo(own.host(), own.port(), own.metadata().orElse(null));
       place = Optional.of(new HazelcastNodeInfo(info));
-      return context.executeBlocking(
-          () -> {
-            restore();
-            return null;
-          });
+      return context.executeBlocking(Executors.callable(this::restore, null));
     }
 
     void restore() {
@@ -338,10 +330,8 @@ public final class AttachedNodes {
     }
 
     private Future<Place> locate(String other) {
-      Promise<NodeInfo> found = context.promise();
-      manager.getNodeInfo(other, found);
-      return found
-          .future()
+      return context
+          .<NodeInfo>future(found -> manager.getNodeInfo(other, found))
           .map(info -> new Place(info.host(), info.port(), Optional.ofNullable(info.metadata())));
     }
 
@@ -357,25 +347,19 @@ public final class AttachedNodes {
         return Future.failedFuture(refusal);
       }
       registered.add(one);
-      Promise<Void> done = context.promise();
-      manager.addRegistration(one.address(), one.info(), done);
-      return done.future();
+      return context.future(done -> manager.addRegistration(one.address(), one.info(), done));
     }
 
     private Future<Void> unregister(Registered one) {
       registered.remove(one);
-      Promise<Void> done = context.promise();
-      manager.removeRegistration(one.address(), one.info(), done);
-      return done.future();
+      return context.future(done -> manager.removeRegistration(one.address(), one.info(), done));
     }
 
     private Future<Consumers> lookUp(Request request) {
       String address = request.name();
       lookedUp.put(address, request.call());
-      Promise<List<RegistrationInfo>> found = context.promise();
-      manager.getRegistrations(address, found);
-      return found
-          .future()
+      return context
+          .<List<RegistrationInfo>>future(found -> manager.getRegistrations(address, found))
           .map(
               all -> {
                 Map<String, Integer> nodes = new HashMap<>();

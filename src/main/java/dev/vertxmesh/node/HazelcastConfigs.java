@@ -147,14 +147,14 @@ final class HazelcastConfigs {
         Duration.ofSeconds(
             new HazelcastProperties(config)
                 .getSeconds(ClusterProperty.MERGE_FIRST_RUN_DELAY_SECONDS));
-    boolean isNamed =
-        membersEndpoint(config)
-            .map(members -> config.getAdvancedNetworkConfig().getJoin())
-            .orElseGet(() -> config.getNetworkConfig().getJoin())
-            .getKubernetesConfig()
-            .isEnabled();
+    boolean isNamed = joinOf(config).getKubernetesConfig().isEnabled();
     Duration search = isNamed ? again.plus(DNS_MEMORY) : again;
     return search.compareTo(LONGEST_SEARCH) < 0 ? search : LONGEST_SEARCH;
+  }
+
+  private static JoinConfig joinOf(Config config) {
+    AdvancedNetworkConfig advanced = config.getAdvancedNetworkConfig();
+    return advanced.isEnabled() ? advanced.getJoin() : config.getNetworkConfig().getJoin();
   }
 
   /** A node without data can't begin a cluster of its own: it has time to reach a host. */
@@ -277,9 +277,7 @@ final class HazelcastConfigs {
       warnings.add(
           "The cluster name is Hazelcast's default, \"dev\": any other Hazelcast nearby may join.");
     }
-    AdvancedNetworkConfig advanced = config.getAdvancedNetworkConfig();
-    if (usesMulticast(
-        advanced.isEnabled() ? advanced.getJoin() : config.getNetworkConfig().getJoin())) {
+    if (usesMulticast(joinOf(config))) {
       warnings.add("Members are found by multicast: strangers on this network may join.");
     }
     if (properties.getBoolean(ClusterProperty.PHONE_HOME_ENABLED)) {

@@ -11,6 +11,7 @@ import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * What an external proc writes into the registry of the cluster: itself. A proc that a host started
@@ -54,15 +55,13 @@ final class ProcRegistration {
 
   /** Fails if another proc has that id: each would get some of the messages for the other. */
   Future<Void> requireFree(String id) {
-    if (registry.isEmpty()) {
-      return Future.succeededFuture();
-    }
-    Registry present = registry.get();
-    return present
-        .procs()
-        .get(id)
-        .map(found -> found.filter(other -> present.membership().isPresent(other.node())))
+    return ifExternal(present -> present.procs().get(id), Optional.<ProcRecord>empty())
+        .map(found -> found.filter(other -> registry.get().membership().isPresent(other.node())))
         .compose(found -> found.isEmpty() ? Future.succeededFuture() : taken(found.get()));
+  }
+
+  private <T> Future<T> ifExternal(Function<Registry, Future<T>> call, T otherwise) {
+    return registry.map(call).orElseGet(() -> Future.succeededFuture(otherwise));
   }
 
   private static Future<Void> taken(ProcRecord other) {
@@ -73,9 +72,7 @@ final class ProcRegistration {
 
   /** Enters the proc of that id; its agent is not deployed before this has completed. */
   Future<Void> register(String id) {
-    return registry
-        .map(present -> present.enter(record(present, id)))
-        .orElseGet(Future::succeededFuture);
+    return ifExternal(present -> present.enter(record(present, id)), null);
   }
 
   private static ProcRecord record(Registry registry, String id) {
@@ -87,9 +84,7 @@ final class ProcRegistration {
 
   /** Removes its record, unless another node wrote that. */
   Future<Void> unregister(String id) {
-    return registry
-        .map(present -> present.procs().remove(record(present, id)).<Void>mapEmpty())
-        .orElseGet(Future::succeededFuture);
+    return ifExternal(present -> present.procs().remove(record(present, id)), false).mapEmpty();
   }
 
   /** Writes the proc again if its record is missing or wrong; returns the number of corrections. */

@@ -6,7 +6,10 @@ import com.hazelcast.nio.ObjectDataOutput;
 import com.hazelcast.spi.merge.MergingValue;
 import com.hazelcast.spi.merge.SplitBrainMergePolicy;
 import dev.vertxmesh.protocol.Term;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
+import java.util.function.Function;
 
 /**
  * After a partition the entry with the highest epoch or incarnation wins, then the later
@@ -18,7 +21,7 @@ public final class HighestTermMergePolicy
 
   private static final Comparator<MergingValue<Object>> ORDER =
       Comparator.comparing(HighestTermMergePolicy::term)
-          .thenComparingLong(HighestTermMergePolicy::generation);
+          .thenComparingLong(value -> read(value, json -> json.getLong("generation", 0L), 0L));
 
   @Override
   public Object merge(MergingValue<Object> merging, MergingValue<Object> existing) {
@@ -38,18 +41,26 @@ public final class HighestTermMergePolicy
     // It has no state.
   }
 
+  /** The epoch of a stored record, else its incarnation, else the lowest number of all. */
   private static Term term(MergingValue<Object> value) {
-    Object plain = value.getDeserializedValue();
-    if (plain instanceof Long counter) {
-      return new Term(counter, 0);
-    }
-    return plain instanceof HazelcastJsonValue json
-        ? RecordMap.term(json)
-        : new Term(Long.MIN_VALUE, 0);
+    return value.getDeserializedValue() instanceof Long counter
+        ? new Term(counter, 0)
+        : read(value, HighestTermMergePolicy::termIn, new Term(Long.MIN_VALUE, 0));
   }
 
-  private static long generation(MergingValue<Object> value) {
-    Object plain = value.getDeserializedValue();
-    return plain instanceof HazelcastJsonValue json ? RecordMap.generation(json) : 0;
+  private static Term termIn(JsonObject json) {
+    long epoch = json.getLong("epoch", json.getLong("incarnation", Long.MIN_VALUE));
+    return new Term(epoch, json.getLong("takeovers", 0L));
+  }
+
+  private static <T> T read(
+      MergingValue<Object> value, Function<JsonObject, T> field, T otherwise) {
+    try {
+      return value.getDeserializedValue() instanceof HazelcastJsonValue json
+          ? field.apply(new JsonObject(json.getValue()))
+          : otherwise;
+    } catch (DecodeException | ClassCastException foreign) {
+      return otherwise;
+    }
   }
 }

@@ -11,13 +11,10 @@ import com.hazelcast.query.Predicates;
 import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
 import dev.vertxmesh.protocol.Json;
-import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.Registry.RegistryException;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.json.DecodeException;
-import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -444,25 +441,5 @@ public final class RecordMap<R> implements Records<R> {
         "Not a %s: %s (%s). Remove the entry, or run one version on every host."
             .formatted(kind.type().getSimpleName(), value, problem),
         cause);
-  }
-
-  /** The epoch of a stored record, else its incarnation, else the lowest number of all. */
-  static Term term(HazelcastJsonValue value) {
-    try {
-      JsonObject json = new JsonObject(value.getValue());
-      return new Term(
-          json.getLong("epoch", json.getLong("incarnation", Long.MIN_VALUE)),
-          json.getLong("takeovers", 0L));
-    } catch (DecodeException | ClassCastException e) {
-      return new Term(Long.MIN_VALUE, 0);
-    }
-  }
-
-  static long generation(HazelcastJsonValue value) {
-    try {
-      return new JsonObject(value.getValue()).getLong("generation", 0L);
-    } catch (DecodeException | ClassCastException e) {
-      return 0;
-    }
   }
 }

@@ -2,6 +2,7 @@ package dev.vertxmesh.registry;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import com.hazelcast.map.IMap;
 import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ErrorCode;
@@ -292,7 +293,7 @@ public final class Registry implements MeshRegistry, Shareable {
   public Future<Long> nextEpoch() {
     String what = "next epoch";
     return instance.isPresent()
-        ? blocking(what, this::nextEpochNow)
+        ? blocking(what, () -> raiseEpoch(Instant.now().toEpochMilli(), 1))
         : askHost(what, new RecordMap.Call(EPOCHS, RecordMap.Verb.CLAIM, List.of(), List.of()))
             .map(answer -> Long.parseLong(answer.get(0)));
   }
@@ -302,32 +303,20 @@ public final class Registry implements MeshRegistry, Shareable {
     if (used < Instant.now().toEpochMilli()) {
       return Future.succeededFuture();
     }
-    return blocking(
-        "reserve an epoch",
-        () ->
-            instance
-                .orElseThrow()
-                .<String, Object>getMap(EPOCHS)
-                .compute(
-                    EPOCH_KEY,
-                    (key, last) -> last instanceof Long epoch ? Math.max(used, epoch) : used));
+    return blocking("reserve an epoch", () -> raiseEpoch(used, 0));
   }
 
   Context context() {
     return vertx.getOrCreateContext();
   }
 
-  private long nextEpochNow() {
+  /** Raises the last epoch by {@code step}, and to {@code least} if that is more. Blocks. */
+  private long raiseEpoch(long least, long step) {
+    IMap<String, Object> epochs = instance.orElseThrow().getMap(EPOCHS);
     return (Long)
-        instance
-            .orElseThrow()
-            .<String, Object>getMap(EPOCHS)
-            .compute(
-                EPOCH_KEY,
-                (key, last) -> {
-                  long clock = Instant.now().toEpochMilli();
-                  return last instanceof Long epoch ? Math.max(clock, epoch + 1) : clock;
-                });
+        epochs.compute(
+            EPOCH_KEY,
+            (key, last) -> last instanceof Long epoch ? Math.max(least, epoch + step) : least);
   }
 
   /** Has the host of this node do a call; gives the records as the map has them. */
