@@ -325,6 +325,10 @@
         <version>3.14.0</version>
         <configuration>
           <parameters>true</parameters>
+          <compilerArgs>
+            <!-- Otherwise each shape of "a" + b generates classes at its first use, which no class archive keeps. -->
+            <arg>-XDstringConcat=inline</arg>
+          </compilerArgs>
         </configuration>
         <executions>
           <!-- The program behind "mesh bench". -->
@@ -623,6 +627,7 @@
               <compilerArgs>
                 <arg>-Xlint:all,-processing,-classfile</arg>
                 <arg>-Werror</arg>
+                <arg>-XDstringConcat=inline</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-Xplugin:ErrorProne -Xep:InlineMeSuggester:OFF -XepExcludedPaths:.*/generated-test-sources/.*</arg>

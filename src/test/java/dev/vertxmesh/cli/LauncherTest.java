@@ -7,12 +7,17 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @DisplayName("an installed command, beside which there is no pom.xml")
 @Tag("slow")
@@ -22,9 +27,21 @@ class LauncherTest {
       """
       #!/bin/sh
       if [ "$1" = -version ]; then echo 'openjdk version "17.0.1"' >&2; exit; fi
-      while [ "$1" != -cp ]; do shift; done
-      echo "$2"
+      while [ "$1" != -cp ]; do
+        case $1 in
+          -XX:DumpLoadedClassList=*) printf 'java/lang/Object id: 0\\n%s id: 1\\n' "$LOADS" >"${1#*=}" ;;
+          -XX:SharedClassListFile=*) list=${1#*=} ;;
+          -XX:SharedArchiveFile=*) archive=${1#*=} ;;
+        esac
+        shift
+      done
+      if [ -n "$list" ]; then cp "$list" "$archive"; exit $DUMP_EXIT; fi
+      echo "$2${archive:+:$archive}"
       """;
+
+  private static final String OF_HOST = "io/vertx/ext/web/impl/RouterImpl";
+
+  private final Map<String, String> environment = new HashMap<>();
 
   @TempDir private Path folder;
   private Path installed;
@@ -42,12 +59,20 @@ class LauncherTest {
     Path java = Files.createDirectories(folder.resolve("java/bin")).resolve("java");
     Files.writeString(java, JAVA);
     Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
+    environment.put("PATH", MeshProcess.pathWithoutNice(folder));
   }
 
   /** The class path of a host that it starts: the jar, and its libraries. */
   private String[] classPath() throws IOException, InterruptedException {
+    return run("up");
+  }
+
+  /** The class path of a command, followed by its class archive if it has one. */
+  private String[] run(String command) throws IOException, InterruptedException {
     ProcessBuilder builder =
-        new ProcessBuilder("bash", installed.resolve("launcher/mesh").toString(), "up");
+        new ProcessBuilder("bash", installed.resolve("launcher/mesh").toString(), command);
+    builder.environment().remove("JAVA_TOOL_OPTIONS");
+    builder.environment().putAll(environment);
     builder.environment().put("JAVA_HOME", folder.resolve("java").toString());
     builder.environment().put("XDG_CACHE_HOME", folder.resolve("cache").toString());
     Process process = builder.redirectError(ProcessBuilder.Redirect.INHERIT).start();
@@ -85,5 +110,90 @@ class LauncherTest {
     Files.move(folder.resolve("cache"), folder.resolve("away"));
     Files.createFile(folder.resolve("cache"));
     assertThat(classPath()[0]).isEqualTo(jar.toString());
+  }
+
+  /** Without this file the launcher does not take the Java for one that can write archives. */
+  private void installJvm(String build) throws IOException {
+    Files.writeString(
+        Files.createDirectories(folder.resolve("java/lib/server")).resolve("libjvm.so"), build);
+  }
+
+  /** Runs a command that loads a class, and returns the classes in the archive that it got. */
+  private List<String> archived(String command, String loaded) throws Exception {
+    environment.put("LOADS", loaded);
+    String[] started = run(command);
+    List<String> classes = started.length > 2 ? Files.readAllLines(Path.of(started[2])) : List.of();
+    MeshProcess.awaitArchiveWriters(installed);
+    return classes;
+  }
+
+  @Test
+  @DisplayName("each command adds its classes to the archive of clients, at its first run")
+  void clientArchive() throws Exception {
+    installJvm("17.0.1");
+    assertThat(archived("hosts", "A")).isEmpty();
+    assertThat(archived("deploy", "B")).containsExactly("java/lang/Object", "A");
+    assertThat(archived("hosts", "C")).containsExactlyInAnyOrder("java/lang/Object", "A", "B");
+    assertThat(archived("hosts", "C")).doesNotContain("C");
+    assertThat(archived("../other", "D")).doesNotContain("D");
+    assertThat(archived("up", OF_HOST)).isEmpty();
+  }
+
+  @Test
+  @DisplayName("only a host that came up leaves an archive")
+  void hostArchive() throws Exception {
+    installJvm("17.0.1");
+    archived("up", "Refused");
+    assertThat(archived("up", OF_HOST)).isEmpty();
+    assertThat(archived("up", OF_HOST)).containsExactly("java/lang/Object", OF_HOST);
+    assertThat(archived("run", "Other")).contains(OF_HOST);
+  }
+
+  @Test
+  @DisplayName("another jar, Java or JVM option gets another archive, and six are kept")
+  void staleArchive() throws Exception {
+    installJvm("17.0.1");
+    archived("hosts", "A");
+    Files.writeString(jar, "two");
+    assertThat(archived("hosts", "A")).isEmpty();
+    installJvm("17.0.10");
+    assertThat(archived("hosts", "A")).isEmpty();
+    for (int heap = 1; heap <= 4; heap++) {
+      environment.put("JAVA_TOOL_OPTIONS", "-Xmx" + heap + "0g");
+      assertThat(archived("hosts", "A")).isEmpty();
+    }
+    assertThat(archived("hosts", "A")).contains("A");
+    assertThat(folder.resolve("cache/vertx-mesh/archives").toFile().list()).hasSize(6);
+  }
+
+  @Test
+  @DisplayName("a writer that fails leaves no archive, and is not started again")
+  void failedArchive() throws Exception {
+    installJvm("17.0.1");
+    environment.put("DUMP_EXIT", "1");
+    archived("hosts", "A");
+    environment.remove("DUMP_EXIT");
+    archived("hosts", "A");
+    assertThat(archived("hosts", "A")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-Xshare:auto", "-XX:SharedArchiveFile=own", "-javaagent:agent.jar"})
+  @DisplayName("JVM options that concern archives, or name an agent, turn archives off")
+  void noArchive(String option) throws Exception {
+    installJvm("17.0.1");
+    environment.put("JDK_JAVA_OPTIONS", option);
+    assertThat(archived("hosts", "A")).isEmpty();
+    assertThat(folder.resolve("cache")).doesNotExist();
+  }
+
+  @Test
+  @DisplayName("a user without a cache starts without an archive")
+  void noCache() throws Exception {
+    installJvm("17.0.1");
+    Files.createFile(folder.resolve("cache"));
+    archived("hosts", "A");
+    assertIs(run("hosts"), "one", "first");
+    assertThat(archived("hosts", "A")).isEmpty();
   }
 }

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
@@ -186,5 +187,46 @@ final class MeshCommandIT {
       assertThat(failing.exitCode()).as(() -> failing.answers() + failing.remarks()).isEqualTo(1);
       assertThat(failing.answers()).contains("java.lang.IllegalStateException: no model");
     }
+  }
+
+  @Test
+  @Order(7)
+  @DisplayName("the second start of a host, and of a client, uses the class archive of the first")
+  void classArchives(@TempDir Path own) throws IOException {
+    Path link =
+        Files.createSymbolicLink(own.resolve("mesh"), Path.of("launcher/mesh").toRealPath());
+    List<String> launcher =
+        List.of(
+            "env",
+            "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1",
+            "_JAVA_OPTIONS=-verbose:class",
+            "XDG_CACHE_HOME=" + own,
+            "PATH=" + MeshProcess.pathWithoutNice(own),
+            link.toString());
+    String port = Integer.toString(freePort());
+    String[] up = {
+      "up",
+      "--cluster=archives-" + UUID.randomUUID(),
+      "--members=127.0.0.1:" + port,
+      "--set=mesh.cluster.port=" + port,
+      "--set=mesh.admin.enabled=false",
+      "--set=mesh.host.directory=" + own.resolve("host")
+    };
+    String archived = "%s source: shared objects file";
+    for (boolean second : List.of(false, true)) {
+      try (MeshProcess started = MeshProcess.run(own, joined(launcher, up))) {
+        assertThat(started.awaitAnswer("Ctrl-C").terminate().exitCode()).isZero();
+        assertThat(started.answers().contains(archived.formatted("HostNode"))).isEqualTo(second);
+      }
+      try (MeshProcess client = MeshProcess.run(own, joined(launcher, ofCluster("hosts")))) {
+        assertThat(client.exitCode()).as(client::remarks).isZero();
+        assertThat(client.answers().contains(archived.formatted("cli.Json"))).isEqualTo(second);
+      }
+      MeshProcess.awaitArchiveWriters(own);
+    }
+  }
+
+  private static List<String> joined(List<String> first, String[] more) {
+    return Stream.concat(first.stream(), Stream.of(more)).toList();
   }
 }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,6 +63,25 @@ final class MeshProcess implements AutoCloseable {
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
+  }
+
+  /** A PATH whose {@code nice} keeps the priority: on a busy machine the lowest one starves. */
+  static String pathWithoutNice(Path folder) throws IOException {
+    Path nice = Files.createDirectories(folder.resolve("programs")).resolve("nice");
+    Files.writeString(nice, "#!/bin/sh\nshift 2\nexec \"$@\"\n");
+    Files.setPosixFilePermissions(nice, PosixFilePermissions.fromString("rwxr-xr-x"));
+    return nice.getParent() + ":" + System.getenv("PATH");
+  }
+
+  /** Waits until no launcher that was called by a path in {@code folder} is in the background. */
+  static void awaitArchiveWriters(Path folder) {
+    Awaitility.await("the end of the writers of class archives")
+        .atMost(GENEROUS)
+        .until(
+            () ->
+                ProcessHandle.allProcesses()
+                    .flatMap(process -> process.info().commandLine().stream())
+                    .noneMatch(line -> line.contains("bash " + folder)));
   }
 
   /** Waits until it has printed that. */
