@@ -34,6 +34,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -45,12 +46,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Starts procs with an archive of the classes that they load, which halves the CPU of a start.
  * There is one for each command, and state of its jars. A proc of no mesh makes it, once its host
- * has started no other for a while. Without one, for whatever reason, procs start as ever.
+ * has had no other starting for a while. Without one, for whatever reason, procs start as ever.
  */
 final class ClassArchives {
 
+  /** The second compiler only costs the maker time, unless the archive keeps its profiles. */
   private static final List<String> MAKE =
-      List.of("17-24:-XX:ArchiveClassesAtExit=%s", "25-99:-XX:AOTCacheOutput=%s");
+      List.of(
+          "17-24:-XX:ArchiveClassesAtExit=%s",
+          "17-24:-XX:TieredStopAtLevel=1", "25-99:-XX:AOTCacheOutput=%s");
 
   /** What a JVM has to say of an archive is no output of its proc. */
   private static final List<String> USE =
@@ -91,8 +95,13 @@ final class ClassArchives {
   private final Path directory;
   private final Duration idle;
   private final Map<String, LaunchPlan> missing = new ConcurrentHashMap<>();
+
+  /** Part of an address in the whole cluster, where other hosts have makers too. */
+  private final String makerId = NAME + "-" + Long.toHexString(new SplittableRandom().nextLong());
+
   private Runnable endMaker = () -> {};
   private boolean givenUp;
+  private int starting;
   private long timer = -1;
 
   /** The archives are in {@code directory}; none is made or used if {@code idle} is zero. */
@@ -113,22 +122,25 @@ final class ClassArchives {
     if (idle.isZero() || !plan.environment().containsKey(ProcBootstrap.VARIABLE)) {
       return launcher.launch(plan);
     }
-    return vertx
-        .executeBlocking(() -> find(plan), false)
-        .onComplete(looked -> awaitIdle())
-        .timeout(1, TimeUnit.SECONDS)
-        .otherwise(Optional.empty())
-        .compose(
-            archive ->
-                launcher
-                    .launch(archive.map(file -> with(USE, file, plan)).orElse(plan))
-                    .onSuccess(process -> archive.ifPresent(file -> watch(process, file))));
+    starting++;
+    vertx.cancelTimer(timer);
+    Future<LaunchedProcess> launched =
+        vertx
+            .executeBlocking(() -> find(plan), false)
+            .timeout(1, TimeUnit.SECONDS)
+            .otherwise(Optional.empty())
+            .compose(
+                archive ->
+                    launcher
+                        .launch(archive.map(file -> with(USE, file, plan)).orElse(plan))
+                        .onSuccess(process -> archive.ifPresent(file -> watch(process, file))));
+    launched.compose(LaunchedProcess::ready).onComplete(ready -> onStarted());
+    return launched;
   }
 
-  /** Only now it is known what is missing. */
-  private void awaitIdle() {
-    vertx.cancelTimer(timer);
-    if (!givenUp) {
+  /** A proc needs the processor most for its first actors, which come once it is ready. */
+  private void onStarted() {
+    if (--starting == 0 && !givenUp) {
       timer = vertx.setTimer(idle.toMillis(), due -> makeNext());
     }
   }
@@ -204,7 +216,7 @@ final class ClassArchives {
   private void makeNext() {
     missing.keySet().stream()
         .findAny()
-        .filter(key -> !givenUp)
+        .filter(key -> !givenUp && starting == 0)
         .ifPresent(
             key -> {
               LaunchPlan plan = missing.remove(key);
@@ -246,7 +258,7 @@ final class ClassArchives {
     settings.put(MeshSettings.SPAWN_ALLOW.name(), Echo.class.getName());
     ProcBootstrap own =
         new ProcBootstrap(
-            NAME, proc.host(), NAME, 0, 1, proc.extent(), 1, "none", Duration.ZERO, settings);
+            makerId, proc.host(), NAME, 0, 1, proc.extent(), 1, "none", Duration.ZERO, settings);
     return LaunchPlan.of(NAME, plan.logDirectory(), words)
         .with(LIMIT, 0)
         .withEnvironment(Map.of(ProcBootstrap.VARIABLE, Json.toJson(own).encode()));
@@ -256,7 +268,7 @@ final class ClassArchives {
   private Future<Exit> run(LaunchedProcess process) {
     endMaker = process::kill;
     Attachment node =
-        cluster.apply(NAME, text -> process.send(new ControlMessage(Verb.CLUSTER, text)));
+        cluster.apply(makerId, text -> process.send(new ControlMessage(Verb.CLUSTER, text)));
     process.onMessage(
         message -> {
           if (message.verb() == Verb.CLUSTER) {

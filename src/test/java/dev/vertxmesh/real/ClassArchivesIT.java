@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -65,8 +67,8 @@ class ClassArchivesIT {
                 List.of("env", "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1" + heap))
             .awaitUp()) {
       host.spawnProcs("first", 1, Optional.empty());
-      eventually(() -> assertThat(archives()).hasSize(1));
-      Path archive = archives().get(0);
+      eventually(() -> assertThat(archives("host")).hasSize(1));
+      Path archive = archives("host").get(0);
 
       host.spawnProcs("second", 1, Optional.empty());
       assertThat(mapped(newest(host))).contains(archive.toString());
@@ -80,6 +82,59 @@ class ClassArchivesIT {
     } finally {
       System.setProperty("java.class.path", classPath);
     }
+  }
+
+  @Test
+  @DisplayName("two hosts make theirs at the same time, each once its proc is ready")
+  void twoHosts() throws IOException {
+    String cluster = "archives-" + UUID.randomUUID();
+    String classPath = System.getProperty("java.class.path");
+    System.setProperty("java.class.path", jars(classPath));
+    try (TestJvm first = host("host", cluster, List.of());
+        TestJvm second = host("other", cluster, List.of(first.memberAddress()))) {
+      second.spawnProcsEverywhere("pool", 1, RealCluster.GENEROUS);
+      eventually(
+          () -> assertThat(List.of(archives("host"), archives("other"))).noneMatch(List::isEmpty));
+
+      assertThat(logLine("host", "class-archive", "takes actors at").split(" at ", -1)[1])
+          .isNotEqualTo(logLine("other", "class-archive", "takes actors at").split(" at ", -1)[1]);
+      Instant ready = Instant.parse(logLine("host", "pool", "takes actors at").split(" ", -1)[0]);
+      // A JVM writes there first that it has picked up JAVA_TOOL_OPTIONS.
+      assertThat(Files.getLastModifiedTime(log("host", "class-archive", ".err")).toInstant())
+          .isAfter(ready);
+    } finally {
+      System.setProperty("java.class.path", classPath);
+    }
+  }
+
+  private TestJvm host(String name, String cluster, List<String> members) {
+    Map<String, String> settings =
+        Map.of(
+            "mesh.cluster.name",
+            cluster,
+            "mesh.host.name",
+            name,
+            "mesh.host.directory",
+            directory.resolve(name).toString(),
+            "mesh.host.archive-idle",
+            "100ms");
+    return TestJvm.host(directory, settings, Map.of(), members).awaitUp();
+  }
+
+  private Path log(String host, String mesh, String suffix) throws IOException {
+    try (Stream<Path> files = Files.list(directory.resolve(host + "/logs/" + host))) {
+      return files
+          .filter(file -> file.getFileName().toString().matches(mesh + ".*" + suffix))
+          .findFirst()
+          .orElseThrow();
+    }
+  }
+
+  private String logLine(String host, String mesh, String text) throws IOException {
+    return Files.readAllLines(log(host, mesh, ".out")).stream()
+        .filter(line -> line.contains(text))
+        .findFirst()
+        .orElseThrow();
   }
 
   /** Folders of classes cannot be archived: here they are jars. */
@@ -105,8 +160,8 @@ class ClassArchivesIT {
     return jar;
   }
 
-  private List<Path> archives() {
-    try (Stream<Path> files = Files.list(directory.resolve("host/.archives"))) {
+  private List<Path> archives(String host) {
+    try (Stream<Path> files = Files.list(directory.resolve(host + "/.archives"))) {
       return files.filter(file -> file.getFileName().toString().matches(WHOLE)).toList();
     } catch (IOException none) {
       return List.of();
