@@ -34,6 +34,7 @@ final class LaunchedProc {
   private boolean givenUp;
   private boolean moving;
   private boolean paired;
+  private boolean successor;
   private Optional<LaunchedProcess> process = Optional.empty();
   private Optional<String> stopReason = Optional.empty();
   private Optional<String> lastWords = Optional.empty();
@@ -174,6 +175,16 @@ final class LaunchedProc {
 
   boolean isPaired() {
     return paired;
+  }
+
+  /** Its predecessor, on any host, serves until this one runs. */
+  LaunchedProc asSuccessor() {
+    successor = true;
+    return this;
+  }
+
+  boolean isSuccessor() {
+    return successor;
   }
 
   void isGoneNow() {

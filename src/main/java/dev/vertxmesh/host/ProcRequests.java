@@ -146,7 +146,7 @@ final class ProcRequests {
       if (procs.find(plan.id()).isEmpty() && !procs.isThere(plan)) {
         requireRoom(procs.replacedBy(plan).isEmpty() ? 1 : 0, procs.live().size());
         procs.reporter().open(request.mesh(), request.controller());
-        runner.start(procs.admitPaired(plan));
+        runner.start(procs.admitPaired(plan).asSuccessor());
       }
     }
   }

@@ -8,6 +8,7 @@ import dev.vertxmesh.host.LaunchPlanner.ProcPlan;
 import dev.vertxmesh.process.LaunchedProcess;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.AgentMessages.GetStates;
 import dev.vertxmesh.protocol.AgentMessages.StopAll;
 import dev.vertxmesh.protocol.ControlMessage;
 import dev.vertxmesh.protocol.ControlMessage.Verb;
@@ -45,6 +46,8 @@ final class ProcRunner implements ProcLauncher {
 
   /** How long after KILL a process is waited for. */
   private static final Duration AFTER_KILL = Duration.ofSeconds(15);
+
+  private static final Duration WARM_UP = Duration.ofSeconds(5);
 
   private final Vertx vertx;
   private final EventBusClient client;
@@ -153,6 +156,7 @@ final class ProcRunner implements ProcLauncher {
         .orElseGet(process::ready)
         .onSuccess(address -> fencer.onReady(proc))
         .compose(address -> node.enter(record(proc, process, node.node(), address)))
+        .compose(entered -> warmUp(proc))
         .transform(
             ready -> {
               if (ready.succeeded()) {
@@ -161,6 +165,20 @@ final class ProcRunner implements ProcLauncher {
               }
               return exits.notReady(proc, process, ready.cause());
             });
+  }
+
+  /**
+   * The first request to a JVM loads its network and TLS code, and takes longer than to move an
+   * actor. A successor gets it while its predecessor still serves; the answer does not matter.
+   */
+  private Future<Void> warmUp(LaunchedProc proc) {
+    if (!proc.isSuccessor() || proc.replica().isPresent()) {
+      return Future.succeededFuture();
+    }
+    GetStates query = new GetStates(proc.plan().mesh(), Optional.empty());
+    return client
+        .tell(Addresses.proc(proc.id()), Action.GET_STATES, query, WARM_UP)
+        .otherwiseEmpty();
   }
 
   private ProcRecord record(

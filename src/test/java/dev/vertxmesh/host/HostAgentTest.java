@@ -96,6 +96,29 @@ class HostAgentTest {
   }
 
   @Test
+  @DisplayName("A successor gets a request before it counts as running, and a first proc none")
+  void warmsUpSuccessors() {
+    host.start();
+    List<String> requests = new CopyOnWriteArrayList<>();
+    host.vertx
+        .eventBus()
+        .addOutboundInterceptor(
+            sent -> {
+              if (sent.message().address().startsWith(Addresses.proc(""))) {
+                boolean runs = host.toldStatuses(1).contains(Status.RUNNING);
+                requests.add(sent.message().address() + (runs ? " runs" : " starts"));
+              }
+              sent.next();
+            });
+
+    host.up(FIRST);
+    get(host.ask(Action.SPAWN_BESIDE, request(1, Ranks.of(1), 2), Ack.class));
+    host.awaitStatus(1, Status.RUNNING);
+
+    assertThat(requests).containsExactly("mesh.proc.procs.1.e1.2 starts");
+  }
+
+  @Test
   @DisplayName("A name that is taken: the start fails and says by whom")
   void nameIsTaken() {
     host.start();
