@@ -193,7 +193,7 @@ public record ReleasedState(
   // Writing
 
   /** The fields of format 1; {@code specs} has the specification of each version by its number. */
-  public static JsonObject write(
+  public static ReleasedState of(
       IntFunction<SpawnMesh> specs,
       Desired desired,
       Assignments assignments,
@@ -215,14 +215,13 @@ public record ReleasedState(
                             one.ranks(),
                             ResourceState.of(
                                 one.slot().status(), one.slot().current().incarnation(), 0))));
-    return Json.toJson(
-        new ReleasedState(
-            order(specs, desired.rollout(), assignments),
-            !desired.terminating() && !exhausted,
-            where(specs.apply(desired.rollout().target()), desired.shape(), assignments, procEpoch),
-            states,
-            new Restarts(List.of(), begun, desired.stopped(), givenUp),
-            assignments.ranks(Slot::isResting)));
+    return new ReleasedState(
+        order(specs, desired.rollout(), assignments),
+        !desired.terminating() && !exhausted,
+        where(specs.apply(desired.rollout().target()), desired.shape(), assignments, procEpoch),
+        states,
+        new Restarts(List.of(), begun, desired.stopped(), givenUp),
+        assignments.ranks(Slot::isResting));
   }
 
   private static Order order(

@@ -42,11 +42,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -98,8 +100,12 @@ public final class Json {
    * @throws IllegalStateException if a JSON object in it holds what JSON cannot say
    */
   public static Buffer toBuffer(Object message) {
+    return Buffer.buffer(toText(message));
+  }
+
+  static String toText(Object message) {
     try {
-      return Buffer.buffer(MAPPER.writeValueAsString(message));
+      return MAPPER.writeValueAsString(message);
     } catch (JsonProcessingException unfit) {
       throw new IllegalStateException(
           "a %s cannot be encoded: %s"
@@ -111,6 +117,15 @@ public final class Json {
   /** {@code message} as the object that plain consumers get. */
   public static JsonObject toJson(Object message) {
     return new JsonObject(toBuffer(message));
+  }
+
+  /**
+   * An object with the fields of {@code parts}, which must be distinct and immutable. It suits what
+   * is mostly passed on whole: it is encoded once, when it is first written, and parsed only to
+   * read a field that {@code known} does not repeat.
+   */
+  public static JsonObject deferred(JsonObject known, Supplier<List<?>> parts) {
+    return new JsonObject(new DeferredFields(known, parts));
   }
 
   /**
@@ -183,7 +198,7 @@ public final class Json {
 
   private static Buffer encoded(JsonObject json) {
     try {
-      return json.toBuffer();
+      return DeferredFields.textOf(json).map(Buffer::buffer).orElseGet(json::toBuffer);
     } catch (EncodeException unfit) {
       throw ErrorCode.BAD_REQUEST.because("the body holds a value that is not JSON");
     } catch (StackOverflowError tooDeep) {

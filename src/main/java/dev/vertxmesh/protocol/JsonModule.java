@@ -75,7 +75,10 @@ final class JsonModule {
     module.addSerializer(Duration.class, writer((value, out) -> out.writeNumber(value.toMillis())));
     module.addDeserializer(Duration.class, reader((in, context) -> duration(in)));
     module.addSerializer(
-        JsonObject.class, writer((value, out) -> out.writeRawValue(encoded(value))));
+        JsonObject.class,
+        writer(
+            (value, out) ->
+                out.writeRawValue(DeferredFields.textOf(value).orElseGet(() -> encoded(value)))));
     module.addSerializer(
         JsonArray.class, writer((value, out) -> out.writeRawValue(encoded(value))));
     module.addDeserializer(

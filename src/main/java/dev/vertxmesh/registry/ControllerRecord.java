@@ -33,8 +33,9 @@ public record ControllerRecord(
   }
 
   /** The list is a part of the state, because hosts of every release pass that on whole. */
-  public static void listJars(JsonObject state, List<String> jars) {
-    state.put(JARS, JsonObject.of("version", JARS_VERSION, "names", new JsonArray(jars)));
+  public static JsonObject listing(List<String> jars) {
+    return JsonObject.of(
+        JARS, JsonObject.of("version", JARS_VERSION, "names", new JsonArray(jars)));
   }
 
   /** The uploaded jars that the mesh needs, also for a rollback. */

@@ -14,8 +14,14 @@ final class Timeline {
 
   private static final int MOST_TASKS_PER_INSTANT = 100_000;
 
+  private static final long NEAR_MILLIS = 10;
+
   final SplittableRandom random;
-  private final PriorityQueue<Task> tasks = new PriorityQueue<>();
+
+  /** Timers are many, so they have a queue apart from the messages. */
+  private final PriorityQueue<Task> distant = new PriorityQueue<>();
+
+  private final PriorityQueue<Task> near = new PriorityQueue<>();
   private final Context outside = new Jvm(this, "simulation").main;
   private Context current = outside;
   private Optional<Violation> violation = Optional.empty();
@@ -78,7 +84,7 @@ final class Timeline {
 
   Task schedule(Context context, long delayMillis, Runnable work) {
     Task task = new Task(++ids, now + delayMillis, context, work);
-    tasks.add(task);
+    (delayMillis < NEAR_MILLIS ? near : distant).add(task);
     return task;
   }
 
@@ -105,6 +111,10 @@ final class Timeline {
   boolean runUntil(BooleanSupplier done, Duration limit) {
     long end = now + limit.toMillis();
     while (violation.isEmpty() && !done.getAsBoolean()) {
+      PriorityQueue<Task> tasks =
+          near.isEmpty() || (!distant.isEmpty() && distant.peek().compareTo(near.peek()) < 0)
+              ? distant
+              : near;
       if (tasks.isEmpty() || tasks.peek().due > end) {
         now = end;
         return false;

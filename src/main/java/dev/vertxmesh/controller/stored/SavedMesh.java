@@ -101,16 +101,19 @@ public record SavedMesh(State state, List<Subscriber> subscribers, SavedLog even
 
   public ControllerRecord toRecord(Term term) {
     Plan plan = state.plan;
-    JsonObject released =
-        ReleasedState.write(
+    ReleasedState released =
+        ReleasedState.of(
             number -> plan.versions.spec(number, plan.desired.shape()),
             plan.desired,
             plan.assignments,
             state.members.procEpoch,
             state.exhausted);
+    JsonObject format = JsonObject.of("format", FORMAT);
+    JsonObject jars = ControllerRecord.listing(plan.jars());
     JsonObject json =
-        Json.toJson(Twins.copy(this, Format2.class)).put("format", FORMAT).mergeIn(released);
-    ControllerRecord.listJars(json, plan.jars());
+        Json.deferred(
+            new JsonObject().mergeIn(format).mergeIn(jars),
+            () -> List.of(Twins.copy(this, Format2.class), format, released, jars));
     SpawnMesh spec = spec();
     return new ControllerRecord(
         spec.mesh(), term.epoch(), term.takeovers(), spec, json, state.revision);

@@ -1,0 +1,68 @@
+package dev.vertxmesh.protocol;
+
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.util.AbstractMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** The fields of {@link Json#deferred}. Thread-safe as long as nobody changes them. */
+final class DeferredFields extends AbstractMap<String, Object> {
+
+  private final JsonObject known;
+  private final Supplier<List<?>> parts;
+  private String text;
+
+  /** Once it is set, it may have been changed, and the text is obsolete. */
+  private volatile Map<String, Object> parsed;
+
+  DeferredFields(JsonObject known, Supplier<List<?>> parts) {
+    this.known = known;
+    this.parts = parts;
+  }
+
+  /** The text of {@code json}, if it has such fields and they were never parsed. */
+  static Optional<String> textOf(JsonObject json) {
+    return json.getMap() instanceof DeferredFields fields && fields.parsed == null
+        ? Optional.of(fields.text())
+        : Optional.empty();
+  }
+
+  private synchronized String text() {
+    if (text == null) {
+      text =
+          parts.get().stream()
+              .map(Json::toText)
+              .map(object -> object.substring(1, object.length() - 1))
+              .filter(fields -> !fields.isEmpty())
+              .collect(Collectors.joining(",", "{", "}"));
+    }
+    return text;
+  }
+
+  private synchronized Map<String, Object> parsed() {
+    if (parsed == null) {
+      parsed = new JsonObject(Buffer.buffer(text())).getMap();
+    }
+    return parsed;
+  }
+
+  @Override
+  public Object get(Object key) {
+    return (parsed == null && known.getMap().containsKey(key) ? known.getMap() : parsed()).get(key);
+  }
+
+  @Override
+  public Object put(String key, Object value) {
+    return parsed().put(key, value);
+  }
+
+  @Override
+  public Set<Entry<String, Object>> entrySet() {
+    return parsed().entrySet();
+  }
+}
