@@ -128,7 +128,7 @@ public final class Deployer {
       if (stored.isPresent()) {
         return again();
       }
-      return named.isPresent() ? removeRemains(named.get()) : create(request, hosts);
+      return named.isPresent() ? removeActors(named.get()) : create(request, hosts);
     }
     if (service.isEmpty()) {
       // Only a released controller lists the procs of a service without saying so.
@@ -160,14 +160,33 @@ public final class Deployer {
     return Future.succeededFuture(Optional.empty());
   }
 
-  /** One mesh without the other serves nothing: a command of an earlier release has left it. */
+  /** Reads the store again: the registry may have been slow, and clusters may have merged. */
+  private Future<Optional<Deployed>> removeActors(MeshRecord actors) {
+    return host.stored(ServiceMessages.procMesh(actors.name()))
+        .compose(procs -> procs.isPresent() ? again() : removeRemains(actors));
+  }
+
+  /**
+   * One mesh without the other serves nothing: a command of an earlier release has left it. The
+   * stop does not wait for a controller, because a registry can also list half of another cluster's
+   * service, which the stop would end after the merge.
+   */
   private Future<Optional<Deployed>> removeRemains(MeshRecord mesh) {
     StopMesh stop =
         new StopMesh(
             mesh.name(), Ranks.none(), "the service is deployed again", SETTLE_LIMIT, false);
-    return services
-        .ask(mesh.name(), Action.STOP, stop, MeshState.class, SETTLE_LIMIT)
-        .map(Optional.empty());
+    return cluster
+        .transport()
+        .tell(Addresses.controller(mesh.name()), Action.STOP, stop, SETTLE_LIMIT.multipliedBy(2))
+        .compose(
+            stopped -> again(),
+            failure ->
+                Future.failedFuture(
+                    EventBusClient.isNobodyThere(failure)
+                        ? ErrorCode.UNAVAILABLE.because(
+                            "mesh '%s' exists, but its controller is out of reach. Nothing has changed: see `mesh hosts`, and deploy again"
+                                .formatted(mesh.name()))
+                        : failure));
   }
 
   private Future<Target> resolve(

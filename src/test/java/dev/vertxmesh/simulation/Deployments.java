@@ -32,19 +32,20 @@ final class Deployments {
 
   private final World world;
   private final List<Deployment> all = new ArrayList<>();
-  private boolean mayBeReplaced;
 
   /** A request, and what is known of its outcome. */
   final class Deployment {
     private final Optional<Version> version;
     private final Optional<Integer> replicas;
     private final Host host;
+    private final boolean isInOtherCluster;
     private final long issuedAt = world.timeline.now();
     private long answeredAt = Long.MAX_VALUE;
     private Optional<AsyncResult<Deployed>> outcome = Optional.empty();
 
     private Deployment(Host host, Optional<Version> version, Optional<Integer> replicas) {
       this.host = host;
+      this.isInOtherCluster = !host.isInFirstCluster();
       this.version = version;
       this.replicas = replicas;
     }
@@ -67,6 +68,14 @@ final class Deployments {
 
     private boolean isRefused() {
       return result().contains("Nothing has changed") || result().contains("were not read");
+    }
+
+    /** Only a deployment with a jar creates a service, and then it says so. */
+    private boolean mayHaveReplaced() {
+      return isInOtherCluster
+          && version.isPresent()
+          && !isRefused()
+          && (!isConfirmed() || result().equals("created"));
     }
 
     /** A request without an answer may still be on its way. */
@@ -95,7 +104,7 @@ final class Deployments {
     }
     Deployment deployment = new Deployment(host, version, replicas);
     all.add(deployment);
-    mayBeReplaced |= !host.isInFirstCluster();
+
     String text = "deployment " + all.size();
     world.history.step(text + " through " + host + ": " + version + ", replicas " + replicas);
     host.deploy(Json.read(DeployService.class, request))
@@ -148,7 +157,7 @@ final class Deployments {
   }
 
   private boolean isJudged() {
-    return !mayBeReplaced && !world.losses.includeMostDisks();
+    return all.stream().noneMatch(Deployment::mayHaveReplaced) && !world.losses.includeMostDisks();
   }
 
   /** Only the hosts of the first deployment are certain to have had it. */

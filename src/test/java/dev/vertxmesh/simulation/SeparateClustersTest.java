@@ -180,4 +180,31 @@ class SeparateClustersTest extends Scenario {
                 proc.proc.request.service().orElseThrow().env().containsKey(Deployments.SECRET));
     assertThat(running(Deployments.SERVICE)).hasSize(3);
   }
+
+  @Test
+  void newClusterThatListsHalfOfAServiceDoesNotStopIt() {
+    world.start("a", "b", "c");
+    Deployments service = new Deployments(world);
+    world.await(
+        "a deployment", service.deploy(world.host("a"), Optional.of(V1), Optional.of(3))::isOver);
+    faults.partition(machines("d"), Block.DROP, ofSeconds(20));
+    world.start("d");
+    world
+        .host("a")
+        .member
+        .side
+        .meshes
+        .get(Deployments.SERVICE)
+        .ifPresent(world.host("d").member.side.meshes::put);
+
+    Deployments.Deployment second =
+        service.deploy(world.host("d"), Optional.of(V2), Optional.empty());
+    world.run(faults.remaining().plusMinutes(1));
+
+    assertThat(second.result()).contains("out of reach", "Nothing has changed");
+    assertThat(running(Deployments.PROCS))
+        .extracting(proc -> proc.version)
+        .containsExactly(V1, V1, V1);
+    service.awaitConvergence();
+  }
 }
