@@ -124,9 +124,9 @@ public final class VotingQuorum implements Quorum {
             });
   }
 
-  private Future<Void> warn(Throwable late) {
-    if (!holds()) {
-      LOG.warn("host {} starts without quorum: {}", self.name(), reason());
+  private synchronized Future<Void> warn(Throwable late) {
+    if (!state().holds()) {
+      LOG.warn("host {} starts without quorum: {}", self.name(), reason(state));
     }
     return Future.succeededFuture();
   }
@@ -370,7 +370,7 @@ public final class VotingQuorum implements Quorum {
       LOG.info("host {} has quorum", self.name());
       scheduler.execute(confirmed::tryComplete);
     } else if (!answers.holds() && published.holds() && left.isEmpty()) {
-      LOG.warn("host {} has lost quorum: {}", self.name(), reason());
+      LOG.warn("host {} has lost quorum: {}", self.name(), reason(state));
     }
     if (!answers.equals(published)) {
       published = answers;
@@ -495,7 +495,12 @@ public final class VotingQuorum implements Quorum {
 
   @Override
   public synchronized String reason() {
-    List<String> missing = unreachableHosts();
+    return reason(state());
+  }
+
+  /** Does not read the membership again: the quorum may be back by then, and the reason empty. */
+  private String reason(QuorumState state) {
+    List<String> missing = names(state.unreachableVoters());
     if (state.roster().isEmpty()) {
       return "this host has no voter list, and waits for other hosts (%s)"
           .formatted(
