@@ -15,6 +15,7 @@ import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.eventbus.ReplyException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -34,6 +35,8 @@ final class ProcReplacer {
 
   /** The controllers watch each stop and each start, and give up sooner. */
   private static final Duration LONGEST_MOVE = Duration.ofMinutes(5);
+
+  private static final Duration RETRY = Duration.ofMillis(500);
 
   private static final Set<ErrorCode> CANNOT =
       EnumSet.of(ErrorCode.BAD_REQUEST, ErrorCode.NOT_FOUND);
@@ -217,7 +220,7 @@ final class ProcReplacer {
                     .ifPresent(mesh -> tellCurrent(mesh, leave).onSuccess(answer::tryComplete));
               }
             });
-    tell(controller, leave).onComplete(answer::tryComplete, answer::tryFail);
+    tellUntil(scheduler.now().plus(leave.deadline()), controller, leave, answer);
     return answer
         .future()
         .onComplete(done -> losses.close())
@@ -227,5 +230,27 @@ final class ProcReplacer {
                     "{}: its ranks do not migrate: {}",
                     controller,
                     EventBusClient.describe(failure)));
+  }
+
+  /**
+   * The registry fails, and controllers move, in the very situations in which hosts are drained.
+   */
+  private void tellUntil(Duration end, String controller, LeaveHost leave, Promise<Void> answer) {
+    tell(controller, leave)
+        .onComplete(
+            answer::tryComplete,
+            failure -> {
+              boolean mayPass =
+                  !(failure instanceof ReplyException)
+                      && ErrorCode.of(failure).orElse(ErrorCode.UNAVAILABLE)
+                          == ErrorCode.UNAVAILABLE;
+              if (mayPass
+                  && !answer.future().isComplete()
+                  && scheduler.now().plus(RETRY).compareTo(end) < 0) {
+                scheduler.after(RETRY, () -> tellUntil(end, controller, leave, answer));
+              } else {
+                answer.tryFail(failure);
+              }
+            });
   }
 }

@@ -1,8 +1,10 @@
 package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.AgentMessages.StopRanks;
 import dev.vertxmesh.simulation.Coverage.Check;
 import dev.vertxmesh.simulation.Violation.Invariant;
+import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,7 +27,11 @@ final class BudgetCheck {
 
   private static final long DELIVERY_MILLIS = 50;
 
+  private static final Set<String> UNPLANNED =
+      Set.of("its host was lost", "it did not start in time");
+
   private final World world;
+  private final List<StopRanks> unplanned = new ArrayList<>();
   private final List<Absence> absences = new ArrayList<>();
 
   /** Whose budget an absence uses. It is either one if both meshes are changing the actor. */
@@ -45,6 +51,25 @@ final class BudgetCheck {
     this.world = world;
   }
 
+  void onSent(Object request, Future<?> answer) {
+    if (request instanceof StopRanks stop && UNPLANNED.contains(stop.reason())) {
+      unplanned.add(stop);
+    }
+  }
+
+  /**
+   * A fault has hidden it from its controller, which has counted it as failed and now removes it.
+   */
+  private boolean countsAsFailed(Instance instance) {
+    return world.faults.hasIsolatedAny()
+        && unplanned.stream()
+            .anyMatch(
+                stop ->
+                    stop.mesh().equals(instance.mesh)
+                        && stop.ranks().contains(instance.rank)
+                        && stop.covers(instance.epoch, instance.incarnation));
+  }
+
   void onChange(Instance instance, Status before) {
     if (instance.isRunning() || instance.status().isFailure()) {
       absences.removeIf(away -> endsWith(away.actor(), instance));
@@ -52,7 +77,11 @@ final class BudgetCheck {
         && before == Status.RUNNING
         && !world.instances.runs(instance.mesh, instance.rank)
         && !instance.isOrphaned
-        && world.coverage.count(Check.BUDGET, !hasLostItsSuccessor(instance))) {
+        && world.coverage.count(
+            Check.BUDGET,
+            !hasLostItsSuccessor(instance)
+                && !countsAsFailed(instance)
+                && !countsAsFailed(instance.proc.instance))) {
       absences.add(new Absence(instance, world.timeline.now(), accountOf(instance)));
       absences.removeIf(this::isExempt);
       check(world.intent(instance.mesh));

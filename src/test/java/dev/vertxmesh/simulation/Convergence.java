@@ -83,7 +83,8 @@ final class Convergence {
     }
     AsyncResult<MeshState> state = world.await(world.operator.state(intent.mesh));
     boolean gone = world.instances.live(intent.mesh).isEmpty();
-    if (gone && state.failed() && intent.mayBeTerminated()) {
+    boolean hasEnded = gone && state.failed() && !awaitsFailover(intent);
+    if (hasEnded && intent.mayBeTerminated()) {
       return Optional.empty();
     }
     if (gone && mayBeLost(intent)) {
@@ -92,9 +93,22 @@ final class Convergence {
     if (state.succeeded()) {
       return new MeshCheck(world, intent, state.result()).problem();
     }
-    return gone && !intent.hasRestartPolicy()
+    return hasEnded && !intent.hasRestartPolicy()
         ? Optional.empty()
         : problem("a mesh has no controller", intent.mesh);
+  }
+
+  private boolean awaitsFailover(Intent intent) {
+    return world.hostsUp().stream()
+        .map(host -> host.member)
+        .anyMatch(
+            member ->
+                member
+                    .side
+                    .meshes
+                    .get(intent.mesh)
+                    .filter(listed -> listed.isRunning() && !member.isPresent(listed.node()))
+                    .isPresent());
   }
 
   private boolean mayBeLost(Intent intent) {

@@ -5,6 +5,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.simulation.Network.Block;
 import dev.vertxmesh.simulation.Version.Defect;
 import java.util.IntSummaryStatistics;
 import java.util.List;
@@ -148,5 +149,30 @@ class DrainScenariosTest extends Scenario {
     assertThat(drain.duration()).isLessThan(ofSeconds(40));
     assertThat(procs.getMin()).isOne();
     assertThat(hostsOf(SHOP)).containsExactly("c");
+  }
+
+  @Test
+  void controllerThatIsCutOffRefersADrainToItsSuccessor() {
+    world.start("a", "b", "c");
+    world.spawn("c", Spec.pool(2));
+    faults.partition(world.machine("c"), Block.DROP_MEMBERS, ofMinutes(3));
+    world.run(ofSeconds(4));
+
+    succeeds(operator.drain(world.host("b")));
+
+    assertThat(hostsOf(POOL)).containsExactly("a", "a");
+  }
+
+  @Test
+  void drainOutlastsARegistryThatFails() {
+    world.start("a", "b", "c");
+    world.spawn("c", Spec.pool(2));
+    faults.crash(world.host("c"));
+    faults.failRegistryCalls(2, ofSeconds(10));
+    world.run(ofSeconds(1));
+
+    succeeds(operator.drain(world.host("b")));
+
+    assertThat(hostsOf(POOL)).containsExactly("a", "a");
   }
 }

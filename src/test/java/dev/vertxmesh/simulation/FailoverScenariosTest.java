@@ -10,6 +10,7 @@ import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.simulation.Network.Block;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -291,5 +292,60 @@ class FailoverScenariosTest extends Scenario {
     MeshRecord listing = world.host("b").member.side.meshes.get(POOL).orElseThrow();
     assertThat(listing.term().takeovers()).isGreaterThan(2);
     convergesOn(POOL, 3, V1);
+  }
+
+  @Test
+  void replacementThatItsProcHasForgottenDoesNotStartWithTheSameToken() {
+    world.start("a", "b", "c");
+    world.spawn("a", Spec.pool(1).startFirst());
+    world.spawn("b", Spec.actors(SHOP).startFirst());
+    operator.roll(SHOP, V2);
+    world.await("the new actor", () -> !reachedBy(SHOP, V2).isEmpty());
+
+    faults.powerOff(world.host("b"));
+    faults.partition(world.machine("c"), Block.DROP, ofMinutes(4));
+    world.run(faults.remaining());
+
+    convergesOn(SHOP, 1, V2);
+    assertThat(world.instances.of(SHOP).map(actor -> actor.token)).doesNotHaveDuplicates();
+  }
+
+  /** The successor has the new proc from the stored state, which does not name the old one. */
+  @Test
+  void storedListingIsNoProofThatAnActorOnALostHostHasStopped() {
+    world.start("a", "b", "c", "d");
+    world.spawn("a", Spec.pool(3).startFirst());
+    world.spawn("d", Spec.actors(SHOP));
+    Instance cutOff = instance(SHOP, hostsOf(SHOP).indexOf("c"));
+    faults.partition(cutOff.machine(), Block.DROP, ofMinutes(4));
+    world.run(ofSeconds(30));
+
+    faults.delayReplies(Action.LIST_PROCS, ofSeconds(1));
+    shutDown(world.host("d"));
+    world.run(ofSeconds(5));
+
+    assertThat(world.instances.live(SHOP, cutOff.rank)).containsExactly(cutOff);
+    world.run(faults.remaining());
+    poolConvergesOn(3, V1);
+  }
+
+  @Test
+  void quorumAnswersOnTheContextOfItsCaller() {
+    world.start("a", "b");
+    Host host = world.host("a");
+    Context caller = host.newDeployment();
+    List<Context> confirmations = new ArrayList<>();
+    List<Context> changes = new ArrayList<>();
+
+    caller.execute(
+        () -> {
+          host.quorum().confirm().onSuccess(holds -> confirmations.add(world.timeline.current()));
+          host.quorum().watch(() -> changes.add(world.timeline.current()));
+        });
+    world.start("c");
+    world.run(ofSeconds(2));
+
+    assertThat(confirmations).containsExactly(caller);
+    assertThat(changes).containsOnly(caller);
   }
 }

@@ -55,7 +55,7 @@ final class FakeActor {
     this.onChange = onChange;
     proc.world.intents().forEach(intent -> intent.onStart(spawn));
     instance.enter(Status.INITIALIZING);
-    proc.jvm.after(timeline.between(5, 200), this::onDeployed);
+    proc.jvm.after(timeline.between(5, 200).plus(proc.world.faults.startDelay), this::onDeployed);
   }
 
   /** Completes when it runs; fails if it terminates before that. */

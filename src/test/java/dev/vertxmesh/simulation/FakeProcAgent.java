@@ -251,11 +251,12 @@ final class FakeProcAgent {
 
   /** Stops all actors, reports that, and exits. */
   void stopAll(ActorStop stop) {
+    boolean requested = stop.cause().learned() == DetectedBy.REQUEST;
+    proc.instance.isOrphaned |= !stopping && !requested;
     stopping = true;
     proc.instance.enter(Status.STOPPING);
     List<FakeActor> actors = liveActors();
     actors.forEach(actor -> actor.stop(stop));
-    boolean requested = stop.cause().learned() == DetectedBy.REQUEST;
     Duration patience = proc.world.settings.get(MeshSettings.NOTICE_TIMEOUT);
     Future.join(actors.stream().map(FakeActor::terminated).toList())
         .compose(stopped -> proc.jvm.within(patience, "the last reports", reported()))

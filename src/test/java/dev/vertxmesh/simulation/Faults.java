@@ -15,6 +15,9 @@ final class Faults {
   /** The wait for a lost host: a heartbeat timeout, the longest lease and its margin. */
   private static final long AFTERMATH_MILLIS = 120_000;
 
+  /** How long a host may take to merge, and to be in the voter list again. */
+  private static final long RETURN_MILLIS = 30_000;
+
   /** The actors whose requests fail now, as in an outage. */
   Predicate<Instance> failsRequests = actor -> false;
 
@@ -23,6 +26,9 @@ final class Faults {
 
   /** The actors that never complete their start. */
   Predicate<Instance> hangsAtStart = actor -> false;
+
+  /** How much longer actors take to start now. */
+  Duration startDelay = Duration.ZERO;
 
   private final World world;
   private final Network network;
@@ -43,6 +49,17 @@ final class Faults {
     long since = Math.max(instance.proc.instance.startedAt, time - AFTERMATH_MILLIS);
     return Stream.of(instance.machine(), instance.proc.jvm, instance.proc.host.jvm)
         .anyMatch(target -> isolatedUntil.getOrDefault(target, Long.MIN_VALUE) >= since);
+  }
+
+  /** Whether a controller may have lacked {@code host} as a place at {@code time} or later. */
+  boolean hasIsolated(Host host, long time) {
+    return Stream.of(host.machine, host.jvm)
+        .anyMatch(
+            target -> isolatedUntil.getOrDefault(target, Long.MIN_VALUE) >= time - RETURN_MILLIS);
+  }
+
+  boolean hasIsolatedAny() {
+    return !isolatedUntil.isEmpty();
   }
 
   /** The time until the last fault that has a duration is over. */
@@ -141,6 +158,11 @@ final class Faults {
   void loseNext(Action action) {
     isolate("lose the next " + action.text(), Duration.ZERO, List.of());
     network.loseNext(action);
+  }
+
+  void delayReplies(Action action, Duration delay) {
+    isolate("delay the replies to " + action.text(), Duration.ZERO, List.of());
+    network.replyDelays.put(action, delay);
   }
 
   void repeat(Action action, Duration delay) {

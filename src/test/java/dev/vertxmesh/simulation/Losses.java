@@ -31,7 +31,7 @@ final class Losses {
 
   /** After its restart, a host of the majority can form a quorum with one that was cut off. */
   void onExit(Host host) {
-    residentMeshes |=
+    boolean isLast =
         world.hosts().stream()
             .noneMatch(
                 other ->
@@ -39,8 +39,10 @@ final class Losses {
                         && other.isUp()
                         && other.isInFirstCluster()
                         && other.member.side.controllers.get(Spec.POOL).isPresent());
+    residentMeshes |= isLast;
     long since = world.cluster.wholeAt();
-    if (world.cluster.isSplit() && host.quorum().holds()) {
+    // A registry that outlives all hosts lacks what it could not store while it was not whole.
+    if (isLast || (world.cluster.isSplit() && host.quorum().holds())) {
       partitions.add(since);
       commands(false).forEach(command -> command.doubtSince(since));
     }

@@ -58,6 +58,8 @@ final class Network {
   /** Gets each request that arrives, and returns its answer. */
   Function<Request, Future<?>> onReceived = Request::handle;
 
+  final Map<Action, Duration> replyDelays = new EnumMap<>(Action.class);
+
   private final Map<Link, Block> blocks = new HashMap<>();
   private final Map<String, List<SimulatedEndpoint>> endpoints = new HashMap<>();
   private final List<Action> toLose = new ArrayList<>();

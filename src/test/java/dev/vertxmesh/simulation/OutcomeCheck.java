@@ -155,7 +155,7 @@ final class OutcomeCheck {
     }
   }
 
-  /** {@code others} were up when the drain began. Without any, it can only stop the ranks. */
+  /** {@code others} were up when the drain began. Without one in reach, it can only stop ranks. */
   void checkDrain(Command command, Host host, List<Host> others) {
     if (!command.hasSucceeded()) {
       return;
@@ -165,7 +165,10 @@ final class OutcomeCheck {
     }
     // Near its deadline a drain stops what has not migrated.
     boolean inTime = command.duration().compareTo(Operator.DEADLINE.minusSeconds(10)) < 0;
-    if (!others.isEmpty() && world.hostsUp().size() > 1 && inTime) {
+    boolean hasPlace =
+        world.hostsUp().stream()
+            .anyMatch(other -> other != host && !world.faults.hasIsolated(other, command.issuedAt));
+    if (!others.isEmpty() && hasPlace && inTime) {
       requireStillRunning(command, "a drain", Intent::hasRestartPolicy);
     } else {
       world.coverage.count(Check.BYSTANDERS, false);

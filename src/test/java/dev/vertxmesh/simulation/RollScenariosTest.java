@@ -6,6 +6,8 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.simulation.Network.Block;
 import dev.vertxmesh.simulation.Version.Defect;
 import java.util.IntSummaryStatistics;
@@ -154,5 +156,47 @@ class RollScenariosTest extends Scenario {
     succeeds(operator.roll(POOL, V2));
 
     convergesOn(POOL, 2, V2);
+  }
+
+  @Test
+  void failureOfAnUpdatedActorDoesNotFailARollOfItsProcs() {
+    deploy(Spec.pool(3).each("procs", 2));
+    Instance first = instance(POOL, 0);
+    Command procs = operator.roll(POOL, V2);
+    world.await("the end of the first proc", () -> !first.isLive());
+
+    Version broken = new Version(2, Defect.FAILS_AT_START);
+    fails(operator.roll(SHOP, broken));
+
+    assertThat(world.instances.of(SHOP).filter(actor -> actor.version.equals(broken)))
+        .anyMatch(actor -> actor.proc.instance.version.equals(V2));
+    assertThat(procs.isAnswered()).isFalse();
+    succeeds(procs);
+  }
+
+  /** A successor adopts what it does not know, if its predecessor may have started that. */
+  @Test
+  void lateAcknowledgmentOfAStopIsNotTakenForANewInstance() {
+    world.start("a", "b", "c", "d");
+    world.spawn("c", Spec.pool(2));
+    world.spawn("d", Spec.actors(SHOP).startFirst().without("restart"));
+    // The update halts, and the rank on a returns to the old version.
+    world.machine("b").hasVariable = false;
+    faults.startDelay = ofSeconds(4);
+    operator.roll(SHOP, new Version(2, Defect.NEEDS_VARIABLE), 2);
+    world.run(ofSeconds(1));
+    shutDown(world.host("d"));
+    world.run(ofSeconds(1));
+    Instance lost = world.instances.latest(SHOP, 0).orElseThrow();
+
+    faults.delayReplies(Action.STOP_ACTORS, ofSeconds(1));
+    faults.partition(lost.machine(), Block.REJECT, ofSeconds(8));
+    world.await("its stop after the merge", () -> !lost.isLive());
+    world.run(ofSeconds(6));
+
+    assertThat(lost.status()).isEqualTo(Status.STOPPED);
+    assertThat(state(SHOP).byRank().get(lost.rank)).isEqualTo(Status.RUNNING);
+    assertThat(world.instances.of(SHOP, 0)).hasSize(3);
+    convergesOn(SHOP, 2, V1);
   }
 }

@@ -75,8 +75,11 @@ record SimulatedTransport(
       SimulatedEndpoint target, Action action, Object body, Handler<AsyncResult<?>> onReply) {
     Context caller = jvm.context();
     SimulatedTransport remote = target.transport();
+    Duration delay = network.replyDelays.get(action);
+    Handler<AsyncResult<?>> receive =
+        delay == null ? onReply : result -> jvm.after(delay, () -> onReply.handle(result));
     Handler<AsyncResult<?>> sendReply =
-        result -> network.carry(remote, machine(), caller, () -> onReply.handle(result));
+        result -> network.carry(remote, machine(), caller, () -> receive.handle(result));
     network.carry(
         this,
         remote.machine(),

@@ -67,9 +67,11 @@ final class World {
     this.operator = new Operator(this);
     this.outcomes = new OutcomeCheck(this);
     InstanceCheck starts = new InstanceCheck(this);
+    BudgetCheck budgets = new BudgetCheck(this);
     network.onSent = starts::onSent;
+    network.onSent = network.onSent.andThen(budgets::onSent);
     check(starts::onChange);
-    check(new BudgetCheck(this)::onChange);
+    check(budgets::onChange);
   }
 
   /** Applies {@code check} to the instances of the meshes that the operator has spawned. */

@@ -111,8 +111,7 @@ public final class StepSender {
   }
 
   private void send(Instance instance, Ranks ranks) {
-    if (mesh.isLost(instance.member())
-        || (instance.stop().isEmpty() && mesh.noQuorum().isPresent())) {
+    if (mesh.isLost(instance.member()) || (instance.stop().isEmpty() && !mayStart(ranks))) {
       return;
     }
     Step step = steps.computeIfAbsent(instance, first -> new Step(scope.now()));
@@ -135,6 +134,12 @@ public final class StepSender {
           .start(placed)
           .onComplete(loop::observe, failure -> onNotStarted(step, placed, failure));
     }
+  }
+
+  /** A start of a predecessor is only repeated once the proc has shown that it remembers it. */
+  private boolean mayStart(Ranks ranks) {
+    return mesh.noQuorum().isEmpty()
+        && !(scope.kind() == Policy.Kind.ACTORS && mesh.unverified().intersects(ranks));
   }
 
   /** After a stop was acknowledged, a start can no longer arrive: a poll then shows the truth. */

@@ -12,6 +12,7 @@ import dev.vertxmesh.reconciler.Plan.Obstacle;
 import dev.vertxmesh.reconciler.Plan.Waiting;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.List;
 
 /** Moves the procs of a mesh away from a host that asks for it. */
 record ProcDrains(MeshView mesh, PlanLoop loop, HostSurvey survey) {
@@ -33,6 +34,11 @@ record ProcDrains(MeshView mesh, PlanLoop loop, HostSurvey survey) {
             failures -> remaining(request.host()).minus(blocked(false)).isEmpty(), patience)
         .map(
             over -> {
+              // A controller that is cut off takes the host for lost, although its ranks still run.
+              if (mesh.noQuorum().isPresent() && hasLost(request.host())) {
+                throw ErrorCode.STALE_EPOCH.because(
+                    "another host takes over mesh " + request.mesh());
+              }
               Ranks left = remaining(request.host()).minus(blocked(true));
               if (!left.isEmpty() && mesh.phase() == Phase.RUNNING) {
                 throw ErrorCode.CONFLICT.because(
@@ -43,6 +49,10 @@ record ProcDrains(MeshView mesh, PlanLoop loop, HostSurvey survey) {
         .andThen(
             done ->
                 loop.endDrains((host, one) -> host.equals(request.host()) && one.equals(drain)));
+  }
+
+  private boolean hasLost(String host) {
+    return mesh.members(List.of()).anyMatch(one -> one.name().equals(host) && mesh.isLost(one));
   }
 
   private Ranks remaining(String host) {

@@ -68,13 +68,20 @@ public final class ReportReader {
     String message = "it does not know the " + what + ": it was restarted";
     for (Placed placed : poll.get().assignments().instances()) {
       if (placed.instance().member().equals(member)
-          && placed.instance().status() != Status.NOT_EXIST) {
+          && (placed.instance().status() != Status.NOT_EXIST || mayBeForgotten(placed, report))) {
         missing(placed, report)
             .ifPresent(
                 gone -> reports.add(Reports.vanished(gone, scope.subjectOf(member), message)));
       }
     }
     loop.verify(member::equals, reports);
+  }
+
+  /** A predecessor may have started it, and a proc that has forgotten that would start it again. */
+  private boolean mayBeForgotten(Placed unsent, StateReport report) {
+    return scope.kind() == Policy.Kind.ACTORS
+        && !report.known()
+        && mesh.unverified().intersects(unsent.ranks());
   }
 
   private Optional<Member> memberOf(String agent) {
