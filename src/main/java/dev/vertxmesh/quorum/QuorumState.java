@@ -32,6 +32,9 @@ import java.util.stream.Stream;
  *   <li>A host that changes to another cluster gets no quorum there until a majority of its old one
  *       has followed, which is then absorbed, or until it has fenced itself.
  * </ol>
+ *
+ * <p>In a large cluster, only a {@linkplain #isSpeaker speaker} spreads changes. That delays votes
+ * and changes, which no rule depends on.
  */
 final class QuorumState {
 
@@ -43,6 +46,9 @@ final class QuorumState {
 
   /** The wait of a flapping host doubles up to 2^this timeouts. */
   private static final int MOST_DOUBLINGS = 3;
+
+  /** Up to so many hosts, each tells all others of every change at once. */
+  private static final int SMALL_CLUSTER = 7;
 
   private final Voter self;
   private final Duration timeout;
@@ -72,6 +78,11 @@ final class QuorumState {
   private List<String> otherMembers = List.of();
   private Duration now;
   private Duration deadline;
+  private Duration proposedAt = NEVER;
+
+  /** When the newest list was last found not ready to be settled. */
+  private Duration pendingAt = NEVER;
+
   private boolean leaving;
   private boolean hasReplica;
   private boolean diskFails;
@@ -284,8 +295,14 @@ final class QuorumState {
   // Steps; the roster must be on disk before each of them
 
   Heartbeat request(String node) {
+    return heartbeat(node, isSpeaker()).asRequest();
+  }
+
+  private Heartbeat heartbeat(String node, boolean mayHaveNews) {
     Optional<Roster> news =
-        roster.isEmpty() || peer(node).digest.equals(digest) ? Optional.empty() : roster;
+        mayHaveNews && roster.isPresent() && !peer(node).digest.equals(digest)
+            ? roster
+            : Optional.empty();
     return new Heartbeat(
         self,
         digest,
@@ -296,6 +313,18 @@ final class QuorumState {
         unsynced(),
         Optional.of(isBehind()),
         Optional.of(diskFails));
+  }
+
+  boolean isLarge() {
+    return members.size() > SMALL_CLUSTER;
+  }
+
+  /**
+   * Whether this host sends its roster unasked, and asks between its regular heartbeats. If all
+   * did, each change would cost the cube of their number. The others get a roster in any reply.
+   */
+  boolean isSpeaker() {
+    return !isLarge() || leaving || (roster.isPresent() && isSelf(roster.get().newest().author()));
   }
 
   boolean isBehind() {
@@ -313,7 +342,7 @@ final class QuorumState {
     if (isVoter(node)) {
       peer(node).votedAt = now;
     }
-    return request(node);
+    return heartbeat(node, true);
   }
 
   /** Counts the votes, and changes the roster if that is due. */
@@ -359,11 +388,22 @@ final class QuorumState {
     if (current.lists().size() > 1
         && current.isMajority(votes(settles(current), Heartbeat::settles))
         && current.newest().isMajority(upToDate(), current::isExcused)) {
-      adopt(current.settle());
-    } else if (!leaving
+      if (isSpeaker() || hasPassed(pendingAt.plus(recent))) {
+        adopt(current.settle());
+      }
+      return;
+    }
+    pendingAt = now;
+    if (!leaving
+        && (!isLarge() || hasPassed(proposedAt.plus(Voter.heartbeatInterval(timeout))))
         && !isComplete(current)
         && confirmed.filter(time -> time.compareTo(recently()) >= 0).isPresent()) {
-      nextVoters(current).ifPresent(next -> adopt(current.propose(self.node(), next)));
+      nextVoters(current)
+          .ifPresent(
+              next -> {
+                proposedAt = now;
+                adopt(current.propose(self.node(), next));
+              });
     }
   }
 
@@ -646,14 +686,14 @@ final class QuorumState {
     return suspects;
   }
 
-  /** Whether {@code reply} only repeats a recent vote, so that it can only extend the quorum. */
+  /** Whether {@code reply} only extends the quorum. Any other effect has to wait for a tick. */
   boolean isRoutine(Heartbeat reply) {
     Peer peer = peer(reply.from().node());
     return !leaving
         && !hasPassed(deadline)
         && reply.digest().equals(digest)
         && peer.answeredSince(recently()).isPresent()
-        && peer.reply.orElseThrow().equals(reply);
+        && (!isSpeaker() || peer.reply.orElseThrow().equals(reply));
   }
 
   /** Whether {@code node} has answered with the current roster. */

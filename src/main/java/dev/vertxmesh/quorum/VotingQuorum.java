@@ -150,11 +150,13 @@ public final class VotingQuorum implements Quorum {
   }
 
   /** Reacts to a host that has joined or left, or to a merge. */
-  public void onMembership(boolean addressesForgotten) {
+  public synchronized void onMembership(boolean addressesForgotten) {
     if (addressesForgotten) {
       endpoint.reopen().onFailure(failure -> LOG.warn("cannot receive heartbeats", failure));
     }
-    tick();
+    if (addressesForgotten || (ticks.isRunning() && !state().isLarge())) {
+      tick();
+    }
   }
 
   /** Sets whether changes of the voter list wait for this host's replica of the meshes. */
@@ -176,9 +178,7 @@ public final class VotingQuorum implements Quorum {
   private synchronized void caughtUp(String roster) {
     state().onCaughtUp(roster);
     advance();
-    if (ticks.isRunning() && isStored()) {
-      askAll();
-    }
+    announce();
   }
 
   @Override
@@ -282,6 +282,12 @@ public final class VotingQuorum implements Quorum {
     }
   }
 
+  private void announce() {
+    if (ticks.isRunning() && isStored() && state.isSpeaker()) {
+      askAll();
+    }
+  }
+
   /** The requests share one time, so that their replies extend the quorum, and each lease, once. */
   private void askAll() {
     Duration now = scheduler.now();
@@ -289,7 +295,7 @@ public final class VotingQuorum implements Quorum {
   }
 
   private void ask(String node, Duration askedAt) {
-    Heartbeat request = state.request(node).asRequest();
+    Heartbeat request = state.request(node);
     transport
         .ask(Addresses.quorum(node), Action.CONFIRM_QUORUM, request, Heartbeat.class, patience)
         .onComplete(reply -> onReply(reply, askedAt), failure -> onFailure(node, failure));
@@ -322,7 +328,7 @@ public final class VotingQuorum implements Quorum {
     state.onRequest(request);
     if (!isStored()) {
       advance();
-    } else if (!state.hasVote(node) && greeted.add(node + request.digest())) {
+    } else if (state.isSpeaker() && !state.hasVote(node) && greeted.add(node + request.digest())) {
       ask(node, scheduler.now());
     }
     return whenStored(() -> state.reply(node));
@@ -421,9 +427,7 @@ public final class VotingQuorum implements Quorum {
       List<Runnable> waiting = List.copyOf(awaitingDisk);
       awaitingDisk.clear();
       waiting.forEach(Runnable::run);
-      if (ticks.isRunning() && isStored()) {
-        askAll();
-      }
+      announce();
     }
     advance();
   }

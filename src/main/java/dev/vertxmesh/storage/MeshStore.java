@@ -280,6 +280,8 @@ public final class MeshStore implements ControllerStore {
           .onFailure(failure -> LOG.warn("cannot register {} again", endpoint.address(), failure));
     }
     if (change.data() || change.entriesForgotten()) {
+      catchUps.onMembers(change.dataMembersLeft());
+      repairs.onMembers(change.dataMembersLeft());
       onClusterChanged();
       repairs.hurry();
     }

@@ -17,11 +17,16 @@ final class Sweeps {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
   private static final Duration SHORT_PAUSE = Duration.ofSeconds(1);
 
+  private static final int FEW_MEMBERS = 7;
+  private static final Duration SPACING_PER_MEMBER = Duration.ofMillis(10);
+
   private final Scheduler scheduler;
   private final Duration interval;
   private final Supplier<Future<?>> task;
   private Future<?> running = Future.succeededFuture();
   private Duration pause = FIRST_PAUSE;
+  private Duration spacing = Duration.ZERO;
+  private Duration notBefore;
   private long timer = Scheduler.NO_TIMER;
   private boolean started;
   private boolean stopped;
@@ -31,6 +36,7 @@ final class Sweeps {
     this.scheduler = scheduler;
     this.interval = interval;
     this.task = task;
+    this.notBefore = scheduler.now();
   }
 
   /** Returns the first run. */
@@ -53,6 +59,11 @@ final class Sweeps {
     run();
   }
 
+  /** Every host runs the task after each change, so a large cluster keeps the runs apart. */
+  void onMembers(int count) {
+    spacing = count > FEW_MEMBERS ? SPACING_PER_MEMBER.multipliedBy(count) : Duration.ZERO;
+  }
+
   /** Keeps the pause after the present run short. */
   void soon() {
     pause = Collections.min(List.of(pause, SHORT_PAUSE));
@@ -64,6 +75,12 @@ final class Sweeps {
       return;
     }
     scheduler.cancel(timer);
+    Duration now = scheduler.now();
+    if (now.compareTo(notBefore) < 0) {
+      timer = scheduler.after(notBefore.minus(now), this::run);
+      return;
+    }
+    notBefore = now.plus(spacing);
     Promise<Void> run = Promise.promise();
     running = run.future();
     Future.succeededFuture()
