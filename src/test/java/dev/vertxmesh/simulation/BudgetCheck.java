@@ -9,10 +9,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Checks invariant 5 whenever a running actor is asked to stop. Actors that are away because their
@@ -25,13 +27,16 @@ final class BudgetCheck {
   /** After so long, a rank that has not returned is a matter of convergence. */
   private static final long LONGEST_ABSENCE_MILLIS = 30_000;
 
-  private static final long DELIVERY_MILLIS = 50;
+  /** From the decision on a stop until it is stored and sent, without and with faults. */
+  private static final long DECISION_MILLIS = 50;
+
+  private static final long SLOW_DECISION_MILLIS = 2_000;
 
   private static final Set<String> UNPLANNED =
       Set.of("its host was lost", "it did not start in time");
 
   private final World world;
-  private final List<StopRanks> unplanned = new ArrayList<>();
+  private final List<SentStop> stops = new ArrayList<>();
   private final List<Absence> absences = new ArrayList<>();
 
   /** Whose budget an absence uses. It is either one if both meshes are changing the actor. */
@@ -40,6 +45,8 @@ final class BudgetCheck {
     PROCS,
     EITHER
   }
+
+  private record SentStop(StopRanks request, long time) {}
 
   private record Absence(Instance actor, long since, Account account) {
     int procRank() {
@@ -52,9 +59,18 @@ final class BudgetCheck {
   }
 
   void onSent(Object request, Future<?> answer) {
-    if (request instanceof StopRanks stop && UNPLANNED.contains(stop.reason())) {
-      unplanned.add(stop);
+    if (request instanceof StopRanks stop) {
+      stops.add(new SentStop(stop, world.timeline.now()));
     }
+  }
+
+  private Stream<SentStop> stopsOf(Instance instance) {
+    return stops.stream()
+        .filter(
+            sent ->
+                sent.request().mesh().equals(instance.mesh)
+                    && sent.request().ranks().contains(instance.rank)
+                    && sent.request().covers(instance.epoch, instance.incarnation));
   }
 
   /**
@@ -62,12 +78,7 @@ final class BudgetCheck {
    */
   private boolean countsAsFailed(Instance instance) {
     return world.faults.hasIsolatedAny()
-        && unplanned.stream()
-            .anyMatch(
-                stop ->
-                    stop.mesh().equals(instance.mesh)
-                        && stop.ranks().contains(instance.rank)
-                        && stop.covers(instance.epoch, instance.incarnation));
+        && stopsOf(instance).anyMatch(sent -> UNPLANNED.contains(sent.request().reason()));
   }
 
   void onChange(Instance instance, Status before) {
@@ -88,12 +99,22 @@ final class BudgetCheck {
     }
   }
 
-  /** Its replacement was running when the stop was sent, and has failed since. */
+  /** Its replacement, or that of its proc, ran when the stop was decided, and has failed. */
   private boolean hasLostItsSuccessor(Instance actor) {
-    Instance latest = world.instances.latest(actor.mesh, actor.rank).orElseThrow();
-    return latest != actor
-        && latest.hasRun()
-        && latest.wasLiveSince(world.timeline.now() - DELIVERY_MILLIS);
+    long decided =
+        stopsOf(actor).mapToLong(SentStop::time).min().orElse(world.timeline.now())
+            - (world.faults.hasIsolatedAny() ? SLOW_DECISION_MILLIS : DECISION_MILLIS);
+    return successorOf(actor, decided).isPresent()
+        || successorOf(actor.proc.instance, decided)
+            .filter(proc -> proc.status().isFailure())
+            .isPresent();
+  }
+
+  private Optional<Instance> successorOf(Instance old, long liveSince) {
+    return world
+        .instances
+        .latest(old.mesh, old.rank)
+        .filter(latest -> latest != old && latest.hasRun() && latest.wasLiveSince(liveSince));
   }
 
   /** A planned absence is over once the rank runs, or it or its proc fails. */

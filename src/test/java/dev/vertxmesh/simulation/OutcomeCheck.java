@@ -166,9 +166,9 @@ final class OutcomeCheck {
     // Near its deadline a drain stops what has not migrated.
     boolean inTime = command.duration().compareTo(Operator.DEADLINE.minusSeconds(10)) < 0;
     boolean hasPlace =
-        world.hostsUp().stream()
-            .anyMatch(other -> other != host && !world.faults.hasIsolated(other, command.issuedAt));
-    if (!others.isEmpty() && hasPlace && inTime) {
+        others.stream()
+            .anyMatch(other -> other.isUp() && !world.faults.hasIsolated(other, command.issuedAt));
+    if (hasPlace && inTime) {
       requireStillRunning(command, "a drain", Intent::hasRestartPolicy);
     } else {
       world.coverage.count(Check.BYSTANDERS, false);
