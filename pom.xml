@@ -447,6 +447,20 @@
           </systemPropertyVariables>
         </configuration>
         <executions>
+          <!-- The long runs of the tests tagged "computing", which do gain from the second compiler. Each uses all cores. -->
+          <execution>
+            <id>computing</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <skip>${computing.skip}</skip>
+              <groups>computing</groups>
+              <excludedGroups>${test.excluded.groups}</excludedGroups>
+              <argLine>${test.jvm.options} -XX:+UseParallelGC</argLine>
+              <forkCount>1</forkCount>
+            </configuration>
+          </execution>
           <execution>
             <id>benchmarks</id>
             <goals>
@@ -487,10 +501,23 @@
                     </not>
                   </and>
                 </condition>
+                <!-- If all tests run, those that compute have an execution of their own. -->
+                <condition property="computing.skip" value="false" else="true">
+                  <and>
+                    <istrue value="${unit.failures.wait}"/>
+                    <equals arg1="${test.groups}" arg2=""/>
+                    <not>
+                      <isset property="test"/>
+                    </not>
+                  </and>
+                </condition>
+                <condition property="unit.excluded.groups" value="computing,${test.excluded.groups}">
+                  <isfalse value="${computing.skip}"/>
+                </condition>
                 <condition property="unit.excluded.groups" value="slow,${test.excluded.groups}" else="${test.excluded.groups}">
                   <istrue value="${test.fast}"/>
                 </condition>
-                <!-- The tests of the benchmarks run in the second execution of Surefire. -->
+                <!-- The tests of the benchmarks run in their own execution of Surefire. -->
                 <available property="surefire.failIfNoSpecifiedTests" value="false" file="${project.basedir}/src/bench/java/dev/vertxmesh/bench/${test}.java"/>
               </target>
             </configuration>

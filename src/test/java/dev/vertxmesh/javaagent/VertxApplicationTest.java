@@ -40,10 +40,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the agent does for an application on Vert.x. */
+@Tag("slow")
 class VertxApplicationTest {
 
   private static final String LOOPBACK = "127.0.0.1";

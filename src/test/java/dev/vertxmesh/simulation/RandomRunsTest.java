@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
  * Random commands and faults against the shipped controller. {@code -Dsimulation.seeds=N} sets the
  * number of seeds, and {@code -Dsimulation.seed=N} replays one with all messages and the log.
  */
+@Tag("computing")
 class RandomRunsTest {
 
   @Test
@@ -37,7 +38,8 @@ class RandomRunsTest {
 
   @Test
   void sameSeedGivesSameHistory() {
-    for (long seed = 1; seed <= 20; seed++) {
+    int seeds = Boolean.getBoolean("test.fast") ? 5 : 20;
+    for (long seed = 1; seed <= seeds; seed++) {
       assertThat(history(seed)).as("seed %s", seed).isEqualTo(history(seed));
     }
     assertThat(history(1)).isNotEqualTo(history(2));

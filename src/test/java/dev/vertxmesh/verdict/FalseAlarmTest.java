@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** {@code -Dverdict.updates=N} sets how many updates are simulated. */
 @Tag("slow")
+@Tag("computing")
 @DisplayName("updates to an unchanged version")
 class FalseAlarmTest {
 
@@ -24,7 +25,11 @@ class FalseAlarmTest {
   @DisplayName("fewer than 1 in 1,000 are rolled back, whatever the traffic")
   void areKept() {
     List<Long> rolledBack =
-        LongStream.rangeClosed(1, UPDATES).filter(FalseAlarmTest::isRolledBack).boxed().toList();
+        LongStream.rangeClosed(1, UPDATES)
+            .parallel()
+            .filter(FalseAlarmTest::isRolledBack)
+            .boxed()
+            .toList();
 
     System.out.println(
         rolledBack.size() + " false alarms in " + UPDATES + " updates " + rolledBack);
