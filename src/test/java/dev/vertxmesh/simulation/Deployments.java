@@ -70,12 +70,12 @@ final class Deployments {
       return result().contains("Nothing has changed") || result().contains("were not read");
     }
 
-    /** Only a deployment with a jar creates a service, and then it says so. */
+    /** One that has created a service has started it, and may then find it unchanged. */
     private boolean mayHaveReplaced() {
       return isInOtherCluster
           && version.isPresent()
           && !isRefused()
-          && (!isConfirmed() || result().equals("created"));
+          && (!isConfirmed() || hadSecondEpochAt(answeredAt));
     }
 
     /** A request without an answer may still be on its way. */
@@ -154,6 +154,17 @@ final class Deployments {
         throw problem.get();
       }
     }
+  }
+
+  private boolean hadSecondEpochAt(long time) {
+    return world
+            .instances
+            .of(PROCS)
+            .filter(proc -> proc.startedAt <= time)
+            .mapToLong(proc -> proc.epoch)
+            .distinct()
+            .count()
+        > 1;
   }
 
   private boolean isJudged() {
