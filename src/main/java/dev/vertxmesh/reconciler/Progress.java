@@ -222,7 +222,15 @@ final class Progress {
         draft.desired = draft.desired.withoutRestarts(ranks);
         draft.failures.add(new Plan.Failure(Reason.REQUEST, ranks, cause, event.stream().toList()));
       }
-      case RESTORE -> next = slot.with(slot.history(), draft.now + draft.policy.retryDelay());
+      case RESTORE -> {
+        next = slot.with(slot.history(), draft.now + draft.policy.retryDelay());
+        // The attempts continue, but a rollback must not wait for them for ever.
+        if (draft.rollout().back()
+            && slot.current().isServing()
+            && slot.replacement().isPresent()) {
+          failRollout(cause);
+        }
+      }
       case MIGRATE, REBALANCE -> {
         if (draft.hasProcs()) {
           draft.exclude(failed.member(), cause, AVOID_HOST, false);

@@ -11,6 +11,7 @@ import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.simulation.Network.Block;
 import dev.vertxmesh.simulation.Version.Defect;
 import java.util.IntSummaryStatistics;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -198,5 +199,28 @@ class RollScenariosTest extends Scenario {
     assertThat(state(SHOP).byRank().get(lost.rank)).isEqualTo(Status.RUNNING);
     assertThat(world.instances.of(SHOP, 0)).hasSize(3);
     convergesOn(SHOP, 2, V1);
+  }
+
+  /**
+   * The proc is updated while its rank is down, and its actor can start on no host that is left.
+   */
+  @Test
+  void rollbackThatCannotReplaceAnUpdatedProcHalts() {
+    List.of("b", "c").forEach(name -> world.machine(name).hasVariable = false);
+    world.start("a", "b", "c");
+    world.spawn("b", Spec.pool(1));
+    world.spawn("b", Spec.actors(SHOP).type(new Version(1, Defect.NEEDS_VARIABLE)));
+    faults.powerOff(world.host("a"));
+    world.run(ofSeconds(30));
+
+    world.await(operator.roll(POOL, V2));
+    world.run(ofMinutes(1));
+
+    assertThat(state(POOL).roll())
+        .hasValueSatisfying(
+            roll -> {
+              assertThat(roll.underWay()).as(roll.message()).isFalse();
+              assertThat(roll.message()).contains("the rollback failed too");
+            });
   }
 }
