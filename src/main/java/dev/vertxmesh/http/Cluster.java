@@ -177,23 +177,22 @@ class Cluster {
     }
     Stream<String> placed = state.agents().stream().map(MeshState.Place::agent);
     return describeProcs(
-        Stream.concat(placed, of.serviceName().stream().flatMap(this::knownReplicas)),
+        Stream.concat(
+            placed, of.serviceName().stream().flatMap(service -> replicas(service, knownProcs()))),
         of.serviceName().isPresent());
   }
 
   /** The same of a service's replicas, including those that an update runs beside the old ones. */
   Future<List<ProcState>> replicaStates(String service) {
-    // The first read fills the cache, which the registry then keeps up to date.
-    Future<?> cached =
-        knownProcs().findAny().isEmpty()
-            ? Registry.of(vertx).procs().list()
-            : Future.succeededFuture();
-    return cached.compose(filled -> describeProcs(knownReplicas(service), true));
+    // The cache is filled some time after the first read, and then kept up to date.
+    List<ProcRecord> known = knownProcs().toList();
+    return (known.isEmpty() ? Registry.of(vertx).procs().list() : Future.succeededFuture(known))
+        .compose(procs -> describeProcs(replicas(service, procs.stream()), true));
   }
 
-  private Stream<String> knownReplicas(String service) {
-    String procs = ServiceMessages.procMesh(service);
-    return knownProcs().filter(proc -> proc.mesh().equals(procs)).map(ProcRecord::id);
+  private static Stream<String> replicas(String service, Stream<ProcRecord> procs) {
+    String mesh = ServiceMessages.procMesh(service);
+    return procs.filter(proc -> proc.mesh().equals(mesh)).map(ProcRecord::id);
   }
 
   private Stream<ProcRecord> knownProcs() {

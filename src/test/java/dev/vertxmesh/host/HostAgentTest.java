@@ -45,6 +45,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
@@ -244,7 +245,12 @@ class HostAgentTest {
     get(host.trySpawn(request(2, FIRST, 1)));
 
     before.forEach(pid -> await().atMost(LIMIT).until(() -> ProcessHandle.of(pid).isEmpty()));
-    await().atMost(LIMIT).until(() -> host.describe().procs().size() == 3 && host.pid(0) > 0);
+    await().atMost(LIMIT).until(() -> host.describe().procs().size() == 3);
+    // It is listed before it has a process.
+    await()
+        .atMost(LIMIT)
+        .ignoreException(NoSuchElementException.class)
+        .until(() -> host.pid(0) > 0);
     assertThat(before).doesNotContain(host.pid(0));
   }
 
