@@ -118,7 +118,9 @@ class ClassArchivesIT {
             directory.resolve(name).toString(),
             "mesh.host.archive-idle",
             "100ms");
-    return TestJvm.host(directory, settings, Map.of(), members).awaitUp();
+    // The options of the build name an archive, which would take precedence.
+    Map<String, String> variables = Map.of("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1");
+    return TestJvm.host(directory, settings, variables, members).awaitUp();
   }
 
   private Path log(String host, String mesh, String suffix) throws IOException {
