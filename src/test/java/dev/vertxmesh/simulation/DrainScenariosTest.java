@@ -5,6 +5,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.simulation.Network.Block;
 import dev.vertxmesh.simulation.Version.Defect;
 import java.util.IntSummaryStatistics;
@@ -174,5 +175,21 @@ class DrainScenariosTest extends Scenario {
     succeeds(operator.drain(world.host("b")));
 
     assertThat(hostsOf(POOL)).containsExactly("a", "a");
+  }
+
+  @Test
+  void drainWaitsUntilAControllerThatWasCutOffHasFoundItsRanksAgain() {
+    world.start("a", "b", "c");
+    world.spawn("c", Spec.pool(2));
+    faults.partition(world.machine("c"), Block.REJECT, ofSeconds(5));
+    world.run(faults.remaining());
+    faults.delayReplies(Action.STREAM_STATES, ofSeconds(1));
+    faults.delayReplies(Action.GET_STATES, ofSeconds(1));
+    world.await("the merge", world.cluster::isWhole);
+    world.run(ofMillis(100));
+
+    succeeds(operator.drain(world.host("b")));
+
+    assertThat(hostsOf(POOL)).containsExactly("a", "c");
   }
 }

@@ -13,12 +13,17 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The shipped quorum and store on many hosts. What one host sends may only grow with its peers. */
+@Tag("slow")
+@Tag("computing")
 class LargeClusterScenariosTest extends Scenario {
+
+  private static final String MEASURED = name(5);
 
   private final Deployments service = new Deployments(world);
   private long messages;
@@ -77,7 +82,7 @@ class LargeClusterScenariosTest extends Scenario {
   }
 
   private void count(Object request, Future<?> answer) {
-    if (world.timeline.current().jvm == world.host(name(5)).jvm) {
+    if (world.timeline.current().jvm == world.host(MEASURED).jvm) {
       count(request);
       answer.onSuccess(this::count);
     }

@@ -7,6 +7,7 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.AgentMessages.LeaveHost;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Observed.Drain;
 import dev.vertxmesh.reconciler.Plan.Obstacle;
 import dev.vertxmesh.reconciler.Plan.Waiting;
@@ -31,7 +32,10 @@ record ProcDrains(MeshView mesh, PlanLoop loop, HostSurvey survey) {
     loop.beginDrain(request.host(), drain);
     survey.invalidate();
     return loop.await(
-            failures -> remaining(request.host()).minus(blocked(false)).isEmpty(), patience)
+            failures ->
+                remaining(request.host()).minus(blocked(false)).isEmpty()
+                    && !mayFindAgain(request.host()),
+            patience)
         .map(
             over -> {
               // A controller that is cut off takes the host for lost, although its ranks still run.
@@ -49,6 +53,17 @@ record ProcDrains(MeshView mesh, PlanLoop loop, HostSurvey survey) {
         .andThen(
             done ->
                 loop.endDrains((host, one) -> host.equals(request.host()) && one.equals(drain)));
+  }
+
+  /** After a merge, the procs of a host count as failed until it has answered a poll. */
+  private boolean mayFindAgain(String host) {
+    return mesh.assignments().leftovers().stream()
+        .map(Placed::instance)
+        .anyMatch(
+            lost ->
+                lost.stop().isEmpty()
+                    && lost.member().name().equals(host)
+                    && !mesh.scope().hasLeft(lost.member()));
   }
 
   private boolean hasLost(String host) {
