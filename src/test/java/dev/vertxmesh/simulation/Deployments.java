@@ -1,6 +1,7 @@
 package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.ServiceMessages;
@@ -9,6 +10,7 @@ import dev.vertxmesh.protocol.ServiceMessages.Deployed;
 import dev.vertxmesh.simulation.Coverage.Check;
 import dev.vertxmesh.simulation.Violation.Invariant;
 import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,8 +32,12 @@ final class Deployments {
   private static final Duration CONVERGENCE = Duration.ofMinutes(10);
   static final String SECRET = "SECRET";
 
+  /** The timeout of a spawn. Unlike the event bus, the network loses messages within a JVM too. */
+  private static final Duration LOST_SPAWN = Duration.ofMinutes(45);
+
   private final World world;
   private final List<Deployment> all = new ArrayList<>();
+  private final List<Future<?>> spawnsUnderLoss = new ArrayList<>();
 
   /** A request, and what is known of its outcome. */
   final class Deployment {
@@ -87,6 +93,13 @@ final class Deployments {
   Deployments(World world) {
     this.world = world;
     world.instances.watch(this::onChange);
+    world.network.onSent = world.network.onSent.andThen(this::onSent);
+  }
+
+  private void onSent(Object request, Future<?> answer) {
+    if (request instanceof SpawnMesh && world.network.noise.loss() > 0) {
+      spawnsUnderLoss.add(answer);
+    }
   }
 
   Deployment deploy(Host host, Optional<Version> version, Optional<Integer> replicas) {
@@ -133,6 +146,8 @@ final class Deployments {
 
   /** Waits until the service runs as a deployment has asked, and returns its state. */
   Optional<MeshState> awaitConvergence() {
+    world.timeline.runUntil(
+        () -> spawnsUnderLoss.stream().allMatch(Future::isComplete), LOST_SPAWN);
     long end = world.timeline.now() + CONVERGENCE.toMillis();
     if (!world.timeline.runUntil(() -> all.stream().allMatch(Deployment::isOver), CONVERGENCE)) {
       throw new Violation(Invariant.CONVERGENCE, "a deployment is never answered", SERVICE);
