@@ -23,6 +23,8 @@ import io.vertx.core.http.RequestOptions;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -683,7 +685,7 @@ final class HttpApiTest {
 
   @Test
   @DisplayName("above their number the connection that rests longest makes room, if one rests")
-  void connections() {
+  void connections() throws IOException {
     ClientConnections two = new ClientConnections(2, Duration.ofHours(1));
     AtomicInteger opened = new AtomicInteger();
     List<String> closed = new CopyOnWriteArrayList<>();
@@ -715,7 +717,10 @@ final class HttpApiTest {
     Future<Boolean> one = askAnew(server, "/served");
     Future<Boolean> another = askAnew(server, "/served");
     Awaitility.await().until(() -> served.size() == 2);
-    assertThat(ApiFixture.await(askAnew(server, "/"))).isFalse();
+    try (Socket refused = new Socket(InetAddress.getLoopbackAddress(), server.actualPort())) {
+      refused.setSoTimeout(60_000);
+      assertThat(refused.getInputStream().read()).as("the server has closed it").isEqualTo(-1);
+    }
     served.forEach(request -> request.response().end().onFailure(Assertions::fail));
     assertThat(ApiFixture.await(one) && ApiFixture.await(another)).isTrue();
     assertThat(ApiFixture.await(askAnew(server, "/"))).isTrue();
