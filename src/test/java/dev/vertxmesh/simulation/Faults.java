@@ -215,8 +215,12 @@ final class Faults {
 
   /** Those on the side of a partition that has no quorum; all machines if that is not certain. */
   private List<Machine> minority(List<Machine> side) {
-    long inside = world.hostsUp().stream().filter(host -> side.contains(host.machine)).count();
-    return 2 * inside < world.hostsUp().size() ? side : world.machines();
+    long outside =
+        world.hostsUp().stream()
+            .filter(
+                host -> !side.contains(host.machine) && !hasIsolated(host, world.timeline.now()))
+            .count();
+    return 2 * outside > world.hostsUp().size() ? side : world.machines();
   }
 
   private void isolate(String fault, Duration time, List<?> targets) {

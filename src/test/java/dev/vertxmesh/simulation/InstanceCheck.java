@@ -10,9 +10,7 @@ import dev.vertxmesh.simulation.Coverage.Check;
 import dev.vertxmesh.simulation.Violation.Invariant;
 import io.vertx.core.Future;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.IdentityHashMap;
-import java.util.Set;
 import java.util.function.IntPredicate;
 
 /** Checks invariants 1 to 3 and 8 whenever an instance starts. */
@@ -25,7 +23,7 @@ final class InstanceCheck {
   private final IdentityHashMap<Object, Start> starts = new IdentityHashMap<>();
 
   /** A host may accept the duplicate of a request that it has refused. That proc gets no actors. */
-  private final Set<Object> refused = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final IdentityHashMap<Object, Long> refusedAt = new IdentityHashMap<>();
 
   /** When a start was sent, and which of its ranks were not wanted even then. */
   private record Start(long sentAt, Ranks unwanted) {}
@@ -39,7 +37,10 @@ final class InstanceCheck {
       starts.put(request, start(actors.mesh(), actors.ranks()));
     } else if (request instanceof SpawnProcs procs) {
       starts.put(request, start(procs.mesh(), procs.ranks()));
-      answer.onFailure(failure -> ErrorCode.of(failure).ifPresent(code -> refused.add(request)));
+      answer.onFailure(
+          failure ->
+              ErrorCode.of(failure)
+                  .ifPresent(code -> refusedAt.put(request, world.timeline.now())));
     }
   }
 
@@ -61,7 +62,8 @@ final class InstanceCheck {
     if (instance.isActor && !world.intent(instance.mesh).spec.startsFirst()) {
       checkAlone(instance);
     }
-    if (refused.contains(instance.proc.request)) {
+    if (refusedAt.getOrDefault(instance.proc.request, Long.MAX_VALUE)
+        <= instance.proc.instance.startedAt) {
       if (instance.isActor) {
         world.fail(Invariant.RISING_TOKENS, "an actor starts on a refused proc", instance);
       }
