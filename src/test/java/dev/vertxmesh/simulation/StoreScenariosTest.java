@@ -345,6 +345,23 @@ class StoreScenariosTest extends Scenario {
   }
 
   @Test
+  void actorsOutlastARegistryThatLacksTheMeshOfTheirProcs() {
+    world.start("a", "b", "c");
+    world.spawn("a", Spec.pool(3));
+    world.spawn("c", Spec.actors(SHOP));
+    world.run(ofMinutes(2));
+    faults.powerOff(world.host("a"));
+    faults.kill(instance(POOL, 1).proc);
+
+    for (int step = 0; step < 4_000; step++) {
+      world.host("c").member.side.meshes.removeIf(listing -> listing.name().equals(POOL));
+      world.run(ofMillis(10));
+    }
+
+    poolConvergesOn(3, V1);
+  }
+
+  @Test
   void commandDoesNotWaitForTheRegistry() {
     deployPersistent("a", "b", "c");
     faults.partition(world.machine("a"), Block.DROP_MEMBERS, ofSeconds(10));

@@ -322,28 +322,35 @@ public final class ProcWatcher {
         .registry()
         .meshes()
         .get(below)
-        .andThen(
-            found -> {
-              if (found.failed()) {
-                return;
-              }
-              Optional<MeshRecord> record = found.result();
-              if (record.filter(one -> one.epoch() > epoch).isPresent()) {
-                orphan(spawnedAgain(below));
-              } else if (record.isEmpty()
-                  ? hasStayedMissing()
-                  : record.get().takeovers().isEmpty() && EventBusClient.isNobodyThere(failure)) {
+        .compose(found -> found.isEmpty() ? isGone() : isAbandoned(found.get(), failure))
+        .onSuccess(
+            gone -> {
+              if (gone) {
                 orphan("mesh '" + below + "' of its procs has no controller");
-              } else if (record.isPresent()) {
-                missingSince = Optional.empty();
               }
             });
   }
 
-  private boolean hasStayedMissing() {
+  private Future<Boolean> isAbandoned(MeshRecord record, Throwable failure) {
+    missingSince = Optional.empty();
+    if (record.epoch() > epoch) {
+      orphan(spawnedAgain(below));
+      return Future.succeededFuture(false);
+    }
+    return Future.succeededFuture(
+        record.takeovers().isEmpty() && EventBusClient.isNobodyThere(failure));
+  }
+
+  /** The registry lacks the procs. Only a majority of the hosts knows that they will not return. */
+  private Future<Boolean> isGone() {
+    if (!scope.resident()) {
+      return Future.succeededFuture(true);
+    }
     missingSince =
         missingSince.filter(any -> mesh.noQuorum().isEmpty()).or(() -> Optional.of(scope.now()));
-    return !scope.resident() || scope.now().minus(missingSince.get()).compareTo(MISSING_GRACE) >= 0;
+    return scope.now().minus(missingSince.get()).compareTo(MISSING_GRACE) < 0
+        ? Future.succeededFuture(false)
+        : scope.registry().controllers().find(below).map(Optional::isEmpty);
   }
 
   // Controllers that have no listing: those of earlier releases, and of procs that are only watched
