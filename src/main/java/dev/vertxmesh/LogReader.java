@@ -206,9 +206,7 @@ public final class LogReader {
     Throwable reason =
         asked.stream()
             .map(Future::cause)
-            .filter(
-                cause ->
-                    ErrorCode.of(cause.getCause()).filter(ErrorCode.NOT_FOUND::equals).isEmpty())
+            .filter(cause -> !ErrorCode.NOT_FOUND.matches(cause.getCause()))
             .findFirst()
             .orElseGet(() -> ErrorCode.NOT_FOUND.because("no host of the cluster has it"));
     return new MeshException(

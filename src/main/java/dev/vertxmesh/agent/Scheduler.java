@@ -30,6 +30,11 @@ public interface Scheduler extends Ticker {
   /** Runs {@code task} once after {@code delay}, and returns the id of the timer. */
   long after(Duration delay, Runnable task);
 
+  /** Completes after {@code delay}. */
+  default Future<Void> delay(Duration delay) {
+    return Future.future(due -> after(delay, due::complete));
+  }
+
   /**
    * The delay until the next round of a task with that interval. It may differ by a few percent, so
    * that the rounds of many tasks share one wake-up; the mean stays {@code interval}.

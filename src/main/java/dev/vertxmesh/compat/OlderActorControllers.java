@@ -94,7 +94,7 @@ public final class OlderActorControllers {
                   .noneMatch(place -> place.agent().equals(move.from().name()));
       if (answer == null || (!answer.isComplete() && !left)) {
         busy.add(to.rank());
-      } else if (ErrorCode.of(answer.cause()).equals(Optional.of(ErrorCode.FAILED))) {
+      } else if (ErrorCode.FAILED.matches(answer.cause())) {
         faults.add(new Fault(Ranks.of(to.rank()), to.incarnation(), answer.cause().getMessage()));
       }
     }

@@ -12,7 +12,7 @@ public final class Releases {
 
   /** Whether the receiver of one of our records has refused its action, or a field, as unknown. */
   public static boolean isTooNew(Throwable failure) {
-    return ErrorCode.of(failure).filter(ErrorCode.BAD_REQUEST::equals).isPresent()
+    return ErrorCode.BAD_REQUEST.matches(failure)
         && String.valueOf(failure.getMessage()).contains("; known here: ");
   }
 

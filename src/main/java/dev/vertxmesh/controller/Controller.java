@@ -28,7 +28,6 @@ import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
-import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -126,10 +125,8 @@ final class Controller {
           ErrorCode.UNAVAILABLE.because(
               "cannot spawn '%s': no quorum, %s".formatted(order.spec().mesh(), quorum.reason())));
     }
-    Promise<Void> later = Promise.promise();
-    node.scheduler().after(QUORUM_INTERVAL, later::complete);
-    return later
-        .future()
+    return node.scheduler()
+        .delay(QUORUM_INTERVAL)
         .compose(due -> quorum.review())
         .compose(reviewed -> awaitQuorum(patience.minus(QUORUM_INTERVAL)));
   }

@@ -148,8 +148,7 @@ final class ProcReplacer {
             failure -> {
               Optional<String> mesh = Addresses.meshOf(controller);
               boolean moved =
-                  EventBusClient.isNobodyThere(failure)
-                      || ErrorCode.of(failure).filter(ErrorCode.STALE_EPOCH::equals).isPresent();
+                  EventBusClient.isNobodyThere(failure) || ErrorCode.STALE_EPOCH.matches(failure);
               return moved && mesh.isPresent()
                   ? tellCurrent(mesh.get(), leave)
                   : Future.failedFuture(failure);
@@ -194,7 +193,7 @@ final class ProcReplacer {
           moveOut(Addresses.controller(mesh), leave)
               .transform(
                   moved -> {
-                    if (ErrorCode.of(moved.cause()).equals(Optional.of(ErrorCode.CONFLICT))) {
+                    if (ErrorCode.CONFLICT.matches(moved.cause())) {
                       refusals.put(mesh, moved.cause().getMessage());
                       return Future.succeededFuture();
                     }

@@ -151,8 +151,7 @@ final class RankSearch {
    * A slow failure is a lost question or a failover; a prompt one means that no controller is left.
    */
   private static boolean isFinal(Throwable failure, long afterNanos) {
-    boolean busy =
-        ErrorCode.of(failure.getCause()).filter(ErrorCode.UNAVAILABLE::equals).isPresent();
+    boolean busy = ErrorCode.UNAVAILABLE.matches(failure.getCause());
     return !busy && afterNanos < TIMEOUT.toNanos() / 2;
   }
 

@@ -42,6 +42,11 @@ public enum ErrorCode {
     return new RequestRejectedException(this, message, failures);
   }
 
+  /** Whether {@code failure}, which may be null, is a refusal with this code. */
+  public boolean matches(Throwable failure) {
+    return of(failure).orElse(null) == this;
+  }
+
   /** The refusal that {@code failure} carries, if a recipient of ours refused. */
   public static Optional<ErrorCode> of(Throwable failure) {
     if (failure instanceof RequestRejectedException refused) {

@@ -101,9 +101,7 @@ public final class ControllerClient {
                 ask(roll.mesh(), Action.ROLL, roll, roll.deadline())
                     .recover(
                         failure ->
-                            before.isPresent()
-                                    && ErrorCode.of(failure)
-                                        .equals(Optional.of(ErrorCode.UNAVAILABLE))
+                            before.isPresent() && ErrorCode.UNAVAILABLE.matches(failure)
                                 ? follow(roll, before.get(), failure)
                                 : Future.failedFuture(failure)));
   }

@@ -74,7 +74,7 @@ public record BeforeUpdateLog(ServiceCluster cluster) {
         .ask(Addresses.host(run.host()), Action.READ_LOG, request, LogPart.class, TIMEOUT)
         .recover(
             failure ->
-                ErrorCode.of(failure).equals(Optional.of(ErrorCode.NOT_FOUND))
+                ErrorCode.NOT_FOUND.matches(failure)
                     ? Future.succeededFuture(new LogPart("", from, from, false))
                     : Future.failedFuture(failure))
         .map(

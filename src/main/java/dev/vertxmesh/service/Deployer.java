@@ -264,8 +264,7 @@ public final class Deployer {
 
   /** Another host has created the service first. */
   private static boolean isTaken(Throwable failure) {
-    return ErrorCode.of(failure).equals(Optional.of(ErrorCode.CONFLICT))
-        && failure.getMessage().contains("' is taken");
+    return ErrorCode.CONFLICT.matches(failure) && failure.getMessage().contains("' is taken");
   }
 
   /** A failure names a proc, so that the caller can read its log. */
@@ -299,8 +298,7 @@ public final class Deployer {
 
   /** The mesh has stopped, or a host of an earlier release has taken it over. */
   private static boolean hasGone(Throwable failure) {
-    return Releases.isTooNew(failure)
-        || ErrorCode.of(failure).equals(Optional.of(ErrorCode.NOT_FOUND));
+    return Releases.isTooNew(failure) || ErrorCode.NOT_FOUND.matches(failure);
   }
 
   private Future<Optional<Deployed>> update(Service service, ServiceState seen, Target target) {

@@ -245,7 +245,7 @@ public final class Services {
   }
 
   private <T> Future<T> explain(Service service, Throwable failure, List<MeshEvent> before) {
-    if (!ErrorCode.of(failure).equals(Optional.of(ErrorCode.FAILED))) {
+    if (!ErrorCode.FAILED.matches(failure)) {
       return Future.failedFuture(failure);
     }
     Future<List<MeshEvent>> news = incidents(service).map(after -> Advice.since(before, after));

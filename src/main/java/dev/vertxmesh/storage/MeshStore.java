@@ -146,7 +146,7 @@ public final class MeshStore implements ControllerStore {
               .compose(confirmed -> publish(record, isFirst))
               .recover(
                   failure ->
-                      is(ErrorCode.STALE_EPOCH, failure)
+                      ErrorCode.STALE_EPOCH.matches(failure)
                           ? Future.succeededFuture(false)
                           : Future.failedFuture(failure));
         });
@@ -219,9 +219,10 @@ public final class MeshStore implements ControllerStore {
               if (stopping || ports.scheduler().now().compareTo(deadline) >= 0) {
                 return Future.failedFuture(failure);
               }
-              Promise<Void> later = Promise.promise();
-              ports.scheduler().after(QUORUM_INTERVAL, later::complete);
-              return later.future().compose(due -> awaitMajority(deadline).mapEmpty());
+              return ports
+                  .scheduler()
+                  .delay(QUORUM_INTERVAL)
+                  .compose(due -> awaitMajority(deadline).mapEmpty());
             });
   }
 
@@ -254,7 +255,7 @@ public final class MeshStore implements ControllerStore {
         .<Void>mapEmpty()
         .recover(
             failure ->
-                is(ErrorCode.FAILED, failure)
+                ErrorCode.FAILED.matches(failure)
                     ? replication.fence(claimed, Durability.MEMORY).mapEmpty()
                     : Future.failedFuture(failure));
   }
@@ -265,10 +266,6 @@ public final class MeshStore implements ControllerStore {
         .filter(mesh -> mesh.epoch() == listing.epoch() && !mesh.isTombstone())
         .orElseThrow(
             () -> ErrorCode.NOT_FOUND.because("mesh '" + listing.name() + "' has no stored state"));
-  }
-
-  private static boolean is(ErrorCode code, Throwable failure) {
-    return ErrorCode.of(failure).equals(Optional.of(code));
   }
 
   // In the background

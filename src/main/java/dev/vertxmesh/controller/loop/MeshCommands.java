@@ -321,7 +321,7 @@ public final class MeshCommands {
 
   /** A client repeats a request that is referred to a successor, and two rollbacks cancel out. */
   private static Throwable notRepeatable(Throwable failure) {
-    return ErrorCode.of(failure).equals(Optional.of(ErrorCode.STALE_EPOCH))
+    return ErrorCode.STALE_EPOCH.matches(failure)
         ? ErrorCode.UNAVAILABLE.because(failure.getMessage() + ", and continues the rollback")
         : failure;
   }

@@ -18,7 +18,6 @@ import dev.vertxmesh.reconciler.Policy;
 import dev.vertxmesh.reconciler.Reconciler;
 import dev.vertxmesh.reconciler.Rollout;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.List;
 
@@ -164,9 +163,7 @@ public final class PlanRunner {
               if (mesh.phase() == Phase.ENDED) {
                 return Future.succeededFuture();
               }
-              Promise<Void> later = Promise.promise();
-              scope.after(STORE_RETRY, later::complete);
-              return later.future().compose(due -> store().mapEmpty());
+              return scope.scheduler().delay(STORE_RETRY).compose(due -> store().mapEmpty());
             });
   }
 

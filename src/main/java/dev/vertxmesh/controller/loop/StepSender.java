@@ -171,7 +171,7 @@ public final class StepSender {
     }
     boolean answered = ErrorCode.of(failure).isPresent();
     boolean absent = EventBusClient.isNobodyThere(failure);
-    if (ErrorCode.of(failure).equals(Optional.of(ErrorCode.STALE_EPOCH))) {
+    if (ErrorCode.STALE_EPOCH.matches(failure)) {
       lifecycle.onSuperseded(placed.instance().member().name() + " obeys a newer controller");
     } else if (!answered && (!absent || step.unanswered) && !isOverdue(step)) {
       step.unanswered = true;

@@ -202,9 +202,7 @@ public final class Succession {
 
   /** Whether this controller can never write again: it was superseded, or its mesh was deleted. */
   private static boolean isFinal(Throwable failure) {
-    return ErrorCode.of(failure)
-        .filter(code -> code == ErrorCode.STALE_EPOCH || code == ErrorCode.NOT_FOUND)
-        .isPresent();
+    return ErrorCode.STALE_EPOCH.matches(failure) || ErrorCode.NOT_FOUND.matches(failure);
   }
 
   private void settleLater() {
@@ -280,7 +278,7 @@ public final class Succession {
   }
 
   private void onRefused(Throwable failure) {
-    if (ErrorCode.of(failure).equals(Optional.of(ErrorCode.NOT_FOUND)) && !stopStored) {
+    if (ErrorCode.NOT_FOUND.matches(failure) && !stopStored) {
       stopStored = true;
       close();
       lifecycle.stop("it was stopped while some hosts were unreachable", mesh.stopDeadline());

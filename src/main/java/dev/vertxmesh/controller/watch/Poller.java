@@ -229,7 +229,7 @@ public final class Poller {
 
   private void failed(PollRequest request, Throwable failure, long askedIn, Duration askedAt) {
     scope.meters().unanswered();
-    if (ErrorCode.of(failure).filter(ErrorCode.STALE_EPOCH::equals).isPresent()) {
+    if (ErrorCode.STALE_EPOCH.matches(failure)) {
       listener.onSuperseded(request.agent() + " obeys a newer controller");
       return;
     }
