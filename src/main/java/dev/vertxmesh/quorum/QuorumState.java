@@ -2,6 +2,7 @@ package dev.vertxmesh.quorum;
 
 import dev.vertxmesh.quorum.Roster.Liveness;
 import dev.vertxmesh.quorum.VoterStore.Stored;
+import dev.vertxmesh.registry.Members;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -46,9 +47,6 @@ final class QuorumState {
 
   /** The wait of a flapping host doubles up to 2^this timeouts. */
   private static final int MOST_DOUBLINGS = 3;
-
-  /** Up to so many hosts, each tells all others of every change at once. */
-  private static final int SMALL_CLUSTER = 7;
 
   private final Voter self;
   private final Duration timeout;
@@ -316,7 +314,7 @@ final class QuorumState {
   }
 
   boolean isLarge() {
-    return members.size() > SMALL_CLUSTER;
+    return members.size() > Members.SMALL_CLUSTER;
   }
 
   /**

@@ -8,6 +8,9 @@ import java.util.List;
 /** The members of the cluster as one node sees them, by Vert.x node id. */
 public interface Members {
 
+  /** Up to so many hosts, each tells all others of every change, and reacts to it, at once. */
+  int SMALL_CLUSTER = 7;
+
   String localNode();
 
   /** All members, without the procs that are attached to them. */

@@ -1,6 +1,7 @@
 package dev.vertxmesh.storage;
 
 import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.registry.Members;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
@@ -17,7 +18,6 @@ final class Sweeps {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
   private static final Duration SHORT_PAUSE = Duration.ofSeconds(1);
 
-  private static final int FEW_MEMBERS = 7;
   private static final Duration SPACING_PER_MEMBER = Duration.ofMillis(10);
 
   private final Scheduler scheduler;
@@ -61,7 +61,8 @@ final class Sweeps {
 
   /** Every host runs the task after each change, so a large cluster keeps the runs apart. */
   void onMembers(int count) {
-    spacing = count > FEW_MEMBERS ? SPACING_PER_MEMBER.multipliedBy(count) : Duration.ZERO;
+    spacing =
+        count > Members.SMALL_CLUSTER ? SPACING_PER_MEMBER.multipliedBy(count) : Duration.ZERO;
   }
 
   /** Keeps the pause after the present run short. */
