@@ -3,6 +3,7 @@ package dev.vertxmesh.attach;
 import dev.vertxmesh.protocol.Checks;
 import dev.vertxmesh.registry.Membership.View;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.spi.cluster.NodeInfo;
 import java.util.Map;
 import java.util.Optional;
 
@@ -80,7 +81,15 @@ final class AttachMessages {
   record CommonConfig(String joiner, Optional<String> partitions, Optional<String> groups) {}
 
   /** Where the event bus of a node listens. */
-  record Place(String host, int port, Optional<JsonObject> metadata) {}
+  record Place(String host, int port, Optional<JsonObject> metadata) {
+    static Place of(NodeInfo info) {
+      return new Place(info.host(), info.port(), Optional.ofNullable(info.metadata()));
+    }
+
+    NodeInfo info() {
+      return new NodeInfo(host, port, metadata.orElse(null));
+    }
+  }
 
   record Consumers(Map<String, Integer> nodes) {}
 

@@ -183,7 +183,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
 
   @Override
   public List<String> getNodes() {
-    return view().members().stream().map(Member::node).filter(node -> !node.isEmpty()).toList();
+    return view().nodes();
   }
 
   @Override
@@ -204,8 +204,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
   @Override
   public void setNodeInfo(NodeInfo info, Completable<Void> promise) {
     own = info;
-    Place place = new Place(info.host(), info.port(), Optional.ofNullable(info.metadata()));
-    ask(new Request(calls.incrementAndGet(), Want.LISTEN, "", 0, Optional.of(place)))
+    ask(new Request(calls.incrementAndGet(), Want.LISTEN, "", 0, Optional.of(Place.of(info))))
         .<Void>mapEmpty()
         .onComplete(promise);
   }
@@ -213,12 +212,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
   @Override
   public void getNodeInfo(String node, Completable<NodeInfo> promise) {
     Future<NodeInfo> found =
-        ask(Want.LOCATE, node, 0)
-            .map(
-                answer -> {
-                  Place place = Json.readNews(Place.class, answer);
-                  return new NodeInfo(place.host(), place.port(), place.metadata().orElse(null));
-                });
+        ask(Want.LOCATE, node, 0).map(answer -> Json.readNews(Place.class, answer).info());
     NodeLookups.provideNodeInfo(vertx, found, promise);
   }
 

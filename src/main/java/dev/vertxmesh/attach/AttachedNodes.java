@@ -320,8 +320,7 @@ public final class AttachedNodes {
     }
 
     private Future<Void> listen(Place own) {
-      NodeInfo info = new NodeInfo(own.host(), own.port(), own.metadata().orElse(null));
-      place = Optional.of(new HazelcastNodeInfo(info));
+      place = Optional.of(new HazelcastNodeInfo(own.info()));
       return context.executeBlocking(Executors.callable(this::restore, null));
     }
 
@@ -330,9 +329,7 @@ public final class AttachedNodes {
     }
 
     private Future<Place> locate(String other) {
-      return context
-          .<NodeInfo>future(found -> manager.getNodeInfo(other, found))
-          .map(info -> new Place(info.host(), info.port(), Optional.ofNullable(info.metadata())));
+      return context.<NodeInfo>future(found -> manager.getNodeInfo(other, found)).map(Place::of);
     }
 
     private Registered registered(Request request) {

@@ -63,7 +63,12 @@ public final class Membership implements Members {
    * @param members all of them, the oldest first
    */
   public record View(
-      String cluster, String host, String address, boolean data, List<Member> members) {}
+      String cluster, String host, String address, boolean data, List<Member> members) {
+    /** The members that run Vert.x. */
+    public List<String> nodes() {
+      return members.stream().map(Member::node).filter(node -> !node.isEmpty()).toList();
+    }
+  }
 
   /**
    * A member.
@@ -85,10 +90,7 @@ public final class Membership implements Members {
   /** All members of the cluster; not the nodes that are attached to them. */
   @Override
   public List<String> nodes() {
-    return source.view().members().stream()
-        .map(Member::node)
-        .filter(node -> !node.isEmpty())
-        .toList();
+    return source.view().nodes();
   }
 
   /** Whether that node may live: it is a member, or attached to one. */
@@ -285,7 +287,8 @@ public final class Membership implements Members {
               .addLifecycleListener(
                   event -> {
                     if (event.getState() == LifecycleEvent.LifecycleState.MERGED) {
-                      listener.accept(change(Kind.MERGED, getNodeId(), !isLite()));
+                      boolean lite = instance.getCluster().getLocalMember().isLiteMember();
+                      listener.accept(change(Kind.MERGED, getNodeId(), !lite));
                     }
                   });
       Registration departures = AttachedDepartures.of(this).add(listener);
@@ -299,10 +302,6 @@ public final class Membership implements Members {
           return;
         }
       };
-    }
-
-    private boolean isLite() {
-      return instance.getCluster().getLocalMember().isLiteMember();
     }
 
     private MembershipChange change(Kind kind, String node, boolean data) {

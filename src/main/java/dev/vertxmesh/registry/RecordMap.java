@@ -292,22 +292,22 @@ public final class RecordMap<R> implements Records<R> {
     };
   }
 
-  private Future<Boolean> change(String what, Verb verb, List<R> records) {
-    String key = kind.key().apply(records.get(0));
-    return call(what.formatted(key, kind.map()), verb, List.of(), records)
+  private Future<Boolean> change(String what, Verb verb, R record) {
+    return call(
+            what.formatted(kind.key().apply(record), kind.map()), verb, List.of(), List.of(record))
         .map(done -> !done.isEmpty());
   }
 
   /** Writes the record if its key is free. {@code false}: it is taken, and nothing was written. */
   @Override
   public Future<Boolean> claim(R record) {
-    return change("claim %s in %s", Verb.CLAIM, List.of(record));
+    return change("claim %s in %s", Verb.CLAIM, record);
   }
 
   /** Writes the record; {@code false} if the stored one is later, or the host of another node. */
   @Override
   public Future<Boolean> put(R record) {
-    return change("put %s in %s", Verb.PUT, List.of(record));
+    return change("put %s in %s", Verb.PUT, record);
   }
 
   @Override
@@ -330,7 +330,7 @@ public final class RecordMap<R> implements Records<R> {
   /** Removes the entry of this key if it has the same owner; {@code false} if it has not. */
   @Override
   public Future<Boolean> remove(R record) {
-    return change("remove %s from %s", Verb.REMOVE, List.of(record));
+    return change("remove %s from %s", Verb.REMOVE, record);
   }
 
   /** Removes the entries of nodes that are gone, unless others have written them meanwhile. */
