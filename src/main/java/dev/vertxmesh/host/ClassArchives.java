@@ -14,6 +14,7 @@ import dev.vertxmesh.protocol.ControlMessage.Verb;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ProcMessages.ProcBootstrap;
 import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.storage.AtomicFiles;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
@@ -21,12 +22,10 @@ import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.json.JsonObject;
 import java.io.File;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -316,9 +315,7 @@ final class ClassArchives {
     if (!exit.isClean() || size == 0) {
       throw new IOException("the JVM that was to write it " + exit);
     }
-    try (FileChannel file = FileChannel.open(part, StandardOpenOption.READ)) {
-      file.force(true);
-    }
+    AtomicFiles.sync(part);
     Path archive = directory.resolve(key + "." + size);
     Files.move(part, archive, StandardCopyOption.REPLACE_EXISTING);
     for (Path old : UserDirectory.latestFirst(directory).stream().skip(KEPT).toList()) {

@@ -1,6 +1,7 @@
 package dev.vertxmesh.host;
 
 import dev.vertxmesh.process.ApplicationArchive;
+import dev.vertxmesh.process.UserDirectory;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,10 +36,9 @@ record ClassPathVersion(String entry, List<String> elements) {
     for (String element : elements) {
       Path directory = Path.of(element.replaceFirst("\\*$", ""));
       if (element.endsWith(WILDCARD) && Files.isDirectory(directory)) {
-        try (Stream<Path> files = Files.list(directory.toRealPath())) {
-          for (Path jar : files.filter(ClassPathVersion::isJar).sorted().toList()) {
-            found.add(jar.toRealPath().toString());
-          }
+        List<Path> files = UserDirectory.list(directory.toRealPath());
+        for (Path jar : files.stream().filter(ClassPathVersion::isJar).sorted().toList()) {
+          found.add(jar.toRealPath().toString());
         }
       } else {
         Path path = Path.of(element);

@@ -1,5 +1,6 @@
 package dev.vertxmesh.host;
 
+import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.protocol.HostMessages.LogStream;
 import dev.vertxmesh.protocol.HostMessages.ReplicaExit;
 import dev.vertxmesh.protocol.Json;
@@ -9,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,24 +61,15 @@ final class ExitHistory {
 
   /** Reads the files. A replica that they list as running has died with its host. */
   void open() throws IOException {
-    if (!Files.isDirectory(folder)) {
-      return;
-    }
-    List<ReplicaExit> lost = new ArrayList<>();
-    try (Stream<Path> files = Files.list(folder)) {
-      files
-          .filter(file -> file.toString().endsWith(ENDING))
-          .flatMap(file -> read(file).stream())
-          .forEach(
-              stored -> {
-                if (stored.running()) {
-                  lost.add(stored.exit());
-                } else {
-                  exits.put(stored.exit().proc(), stored.exit());
-                }
-              });
-    }
-    for (ReplicaExit replica : lost) {
+    List<Stored> all =
+        UserDirectory.list(folder).stream()
+            .filter(file -> file.toString().endsWith(ENDING))
+            .flatMap(file -> read(file).stream())
+            .toList();
+    all.stream()
+        .filter(one -> !one.running())
+        .forEach(one -> exits.put(one.exit().proc(), one.exit()));
+    for (ReplicaExit replica : all.stream().filter(Stored::running).map(Stored::exit).toList()) {
       long seen = Math.max(logs.lastWrite(replica.proc()), replica.started().toEpochMilli());
       exited(replica.ended(Instant.ofEpochMilli(seen), true, "its host crashed or lost power"));
     }

@@ -294,15 +294,7 @@ public final class HostAgent extends AgentVerticle {
       this.logs = new ProcLogs(vertx, procs, options.logs(), state.resolve("exits"), settings);
       this.runner =
           new ProcRunner(
-              vertx,
-              archives,
-              directory::attach,
-              procs,
-              heartbeats,
-              diagnostics,
-              this::replica,
-              logs::onLaunch,
-              settings);
+              vertx, archives, directory, procs, heartbeats, diagnostics, logs, settings);
       ProcReplacer replacer =
           new ProcReplacer(scheduler, transport, directory, procs, runner, settings);
       this.requests = new ProcRequests(scheduler, record, procs, runner, replacer, this::plan);
@@ -312,11 +304,6 @@ public final class HostAgent extends AgentVerticle {
               record.startedAt().toEpochMilli(),
               new BeforeUpdateLauncher(vertx, jars, planner, launcher));
       this.registration = new HostRegistration(vertx, directory, record, consumer(), settings);
-    }
-
-    private StandaloneReplica replica(LaunchedProc proc) {
-      return new StandaloneReplica(
-          vertx, proc, heartbeats, diagnostics::onDumpThreads, directory, settings);
     }
 
     private ActionConsumer consumer() {
@@ -485,8 +472,7 @@ public final class HostAgent extends AgentVerticle {
 
     private Future<Void> killAll() {
       return Future.join(procs.live().stream().map(proc -> runner.kill(proc, GOODBYE)).toList())
-          .<Void>mapEmpty()
-          .otherwiseEmpty();
+          .mapEmpty();
     }
 
     private Future<Void> leave() {

@@ -38,7 +38,6 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -259,9 +258,7 @@ final class LaunchPlanner {
 
   /** Starts the Java of procs, which tells its version and ends. */
   LaunchPlan trial() {
-    String java =
-        LaunchPlan.java(options.settings().get(MeshSettings.HOST_JAVA), List.of(), List.of())
-            .get(0);
+    String java = LaunchPlan.program(options.settings().get(MeshSettings.HOST_JAVA));
     return LaunchPlan.of("java-version", options.logs(), List.of(java, "-version"));
   }
 
@@ -301,10 +298,7 @@ final class LaunchPlanner {
       throws IOException {
     for (String entry : versions.stream().map(ClassPathVersion::entry).toList()) {
       for (String element : elements(entry)) {
-        String path =
-            element.endsWith(WILDCARD)
-                ? element.substring(0, element.length() - WILDCARD.length())
-                : element;
+        String path = element.replaceFirst("/\\*$", "");
         requirePath(MeshSettings.HOST_CLASSPATH.key(entry), Path.of(path));
       }
     }
@@ -442,7 +436,7 @@ final class LaunchPlanner {
   private static List<String> absolute(String classPath) {
     return Arrays.stream(classPath.split(File.pathSeparator))
         .map(element -> Path.of(element).toAbsolutePath().toString())
-        .collect(Collectors.toCollection(ArrayList::new));
+        .toList();
   }
 
   /**

@@ -8,6 +8,7 @@ import dev.vertxmesh.model.Exit;
 import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.process.LaunchedProcess;
+import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.Exits;
 import dev.vertxmesh.protocol.HostMessages.ListExits;
@@ -38,7 +39,6 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -228,14 +228,9 @@ final class ProcLogs {
     }
 
     Set<String> procs() throws IOException {
-      if (!Files.isDirectory(folder)) {
-        return Set.of();
-      }
-      try (Stream<Path> all = Files.list(folder)) {
-        return all.map(file -> proc(file.getFileName().toString()))
-            .flatMap(Optional::stream)
-            .collect(Collectors.toCollection(TreeSet::new));
-      }
+      return UserDirectory.list(folder).stream()
+          .flatMap(file -> proc(file.getFileName().toString()).stream())
+          .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private static Optional<String> proc(String file) {

@@ -18,11 +18,9 @@ import io.vertx.core.Promise;
 import io.vertx.core.eventbus.ReplyException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,9 +35,6 @@ final class ProcReplacer {
   private static final Duration LONGEST_MOVE = Duration.ofMinutes(5);
 
   private static final Duration RETRY = Duration.ofMillis(500);
-
-  private static final Set<ErrorCode> CANNOT =
-      EnumSet.of(ErrorCode.BAD_REQUEST, ErrorCode.NOT_FOUND);
 
   private final Procs procs;
   private final ProcLauncher runner;
@@ -167,7 +162,8 @@ final class ProcReplacer {
   private static Future<Void> unlessItCannot(Throwable failure) {
     boolean cannot =
         EventBusClient.isNobodyThere(failure)
-            || ErrorCode.of(failure).filter(CANNOT::contains).isPresent();
+            || ErrorCode.BAD_REQUEST.matches(failure)
+            || ErrorCode.NOT_FOUND.matches(failure);
     return cannot ? Future.succeededFuture() : Future.failedFuture(failure);
   }
 

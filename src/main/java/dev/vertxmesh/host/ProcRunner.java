@@ -29,9 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.function.BiFunction;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,35 +49,33 @@ final class ProcRunner implements ProcLauncher {
   private final Vertx vertx;
   private final EventBusClient client;
   private final ClassArchives launcher;
-  private final BiFunction<String, Consumer<String>, Attachment> cluster;
+  private final HostRegistration.Directory directory;
   private final Procs procs;
   private final ExitReporter exits;
   private final HeartbeatMonitor heartbeats;
   private final ProcDiagnostics diagnostics;
   private final ProcFencer fencer;
-  private final Function<LaunchedProc, StandaloneReplica> replicas;
-  private final Consumer<LaunchedProc> onLaunch;
+  private final ProcLogs logs;
+  private final Settings settings;
   private final Duration exitTimeout;
   private final Duration terminateTimeout;
   private final ConcurrencyLimit starts;
   private final ConcurrencyLimit ends;
   private final Map<LaunchedProc, Future<Void>> ending = new HashMap<>();
 
-  /** By {@code cluster} a proc becomes a node, which hears of the cluster by what is given. */
   ProcRunner(
       Vertx vertx,
       ClassArchives launcher,
-      BiFunction<String, Consumer<String>, Attachment> cluster,
+      HostRegistration.Directory directory,
       Procs procs,
       HeartbeatMonitor heartbeats,
       ProcDiagnostics diagnostics,
-      Function<LaunchedProc, StandaloneReplica> replicas,
-      Consumer<LaunchedProc> onLaunch,
+      ProcLogs logs,
       Settings settings) {
     this.vertx = vertx;
     this.client = new EventBusClient(vertx);
     this.launcher = launcher;
-    this.cluster = cluster;
+    this.directory = directory;
     this.procs = procs;
     this.exits = new ExitReporter(vertx, procs, settings);
     this.heartbeats = heartbeats;
@@ -88,8 +83,8 @@ final class ProcRunner implements ProcLauncher {
     this.fencer =
         new ProcFencer(
             Scheduler.of(vertx, Ticker.sinceBoot()), procs, this::kill, ProcRunner::send);
-    this.replicas = replicas;
-    this.onLaunch = onLaunch;
+    this.logs = logs;
+    this.settings = settings;
     this.exitTimeout = settings.get(MeshSettings.PROCESS_EXIT_TIMEOUT);
     this.terminateTimeout = settings.get(MeshSettings.PROCESS_TERMINATE_TIMEOUT);
     this.starts = new ConcurrencyLimit(settings.get(MeshSettings.HOST_LAUNCH_CONCURRENCY));
@@ -134,16 +129,18 @@ final class ProcRunner implements ProcLauncher {
   private Future<Void> watch(LaunchedProc proc, LaunchedProcess process) {
     LOG.debug("{} is started as {}, process {}", proc.plan().place(), proc.id(), process.pid());
     proc.launched(process);
-    onLaunch.accept(proc);
+    logs.onLaunch(proc);
     Attachment node =
-        cluster.apply(
+        directory.attach(
             proc.id(),
             text ->
                 process
                     .send(new ControlMessage(Verb.CLUSTER, text))
                     .onFailure(gone -> LOG.debug("{} did not receive {}", proc.id(), text)));
     if (proc.plan().request().isStandalone()) {
-      proc.standsIn(replicas.apply(proc));
+      proc.standsIn(
+          new StandaloneReplica(
+              vertx, proc, heartbeats, diagnostics::onDumpThreads, directory, settings));
     }
     process.onMessage(message -> hear(proc, node, message));
     process

@@ -7,14 +7,12 @@ import dev.vertxmesh.agent.PeriodicTask;
 import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.process.LaunchedProcess;
+import dev.vertxmesh.process.ProcessGroup;
 import dev.vertxmesh.protocol.HostMessages.HostState;
 import dev.vertxmesh.protocol.HostMessages.HostState.Proc.Usage;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -161,13 +159,6 @@ final class ProcUsage {
 
   /** A number that the kernel tells of a process; empty if it has ended. */
   private Optional<Long> status(long pid, String field) {
-    try (Stream<String> lines = Files.lines(machine.resolve("proc/" + pid + "/status"))) {
-      return lines
-          .filter(line -> line.startsWith(field))
-          .map(line -> Long.valueOf(line.replaceAll("[^0-9]", "")))
-          .findFirst();
-    } catch (IOException | UncheckedIOException | NumberFormatException gone) {
-      return Optional.empty();
-    }
+    return ProcessGroup.number(machine.resolve("proc/" + pid + "/status"), field);
   }
 }

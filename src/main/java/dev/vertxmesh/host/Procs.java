@@ -255,9 +255,8 @@ final class Procs {
   void forget(LaunchedProc proc) {
     ProcPlan plan = proc.plan();
     procs.remove(proc.id());
-    Map<Integer, LaunchedProc> ranks = latestByRank.getOrDefault(plan.mesh(), Map.of());
-    if (ranks.get(plan.rank()) == proc) {
-      ranks.remove(plan.rank());
+    if (isLatest(proc)) {
+      latestByRank.get(plan.mesh()).remove(plan.rank());
     }
     if (procs.values().stream().noneMatch(other -> other.plan().mesh().equals(plan.mesh()))) {
       latestByRank.remove(plan.mesh());

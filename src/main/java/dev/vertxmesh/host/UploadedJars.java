@@ -25,8 +25,6 @@ import io.vertx.core.file.OpenOptions;
 import io.vertx.core.streams.ReadStream;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,6 +43,7 @@ import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 import org.slf4j.Logger;
@@ -132,16 +131,13 @@ final class UploadedJars implements JarCache {
 
   /** Has all other hosts copy a jar. One that cannot do so now tries again when it needs it. */
   private Future<?> replicate(String name) {
-    return hosts
-        .get()
-        .compose(
-            all ->
-                Future.join(
-                    all.stream()
-                        .filter(host -> !host.name().equals(options.name()))
-                        .map(host -> replicate(name, host))
-                        .toList()))
+    return otherHosts()
+        .compose(all -> Future.join(all.map(host -> replicate(name, host)).toList()))
         .otherwiseEmpty();
+  }
+
+  private Future<Stream<HostRecord>> otherHosts() {
+    return hosts.get().map(all -> all.stream().filter(host -> !host.name().equals(options.name())));
   }
 
   private Future<Void> replicate(String name, HostRecord host) {
@@ -194,10 +190,7 @@ final class UploadedJars implements JarCache {
           AtomicFiles.setAside(backup).getFileName());
       return false;
     }
-    try (InputStream content = Files.newInputStream(backup)) {
-      AtomicFiles.write(jar, content);
-    }
-    Files.setLastModifiedTime(jar, Files.getLastModifiedTime(backup));
+    AtomicFiles.copy(backup, jar);
     return true;
   }
 
@@ -278,9 +271,7 @@ final class UploadedJars implements JarCache {
     String name = ApplicationArchive.uploadName(jar);
     Path folder = options.jars().resolve(name);
     // A power loss must not leave a partial jar under its final name.
-    try (FileChannel content = FileChannel.open(jar, StandardOpenOption.WRITE)) {
-      content.force(true);
-    }
+    AtomicFiles.sync(jar);
     Files.setLastModifiedTime(jar, FileTime.from(modified));
     try {
       Files.move(jar.getParent(), folder);
@@ -341,18 +332,12 @@ final class UploadedJars implements JarCache {
 
   /** The first host that has it. */
   private Future<Source> source(String name) {
-    return hosts
-        .get()
-        .compose(
-            all -> {
-              List<Future<Source>> asked =
-                  all.stream()
-                      .filter(host -> !host.name().equals(options.name()))
-                      .map(host -> read(host, name, 0).map(part -> new Source(host, part)))
-                      .toList();
-              return Future.any(asked)
-                  .map(any -> asked.stream().filter(Future::succeeded).findFirst().get().result());
-            })
+    return otherHosts()
+        .map(
+            all ->
+                all.map(host -> read(host, name, 0).map(part -> new Source(host, part))).toList())
+        .compose(asked -> Future.any(asked).map(asked))
+        .map(asked -> asked.stream().filter(Future::succeeded).findFirst().get().result())
         .recover(
             nowhere ->
                 Future.failedFuture(

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
@@ -22,7 +21,7 @@ final class CgroupMemory {
   private final Path root;
 
   /** How many were killed before the first start, or have explained the end of a process. */
-  private OptionalLong explained = OptionalLong.empty();
+  private Optional<Long> explained = Optional.empty();
 
   /** Of the machine whose {@code proc} and {@code sys} are in {@code root}. */
   CgroupMemory(Path root) {
@@ -38,20 +37,19 @@ final class CgroupMemory {
 
   /** Whether it has killed one more: each explains the end of one process. */
   synchronized boolean explainsEnd() {
-    OptionalLong killed = count();
-    if (explained.isEmpty() || killed.isEmpty() || killed.getAsLong() <= explained.getAsLong()) {
+    Optional<Long> killed = count();
+    if (explained.isEmpty() || killed.isEmpty() || killed.get() <= explained.get()) {
       explained = killed;
       return false;
     }
-    explained = OptionalLong.of(explained.getAsLong() + 1);
+    explained = Optional.of(explained.get() + 1);
     return true;
   }
 
   /** Of this process's own group, which the processes that it starts are in as well. */
-  private OptionalLong count() {
+  private Optional<Long> count() {
     return counter(root.resolve("proc/self/cgroup"))
-        .map(CgroupMemory::count)
-        .orElseGet(OptionalLong::empty);
+        .flatMap(file -> ProcessGroup.number(file, COUNT));
   }
 
   private Optional<Path> counter(Path groups) {
@@ -83,16 +81,5 @@ final class CgroupMemory {
         .map(at -> at.resolve(version1 ? "memory.oom_control" : "memory.events"))
         .filter(Files::isReadable)
         .findFirst();
-  }
-
-  private static OptionalLong count(Path file) {
-    try (Stream<String> lines = Files.lines(file)) {
-      return lines
-          .filter(line -> line.startsWith(COUNT))
-          .mapToLong(line -> Long.parseLong(line.substring(COUNT.length()).strip()))
-          .findFirst();
-    } catch (IOException | UncheckedIOException | NumberFormatException unreadable) {
-      return OptionalLong.empty();
-    }
   }
 }

@@ -85,7 +85,7 @@ public final class ControlSocket {
     return Optional.of(lifeline);
   }
 
-  private static Thread daemon(String name, Runnable work) {
+  static Thread daemon(String name, Runnable work) {
     Thread thread = new Thread(work, name);
     thread.setDaemon(true);
     return thread;

@@ -81,28 +81,17 @@ public record LaunchPlan(
     arguments = List.copyOf(arguments);
   }
 
-  /** A plan without arguments, in the working directory of this JVM. */
-  public LaunchPlan(
-      String name,
-      Path logDirectory,
-      List<String> command,
-      Map<String, String> environment,
-      Duration readyTimeout,
-      int tailLines) {
-    this(
+  /** A plan with nothing added to the environment, and 30 s until READY. */
+  public static LaunchPlan of(String name, Path logDirectory, List<String> command) {
+    return new LaunchPlan(
         name,
         logDirectory,
         command,
-        environment,
-        readyTimeout,
-        tailLines,
+        Map.of(),
+        Duration.ofSeconds(30),
+        0,
         List.of(),
         Optional.empty());
-  }
-
-  /** A plan with nothing added to the environment, and 30 s until READY. */
-  public static LaunchPlan of(String name, Path logDirectory, List<String> command) {
-    return new LaunchPlan(name, logDirectory, command, Map.of(), Duration.ofSeconds(30), 0);
   }
 
   /** The command that starts a JVM; with an empty {@code java} by the program of this one. */

@@ -535,9 +535,7 @@ public final class LaunchedProcess {
   }
 
   private void daemon(String prefix, Runnable work) {
-    Thread thread = new Thread(work, prefix + name());
-    thread.setDaemon(true);
-    thread.start();
+    ControlSocket.daemon(prefix + name(), work).start();
   }
 
   /** Runs it on the context; false if the Vert.x is closed, and nothing waits for it any more. */

@@ -5,7 +5,6 @@ import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.settings.DurationText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -16,7 +15,6 @@ import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,8 +68,8 @@ public final class OrphanReaper {
     Path folder = PidFile.folder(directory);
     Pattern caches =
         Pattern.compile(Pattern.quote(name + ".") + "([0-9]{1,18})\\" + LaunchPlan.CACHE + "-.*");
-    try (Stream<Path> files = Files.isDirectory(folder) ? Files.list(folder) : Stream.empty()) {
-      files
+    try {
+      UserDirectory.list(folder).stream()
           .map(file -> caches.matcher(file.getFileName().toString()))
           .filter(Matcher::matches)
           .map(cache -> Long.valueOf(cache.group(1)))
@@ -85,13 +83,11 @@ public final class OrphanReaper {
 
   private static void removeCache(Path directory, String name) {
     Path folder = PidFile.folder(directory);
-    if (!Files.isDirectory(folder)) {
-      return;
-    }
-    try (DirectoryStream<Path> caches =
-        Files.newDirectoryStream(folder, name + LaunchPlan.CACHE + "-*")) {
-      for (Path cache : caches) {
-        UserDirectory.delete(cache);
+    try {
+      for (Path file : UserDirectory.list(folder)) {
+        if (file.getFileName().toString().startsWith(name + LaunchPlan.CACHE + "-")) {
+          UserDirectory.delete(file);
+        }
       }
     } catch (IOException | UncheckedIOException failure) {
       LOG.warn("Cannot remove what Vert.x cached for '{}' in {}", name, folder, failure);
@@ -101,9 +97,9 @@ public final class OrphanReaper {
   private List<PidFile> ofTheDead() {
     List<PidFile> found = new ArrayList<>();
     Path folder = PidFile.folder(directory);
-    if (Files.isDirectory(folder)) {
-      try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*" + PidFile.ENDING)) {
-        for (Path file : files) {
+    try {
+      for (Path file : UserDirectory.list(folder)) {
+        if (file.toString().endsWith(PidFile.ENDING)) {
           try {
             PidFile read = PidFile.read(file);
             if (!isRunning(read.launcher(), read.launcherStart())) {
@@ -113,9 +109,9 @@ public final class OrphanReaper {
             LOG.warn("{} is not a pid file: {}", file, unreadable.getMessage());
           }
         }
-      } catch (IOException failure) {
-        LOG.warn("Cannot look for leftovers in {}", folder, failure);
       }
+    } catch (IOException failure) {
+      LOG.warn("Cannot look for leftovers in {}", folder, failure);
     }
     return found;
   }

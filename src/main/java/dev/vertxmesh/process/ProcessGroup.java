@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -192,6 +193,18 @@ public final class ProcessGroup {
   private static String[] stat(Path process) {
     String text = read(process.resolve("stat"));
     return text.substring(text.lastIndexOf(')') + 1).strip().split(" ", -1);
+  }
+
+  /** The number in the line of a kernel's file that begins with {@code field}, if it is there. */
+  public static Optional<Long> number(Path file, String field) {
+    try (Stream<String> lines = Files.lines(file)) {
+      return lines
+          .filter(line -> line.startsWith(field))
+          .map(line -> Long.valueOf(line.replaceAll("[^0-9]", "")))
+          .findFirst();
+    } catch (IOException | UncheckedIOException | NumberFormatException unreadable) {
+      return Optional.empty();
+    }
   }
 
   /** Empty if the process is gone, or another user's. */

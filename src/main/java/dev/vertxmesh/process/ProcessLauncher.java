@@ -174,11 +174,8 @@ public final class ProcessLauncher {
 
   private Future<LaunchedProcess> start(LaunchPlan plan, Path socket, String token) {
     ControlSocketServer.Connection connection = server.expect(token);
-    Map<String, String> environment =
-        Map.of(
-            ControlSocket.SOCKET_VARIABLE, socket.toString(), ControlSocket.TOKEN_VARIABLE, token);
     return context
-        .executeBlocking(() -> start(plan, environment, token, connection), false)
+        .executeBlocking(() -> start(plan, socket, token, connection), false)
         .onSuccess(
             process ->
                 process
@@ -191,10 +188,7 @@ public final class ProcessLauncher {
 
   /** In a session of its own where there is {@code setsid}; blocks. */
   private LaunchedProcess start(
-      LaunchPlan plan,
-      Map<String, String> environment,
-      String token,
-      ControlSocketServer.Connection connection) {
+      LaunchPlan plan, Path socket, String token, ControlSocketServer.Connection connection) {
     List<String> words = new ArrayList<>();
     setsid.ifPresent(program -> words.add(program.toString()));
     words.addAll(plan.words(PidFile.folder(directory)));
@@ -216,7 +210,8 @@ public final class ProcessLauncher {
               .redirectError(ProcessBuilder.Redirect.appendTo(err.file().toFile()));
       removeSecrets(builder.environment());
       builder.environment().putAll(plan.environment());
-      builder.environment().putAll(environment);
+      builder.environment().put(ControlSocket.SOCKET_VARIABLE, socket.toString());
+      builder.environment().put(ControlSocket.TOKEN_VARIABLE, token);
       useUnicode(builder.environment());
       memory.begin();
       Process process = builder.start();

@@ -126,6 +126,14 @@ public final class UserDirectory {
     }
   }
 
+  /** What is in a directory; nothing if there is none. */
+  public static List<Path> list(Path directory) throws IOException {
+    try (Stream<Path> entries =
+        Files.isDirectory(directory) ? Files.list(directory) : Stream.empty()) {
+      return entries.toList();
+    }
+  }
+
   /** Removes a directory with all that is in it. */
   public static void delete(Path directory) throws IOException {
     try (Stream<Path> files = Files.walk(directory)) {

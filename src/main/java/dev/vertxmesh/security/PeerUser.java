@@ -35,7 +35,7 @@ public final class PeerUser {
   private static final String LISTENING = " 0A";
   private static final String ANY_IPV4 = "0".repeat(8);
   private static final String ANY_IPV6 = "0".repeat(32);
-  private static final int LOOKS = 2;
+
   private static final String IPV4_IN_IPV6 =
       words(new byte[] {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, -1, -1});
   private static final List<Path> SOCKETS =
@@ -123,9 +123,7 @@ public final class PeerUser {
   private static Set<String> read() {
     begin();
     Set<String> sockets = look();
-    for (int look = 1; look < LOOKS; look++) {
-      sockets.retainAll(look());
-    }
+    sockets.retainAll(look());
     return sockets;
   }
 

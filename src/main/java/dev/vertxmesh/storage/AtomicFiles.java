@@ -48,6 +48,14 @@ public final class AtomicFiles {
     sync(directory);
   }
 
+  /** Writes a copy like {@link #write(Path, byte[])}, with the modification time of the source. */
+  public static void copy(Path source, Path target) throws IOException {
+    try (InputStream content = Files.newInputStream(source)) {
+      write(target, content);
+    }
+    Files.setLastModifiedTime(target, Files.getLastModifiedTime(source));
+  }
+
   /** Renames a damaged file, so that it can be inspected after it has been replaced. */
   public static Path setAside(Path file) throws IOException {
     String name = file.getFileName() + ".damaged-" + System.currentTimeMillis();
@@ -62,8 +70,9 @@ public final class AtomicFiles {
     }
   }
 
-  private static void sync(Path directory) throws IOException {
-    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+  /** Returns once a file, or the entries of a directory, are on the disk. */
+  public static void sync(Path path) throws IOException {
+    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       channel.force(true);
     }
   }

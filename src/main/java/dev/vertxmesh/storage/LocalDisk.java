@@ -3,7 +3,6 @@ package dev.vertxmesh.storage;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,10 +44,7 @@ record LocalDisk(Vertx vertx) implements Disk {
 
   @Override
   public void copy(Path source, Path target) throws IOException {
-    try (InputStream content = Files.newInputStream(source)) {
-      AtomicFiles.write(target, content);
-    }
-    Files.setLastModifiedTime(target, Files.getLastModifiedTime(source));
+    AtomicFiles.copy(source, target);
   }
 
   @Override
