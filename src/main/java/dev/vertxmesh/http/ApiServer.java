@@ -193,14 +193,10 @@ public class ApiServer extends VerticleBase {
     settings = given.orElseGet(() -> Settings.ofVerticle(Json.flatten(config())));
     requireSafeWrites(settings);
     cluster = connect();
+    String keyFile = settings.get(AdminSettings.KEYS);
     return vertx
-        .executeBlocking(
-            () ->
-                Optional.of(settings.get(AdminSettings.KEYS))
-                    .filter(file -> !file.isEmpty())
-                    .map(file -> KeyFile.read(Path.of(file))),
-            false)
-        .onSuccess(read -> keys = read)
+        .executeBlocking(() -> keyFile.isEmpty() ? null : KeyFile.read(Path.of(keyFile)), false)
+        .onSuccess(read -> keys = Optional.ofNullable(read))
         .compose(read -> vertx.executeBlocking(() -> new AccessCheck(settings), false))
         .onSuccess(check -> access = check)
         .compose(read -> servedHost.map(Future::succeededFuture).orElseGet(cluster::ownHost))
@@ -218,13 +214,10 @@ public class ApiServer extends VerticleBase {
           local.ifPresent(present -> restore(present, host));
         });
     JsonResponses responses =
-        new JsonResponses(
-            new JsonResponses.Limit(settings.get(AdminSettings.CONCURRENCY), "questions"), timeout);
+        new JsonResponses(settings.get(AdminSettings.CONCURRENCY), "questions", timeout);
     // The operations have deadlines of their own; these are a safeguard.
     JsonResponses changes =
-        new JsonResponses(
-            new JsonResponses.Limit(MAX_CHANGES, "changes"),
-            Parameters.MAX_DURATION.plusMinutes(1));
+        new JsonResponses(MAX_CHANGES, "changes", Parameters.MAX_DURATION.plusMinutes(1));
     traffic = new TrafficRecorder(vertx, cluster);
     if (servedHost.isPresent()) {
       traffic.start();

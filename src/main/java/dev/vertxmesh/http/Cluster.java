@@ -273,14 +273,12 @@ class Cluster {
    */
   Future<EventPage> events(String name, Optional<Long> before, int limit) {
     EventsQuery query = new EventsQuery(name, before, limit);
-    return askController(name, Action.GET_EVENTS, query, EventPage.class, EVENTS_TIMEOUT);
-  }
-
-  private <T> Future<T> askController(
-      String name, Action action, Object question, Class<T> reply, Duration timeout) {
     String address = Addresses.controller(name);
     return Registry.of(vertx)
-        .askController(name, timeout, () -> client.ask(address, action, question, reply, timeout));
+        .askController(
+            name,
+            EVENTS_TIMEOUT,
+            () -> client.ask(address, Action.GET_EVENTS, query, EventPage.class, EVENTS_TIMEOUT));
   }
 
   /** All that has happened to a mesh, oldest first, or the latest part up to what is searched. */

@@ -124,7 +124,7 @@ final class ClusterJson {
     state.roll().ifPresent(roll -> json.put("roll", Json.toJson(roll)));
     state.desired().ifPresent(desired -> json.put("desired", Json.toJson(desired)));
     if (!behind.isEmpty()) {
-      json.put("waiting", list(behind, one -> waiting(one)));
+      json.put("waiting", list(behind, ClusterJson::waiting));
     }
     return json.put("health", state.status().text())
         .put(
@@ -178,34 +178,23 @@ final class ClusterJson {
 
   /** The events of a service speak of replicas. */
   static JsonObject event(MeshRecord mesh, MeshEvent event) {
-    JsonObject json = event(event);
-    mesh.serviceName()
-        .map(ServiceText::new)
-        .ifPresent(
-            text ->
-                json.put("cause", text.of(event.cause().message()))
-                    .put("sentence", text.of(event)));
-    return json;
-  }
-
-  static JsonObject event(MeshEvent failure) {
-    MeshEvent event = failure.event();
+    Optional<ServiceText> service = mesh.serviceName().map(ServiceText::new);
     Cause cause = event.cause();
     JsonObject json =
         new JsonObject()
             .put("time", event.time().truncatedTo(ChronoUnit.MILLIS).toString())
-            .put("mesh", failure.mesh())
-            .put(RANKS, failure.isMeshWide() ? "all" : failure.ranks().toString())
+            .put("mesh", event.mesh())
+            .put(RANKS, event.isMeshWide() ? "all" : event.ranks().toString())
             .put("event", UserText.of(event.kind()))
             .put("subject", event.subject().toString())
             .put("status", event.status().text())
             .put("learned", UserText.of(cause.learned()))
-            .put("cause", cause.message())
-            .put("sentence", failure.toString());
-    if (failure.incarnation() > 0) {
-      json.put("incarnation", failure.incarnation());
+            .put("cause", service.map(text -> text.of(cause.message())).orElse(cause.message()))
+            .put("sentence", service.map(text -> text.of(event)).orElseGet(event::toString));
+    if (event.incarnation() > 0) {
+      json.put("incarnation", event.incarnation());
     }
-    failure.next().ifPresent(next -> json.put("next", UserText.of(next)));
+    event.next().ifPresent(next -> json.put("next", UserText.of(next)));
     cause.exit().map(Exit::code).ifPresent(code -> json.put("exit-code", code));
     cause.exit().ifPresent(exit -> exit.signal().ifPresent(signal -> json.put("signal", signal)));
     cause.trace().ifPresent(trace -> json.put("trace", trace));

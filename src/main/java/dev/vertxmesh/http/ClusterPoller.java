@@ -116,22 +116,10 @@ final class ClusterPoller {
     }
     polls++;
     if (hostList.succeeded() && procList.succeeded()) {
-      hosts =
-          compare(
-              hosts,
-              ClusterJson.hosts(hostList.result(), procList.result()),
-              host -> host.getString("host"),
-              host -> tell("host", host),
-              name -> tell("host-gone", new JsonObject().put("host", name)));
+      hosts = compare("host", hosts, ClusterJson.hosts(hostList.result(), procList.result()));
     }
     if (procList.succeeded()) {
-      procs =
-          compare(
-              procs,
-              ClusterJson.procs(procList.result(), usage),
-              proc -> proc.getString("proc"),
-              proc -> tell("proc", proc),
-              name -> tell("proc-gone", new JsonObject().put("proc", name)));
+      procs = compare("proc", procs, ClusterJson.procs(procList.result(), usage));
     }
     if (meshList.succeeded()) {
       meshes = compare(meshes, meshList.result(), MeshRecord::name, this::watch, this::forget);
@@ -139,6 +127,17 @@ final class ClusterPoller {
         watched.values().forEach(WatchedMesh::refresh);
       }
     }
+  }
+
+  /** For hosts and procs, whose names stand in the field {@code type}. */
+  private Map<String, JsonObject> compare(
+      String type, Map<String, JsonObject> before, List<JsonObject> rows) {
+    return compare(
+        before,
+        rows,
+        row -> row.getString(type),
+        row -> tell(type, row),
+        name -> tell(type + "-gone", JsonObject.of(type, name)));
   }
 
   /** Reports new, changed and removed rows; returns the rows by name. */

@@ -21,46 +21,22 @@ final class JsonResponses {
   private static final int OK = 200;
   private static final String JSON = "application/json; charset=utf-8";
 
-  private final Limit limit;
+  private final int max;
+  private final String what;
   private final Duration timeout;
+  private int current;
 
-  /** Limits how many things run at once. Used on one context. */
-  static final class Limit {
-    private final int max;
-    private final String what;
-    private int current;
-
-    Limit(int max, String what) {
-      this.max = max;
-      this.what = what;
-    }
-
-    /**
-     * Counts one more.
-     *
-     * @throws HttpProblem if there are as many as are allowed
-     */
-    void enter() {
-      if (current >= max) {
-        throw reached(max, what);
-      }
-      current++;
-    }
-
-    void leave() {
-      current--;
-    }
-
-    static HttpProblem reached(int max, String what) {
-      return Kind.SERVICE_UNAVAILABLE.because(
-          "there are %s %s already, as many as are allowed: try again in a moment"
-              .formatted(max, what));
-    }
+  /** Answers at most {@code max} of {@code what} at once. Used on one context. */
+  JsonResponses(int max, String what, Duration timeout) {
+    this.max = max;
+    this.what = what;
+    this.timeout = timeout;
   }
 
-  JsonResponses(Limit limit, Duration timeout) {
-    this.limit = limit;
-    this.timeout = timeout;
+  static HttpProblem limitReached(int max, String what) {
+    return Kind.SERVICE_UNAVAILABLE.because(
+        "there are %s %s already, as many as are allowed: try again in a moment"
+            .formatted(max, what));
   }
 
   Handler<RoutingContext> json(Function<RoutingContext, Future<JsonObject>> question) {
@@ -69,7 +45,10 @@ final class JsonResponses {
 
   Handler<RoutingContext> json(int status, Function<RoutingContext, Future<JsonObject>> question) {
     return request -> {
-      limit.enter();
+      if (current >= max) {
+        throw limitReached(max, what);
+      }
+      current++;
       Future<JsonObject> answer;
       try {
         answer =
@@ -82,7 +61,7 @@ final class JsonResponses {
       }
       answer.onComplete(
           done -> {
-            limit.leave();
+            current--;
             if (done.succeeded()) {
               send(request, status, done.result());
             } else {

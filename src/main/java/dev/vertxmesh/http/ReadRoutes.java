@@ -30,45 +30,25 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** What can be read: the cluster, hosts, procs, meshes, ranks, settings, logs and threads. */
-final class ReadRoutes {
-
+/**
+ * What can be read: the cluster, hosts, procs, meshes, ranks, settings, logs and threads.
+ *
+ * @param host the name of the host that answers, "" for none
+ */
+record ReadRoutes(
+    Cluster cluster,
+    MeshDetails details,
+    TrafficRecorder traffic,
+    String host,
+    Settings settings,
+    JsonResponses responses,
+    SseResponse.Streams streams) {
   static final int MAX_RANK = 999_999_999;
 
   private static final int MAX_OFFSET = 999_999_999;
   private static final int MAX_LINES = 100_000;
   private static final int LINES = 100;
   private static final int EVENTS = 100;
-
-  private final Cluster cluster;
-  private final MeshDetails details;
-  private final TrafficRecorder traffic;
-  private final String host;
-  private final Settings settings;
-  private final JsonResponses responses;
-  private final SseResponse.Streams streams;
-
-  /**
-   * The routes.
-   *
-   * @param host the name of the host that answers, "" for none
-   */
-  ReadRoutes(
-      Cluster cluster,
-      MeshDetails details,
-      TrafficRecorder traffic,
-      String host,
-      Settings settings,
-      JsonResponses responses,
-      SseResponse.Streams streams) {
-    this.cluster = cluster;
-    this.details = details;
-    this.traffic = traffic;
-    this.host = host;
-    this.settings = settings;
-    this.responses = responses;
-    this.streams = streams;
-  }
 
   void mount(Router router, boolean writes) {
     get(router, "/cluster", request -> summary(writes));
@@ -88,34 +68,16 @@ final class ReadRoutes {
     JsonArray shown = ClusterJson.list(settings.shown(), ClusterJson::setting);
     JsonObject config = new JsonObject().put("settings", shown);
     get(router, "/config", request -> Future.succeededFuture(config));
-    router
-        .get(ApiServer.BASE + "/meshes/:mesh/before-update")
-        .handler(responses.json(this::beforeUpdate));
-    router.get(ApiServer.BASE + "/meshes/:mesh/traffic").handler(responses.json(this::traffic));
-    router.get(ApiServer.BASE + "/meshes/:mesh/logs").handler(responses.json(this::logs));
+    query(router, "/meshes/:mesh/before-update", this::beforeUpdate);
+    query(router, "/meshes/:mesh/traffic", this::traffic);
+    query(router, "/meshes/:mesh/logs", this::logs);
     router
         .get(ApiServer.BASE + "/meshes/:mesh/events")
-        .handler(
-            request -> {
-              if (eventQuery(request).flag("follow")) {
-                String mesh = request.pathParam("mesh");
-                follow(request, "event", handler -> followMesh(mesh, handler));
-              } else {
-                request.next();
-              }
-            })
+        .handler(this::followEvents)
         .handler(responses.json(this::events));
     router
         .get(ApiServer.BASE + "/logs/:proc")
-        .handler(
-            request -> {
-              Parameters query = logQuery(request);
-              if (query.flag("follow")) {
-                followLog(request, query);
-              } else {
-                request.next();
-              }
-            })
+        .handler(this::followLog)
         .handler(responses.json(this::log));
   }
 
@@ -129,16 +91,21 @@ final class ReadRoutes {
             query.number("err", 0, MAX_OFFSET).orElse(0)));
   }
 
+  private void query(
+      Router router, String path, Function<RoutingContext, Future<JsonObject>> question) {
+    router.get(ApiServer.BASE + path).handler(responses.json(question));
+  }
+
+  /** A route that takes no query parameters. */
   private void get(
       Router router, String path, Function<RoutingContext, Future<JsonObject>> question) {
-    router
-        .get(ApiServer.BASE + path)
-        .handler(
-            responses.json(
-                request -> {
-                  Parameters.ofQuery(request);
-                  return question.apply(request);
-                }));
+    query(
+        router,
+        path,
+        request -> {
+          Parameters.ofQuery(request);
+          return question.apply(request);
+        });
   }
 
   private void list(Router router, String name, Supplier<Future<List<JsonObject>>> rows) {
@@ -277,20 +244,18 @@ final class ReadRoutes {
   private Future<JsonObject> events(RoutingContext request) {
     Parameters query = eventQuery(request);
     OptionalInt limit = query.number("limit", 1, Cluster.MAX_EVENTS);
-    OptionalInt before = query.number("before", 1, MAX_RANK);
+    Optional<Long> before =
+        query.number("before", 1, MAX_RANK).stream().mapToObj(Long::valueOf).findFirst();
     return cluster
         .mesh(request.pathParam("mesh"))
         .compose(
-            mesh ->
-                (limit.isEmpty() && before.isEmpty()
-                        ? cluster
-                            .history(mesh.name(), event -> false)
-                            .map(all -> new EventPage(all, Optional.empty()))
-                        : cluster.events(
-                            mesh.name(),
-                            before.stream().mapToObj(Long::valueOf).findFirst(),
-                            limit.orElse(EVENTS)))
-                    .map(page -> ClusterJson.events(mesh, page)));
+            mesh -> page(mesh.name(), before, limit).map(page -> ClusterJson.events(mesh, page)));
+  }
+
+  private Future<EventPage> page(String mesh, Optional<Long> before, OptionalInt limit) {
+    return limit.isEmpty() && before.isEmpty()
+        ? cluster.history(mesh, event -> false).map(all -> new EventPage(all, Optional.empty()))
+        : cluster.events(mesh, before, limit.orElse(EVENTS));
   }
 
   private static Parameters eventQuery(RoutingContext request) {
@@ -363,6 +328,15 @@ final class ReadRoutes {
             });
   }
 
+  private void followEvents(RoutingContext request) {
+    if (!eventQuery(request).flag("follow")) {
+      request.next();
+      return;
+    }
+    String name = request.pathParam("mesh");
+    follow(request, "event", handler -> followMesh(name, handler));
+  }
+
   private Future<Followed> followMesh(String name, Consumer<String> handler) {
     return cluster
         .mesh(name)
@@ -372,7 +346,12 @@ final class ReadRoutes {
                     name, event -> handler.accept(ClusterJson.event(mesh, event).encode())));
   }
 
-  private void followLog(RoutingContext request, Parameters query) {
+  private void followLog(RoutingContext request) {
+    Parameters query = logQuery(request);
+    if (!query.flag("follow")) {
+      request.next();
+      return;
+    }
     if (query.flag("previous")) {
       throw HttpProblem.Kind.BAD_REQUEST.because(
           "'previous' cannot be followed: nothing is added to an older copy");

@@ -48,10 +48,10 @@ final class SseResponse {
     private void add(SseResponse one) {
       long own = open.stream().filter(other -> other.client.equals(one.client)).count();
       if (one.client.isPresent() && own >= maxOfOne) {
-        throw JsonResponses.Limit.reached(maxOfOne, "event streams of one client");
+        throw JsonResponses.limitReached(maxOfOne, "event streams of one client");
       }
       if (open.size() >= max) {
-        throw JsonResponses.Limit.reached(max, "event streams");
+        throw JsonResponses.limitReached(max, "event streams");
       }
       open.add(one);
     }

@@ -35,7 +35,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** What changes the cluster, or sends messages to actors. Over TCP it needs a token. */
-final class WriteRoutes {
+record WriteRoutes(
+    Cluster cluster, AccessCheck access, JsonResponses responses, ApiServer.JarStore jars) {
 
   static final int MAX_BODY_BYTES = 1024 * 1024;
 
@@ -50,19 +51,6 @@ final class WriteRoutes {
   private static final Duration SPAWN_TIMEOUT = Duration.ofMinutes(5);
   private static final int OK = 200;
   private static final int CREATED = 201;
-
-  private final Cluster cluster;
-  private final AccessCheck access;
-  private final JsonResponses responses;
-  private final ApiServer.JarStore jars;
-
-  WriteRoutes(
-      Cluster cluster, AccessCheck access, JsonResponses responses, ApiServer.JarStore jars) {
-    this.cluster = cluster;
-    this.access = access;
-    this.responses = responses;
-    this.jars = jars;
-  }
 
   void mount(Router router, boolean trusted) {
     post(router, trusted, "/meshes", CREATED, this::spawn);
@@ -353,28 +341,22 @@ final class WriteRoutes {
   private Future<JsonObject> kill(End order, Ranks ranks) {
     return forService(
         order.mesh(),
-        service ->
-            killRanks(
-                new End(service.procs().name(), order.ranks(), order.reason(), order.deadline()),
-                ranks),
-        () -> killRanks(order, ranks));
+        service -> kill(service.procs().name(), order, ranks),
+        () -> kill(order.mesh(), order, ranks));
   }
 
-  private Future<JsonObject> killRanks(End order, Ranks ranks) {
-    return Future.all(cluster.state(order.mesh()), cluster.procs(), cluster.meshes())
+  private Future<JsonObject> kill(String mesh, End order, Ranks ranks) {
+    Future<Ranks> running = cluster.state(mesh).map(state -> state.left().intersect(ranks));
+    return Future.all(running, cluster.procs(), cluster.meshes())
         .compose(
-            found -> {
-              MeshState state = found.resultAt(0);
-              return kill(
-                  order, state.left().intersect(ranks), found.resultAt(1), found.resultAt(2));
-            });
+            found -> kill(mesh, order, running.result(), found.resultAt(1), found.resultAt(2)));
   }
 
   private Future<JsonObject> kill(
-      End order, Ranks running, List<ProcRecord> procs, List<MeshRecord> meshes) {
+      String mesh, End order, Ranks running, List<ProcRecord> procs, List<MeshRecord> meshes) {
     List<ProcRecord> killed =
         procs.stream()
-            .filter(proc -> proc.mesh().equals(order.mesh()) && running.contains(proc.rank()))
+            .filter(proc -> proc.mesh().equals(mesh) && running.contains(proc.rank()))
             .toList();
     JsonObject answer =
         new JsonObject()
@@ -388,11 +370,7 @@ final class WriteRoutes {
                 running.isEmpty()
                     ? Future.succeededFuture(answer)
                     : cluster
-                        .kill(
-                            order.mesh(),
-                            running,
-                            order.reason(),
-                            order.deadline().orElse(DEADLINE))
+                        .kill(mesh, running, order.reason(), order.deadline().orElse(DEADLINE))
                         .map(state -> state.left().intersect(running).toString())
                         .map(left -> answer.put("left", left)));
   }
