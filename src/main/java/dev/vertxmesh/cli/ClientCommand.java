@@ -2,6 +2,7 @@ package dev.vertxmesh.cli;
 
 import dev.vertxmesh.cli.Console.Colour;
 import dev.vertxmesh.model.LogText;
+import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.service.ServiceText;
 import io.vertx.core.json.JsonObject;
@@ -65,9 +66,9 @@ abstract class ClientCommand extends MeshCommand {
     return ServiceFile.clusterOf(namedFile().orElse(Path.of(ServiceFile.NAME)));
   }
 
-  /** The meshes of the cluster, with those that have recently stopped. */
-  static List<JsonObject> meshes(ClusterSession session) {
-    return Json.rows(session.get("listing meshes", "meshes"), "meshes");
+  /** The list of meshes also has those that have recently stopped. */
+  static boolean hasEnded(JsonObject mesh) {
+    return Phase.ENDED.is(mesh.getString("status"));
   }
 
   /** Another command for the same cluster, to be pasted. */

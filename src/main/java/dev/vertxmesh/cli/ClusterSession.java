@@ -263,6 +263,11 @@ final class ClusterSession {
     return await.get(what, READ_LIMIT, send("GET", path, ""));
   }
 
+  /** The rows of {@code hosts}, {@code procs} or {@code meshes}. */
+  List<JsonObject> list(String name) {
+    return Json.rows(get("listing " + name, name), name);
+  }
+
   JsonObject post(String what, Duration deadline, String path, JsonObject body) {
     try {
       return await.get(what, deadline.plus(MARGIN), post(path, body));

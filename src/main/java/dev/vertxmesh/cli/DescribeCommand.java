@@ -38,7 +38,7 @@ final class DescribeCommand extends ClientCommand {
       console.json(mesh.put("settings", new JsonArray(settings)));
       return ExitCode.OK;
     }
-    List<JsonObject> procs = Json.rows(session.get("listing procs", "procs"), "procs");
+    List<JsonObject> procs = session.list("procs");
     if (name.equals(mesh.getString("service-name"))) {
       new ServiceReport(this, mesh).print(procs, ExitedReplicas.of(name, session, console));
       return ExitCode.OK;
@@ -57,12 +57,7 @@ final class DescribeCommand extends ClientCommand {
         console.property(property.getKey(), value);
       }
     }
-    console.section(
-        "Traffic",
-        mesh.containsKey("traffic")
-            ? List.of(ServiceSummary.cells(ServiceSummary.of(name, mesh)))
-            : List.of(),
-        "ports requests/s messages/s errors/s addresses");
+    ServiceSummary.printTraffic(console, name, mesh);
     printDesired(mesh);
     console.section("Ranks", Json.rows(mesh, "ranks"), "ranks count status");
     console.section("Placement", places, "agent ranks host pid lease-left version");
@@ -82,7 +77,7 @@ final class DescribeCommand extends ClientCommand {
       console.section("Waiting", Json.rows(desired, "waiting"), "ranks reason");
       List<JsonObject> versions = Json.rows(desired, "versions");
       versions.forEach(
-          row -> row.put("created", row.getString("created-at").replaceFirst("\\.\\d+", "")));
+          row -> row.put("created", ServiceReport.seconds(row.getString("created-at"))));
       console.section("Versions", versions, "number created outcome ranks description cause");
     }
   }

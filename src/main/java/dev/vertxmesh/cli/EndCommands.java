@@ -1,6 +1,5 @@
 package dev.vertxmesh.cli;
 
-import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.service.Services;
@@ -114,12 +113,9 @@ final class EndCommands {
     ExitCode run() {
       Target named = Target.parse(target);
       ClusterSession session = session();
-      List<JsonObject> meshes = meshes(session);
+      List<JsonObject> meshes = session.list("meshes");
       Target what = named.among(meshes);
-      meshes.removeIf(
-          mesh ->
-              !what.mesh().equals(mesh.getString("on"))
-                  || Phase.ENDED.is(mesh.getString("status")));
+      meshes.removeIf(mesh -> !what.mesh().equals(mesh.getString("on")) || hasEnded(mesh));
       JsonObject result = end(session, what, "stop");
       String forced = result.getString("forced");
       if (json) {
@@ -170,7 +166,7 @@ final class EndCommands {
     ExitCode run() {
       Target what = Target.parse(target);
       ClusterSession session = session();
-      what = what.among(meshes(session));
+      what = what.among(session.list("meshes"));
       JsonObject result = order(session, "restarting ", what, "restart", "away", "did not run");
       if (json) {
         console.json(result);
@@ -202,7 +198,7 @@ final class EndCommands {
     @Override
     ExitCode run() {
       ClusterSession session = session();
-      Target what = living(session, Target.parse(target).among(meshes(session)));
+      Target what = living(session, Target.parse(target).among(session.list("meshes")));
       int count = what.ranks().size();
       if (count > 1 && !yes) {
         throw CliException.usage(
@@ -235,7 +231,7 @@ final class EndCommands {
       try {
         mesh = session.get("looking for " + what, what.path());
       } catch (CliException unknown) {
-        return Json.rows(session.get("listing procs", "procs"), "procs").stream()
+        return session.list("procs").stream()
             .filter(proc -> proc.getString("proc").equals(what.mesh()))
             .map(proc -> new Target(proc.getString("mesh"), Ranks.of(proc.getInteger("rank"))))
             .findFirst()
@@ -282,8 +278,7 @@ final class EndCommands {
       ClusterSession session = session();
       hosts.forEach(host -> session.get("looking for " + host, ClusterSession.path("hosts", host)));
       if (all) {
-        Json.rows(session.get("listing hosts", "hosts"), "hosts")
-            .forEach(host -> hosts.add(host.getString("host")));
+        session.list("hosts").forEach(host -> hosts.add(host.getString("host")));
       }
       List<CompletableFuture<JsonObject>> requests = new ArrayList<>();
       for (String host : hosts) {

@@ -2,7 +2,6 @@ package dev.vertxmesh.cli;
 
 import dev.vertxmesh.cli.Console.Colour;
 import dev.vertxmesh.model.LogText;
-import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.service.ServiceText;
 import io.vertx.core.json.JsonObject;
@@ -82,13 +81,13 @@ final class FollowCommands {
     ExitCode run() {
       String path = ClusterSession.path("meshes", mesh, "events");
       ClusterSession session = session();
-      List<JsonObject> meshes = meshes(session);
+      List<JsonObject> meshes = session.list("meshes");
       Target target = new Target(mesh, Ranks.none()).among(meshes);
       // The dumps of a clustered service are in the events of its proc mesh.
       Optional<String> dumps =
           meshes.stream()
               .filter(one -> full && target.isService() && mesh.equals(one.getString("mesh")))
-              .filter(one -> !Phase.ENDED.is(one.getString("status")))
+              .filter(one -> !hasEnded(one))
               .map(one -> ClusterSession.path("meshes", one.getString("on"), "events"))
               .findFirst();
       String what = "asking " + target;
@@ -227,7 +226,7 @@ final class FollowCommands {
      */
     private List<JsonObject> exits(ClusterSession session, Target wanted) {
       String name = wanted.mesh();
-      List<JsonObject> meshes = meshes(session);
+      List<JsonObject> meshes = session.list("meshes");
       Optional<Instant> created =
           meshes.stream()
               .filter(mesh -> name.equals(mesh.getString("service-name")))
@@ -333,7 +332,7 @@ final class FollowCommands {
                     mesh ->
                         wanted.mesh().equals(mesh.getString("mesh"))
                             || wanted.mesh().equals(mesh.getString("service-name")))
-                .anyMatch(mesh -> !Phase.ENDED.is(mesh.getString("status")));
+                .anyMatch(mesh -> !hasEnded(mesh));
       } catch (CliException unknown) {
         return !streams.stream().allMatch(CompletableFuture::isDone);
       }

@@ -48,9 +48,11 @@ final class Json {
 
   /** The values of an array for a table: separated by commas, or a dash for none. */
   static String joined(JsonArray values) {
-    return values.isEmpty()
-        ? "-"
-        : values.stream().map(String::valueOf).collect(Collectors.joining(","));
+    return values.isEmpty() ? "-" : joined(values, ",");
+  }
+
+  static String joined(JsonArray values, String separator) {
+    return values.stream().map(String::valueOf).collect(Collectors.joining(separator));
   }
 
   /** The objects of an array; none if there is no such array. */

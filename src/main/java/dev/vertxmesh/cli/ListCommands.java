@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -56,7 +55,7 @@ final class ListCommands {
 
     /** Prints a list; its columns are separated by blanks, and the first has the names. */
     ExitCode list(String name, String none, String columns) {
-      return print(Json.rows(session().get("listing " + name, name), name), none, columns);
+      return print(session().list(name), none, columns);
     }
 
     ExitCode print(List<JsonObject> rows, String none, String columns) {
@@ -92,7 +91,7 @@ final class ListCommands {
     @Override
     ExitCode run() {
       ClusterSession session = session();
-      List<String> services = ServiceSummary.names(meshes(session));
+      List<String> services = ServiceSummary.names(session.list("meshes"));
       List<JsonObject> rows = new ArrayList<>();
       for (int first = 0; first < services.size(); first += AT_A_TIME) {
         services.stream()
@@ -161,12 +160,12 @@ final class ListCommands {
       ExitCode code = list("hosts", none, "host machine pid procs max-procs started version");
       JsonObject cluster = session().get("looking for unreachable hosts", "cluster");
       // Hosts of the first version do not tell.
-      List<?> silent = cluster.getJsonArray("silent", new JsonArray()).getList();
+      JsonArray silent = cluster.getJsonArray("silent", new JsonArray());
       if (!silent.isEmpty()) {
         console.remark(
             "Unreachable: %s. The hosts above %s."
                 .formatted(
-                    silent.stream().map(String::valueOf).collect(Collectors.joining(", ")),
+                    Json.joined(silent, ", "),
                     cluster.getBoolean("majority")
                         ? "have quorum, and take over their meshes"
                         : "have no quorum, and cannot fail over or restart anything. Start those, or run `mesh hosts forget NAME` for each that is certainly down"));

@@ -2,7 +2,6 @@ package dev.vertxmesh.cli;
 
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
 /** {@code mesh rebalance}. */
@@ -23,12 +22,7 @@ final class RebalanceCommand extends ClientCommand {
     if (json) {
       console.json(result);
     } else {
-      console.line(
-          "Eligible hosts: "
-              + result.getJsonArray("hosts").stream()
-                  .map(String::valueOf)
-                  .collect(Collectors.joining(", "))
-              + ".");
+      console.line("Eligible hosts: " + Json.joined(result.getJsonArray("hosts"), ", ") + ".");
       console.line("Follow the migration:  " + hint(" top"));
     }
     return ExitCode.OK;

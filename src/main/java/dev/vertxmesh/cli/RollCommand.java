@@ -1,6 +1,5 @@
 package dev.vertxmesh.cli;
 
-import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.process.ApplicationJar;
 import dev.vertxmesh.process.UserDirectory;
 import io.vertx.core.json.JsonObject;
@@ -155,9 +154,8 @@ final class RollCommand extends ClientCommand {
 
   /** Such a jar may still replace other classes, so this is not an error. */
   private void warnOfMissingVerticles(ClusterSession session) {
-    List<JsonObject> actors = Json.rows(session.get("listing meshes", "meshes"), "meshes");
-    actors.removeIf(
-        mesh -> !name.equals(mesh.getString("on")) || Phase.ENDED.is(mesh.getString("status")));
+    List<JsonObject> actors = session.list("meshes");
+    actors.removeIf(mesh -> !name.equals(mesh.getString("on")) || hasEnded(mesh));
     if (actors.isEmpty()) {
       return;
     }

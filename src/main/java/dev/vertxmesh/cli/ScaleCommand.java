@@ -53,7 +53,7 @@ final class ScaleCommand extends ClientCommand {
       order.put("dimension", parts[0]);
     }
     ClusterSession session = session();
-    Target what = new Target(name, Ranks.none()).among(meshes(session));
+    Target what = new Target(name, Ranks.none()).among(session.list("meshes"));
     String path = what.path() + "/scale";
     JsonObject mesh =
         what.isService()

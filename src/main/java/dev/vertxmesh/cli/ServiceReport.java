@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * What {@code mesh describe} prints for a service.
@@ -32,10 +31,7 @@ record ServiceReport(ClientCommand command, JsonObject details) {
   void print(List<JsonObject> procs, ExitedReplicas exits) {
     console().line(LogText.escape(name() + ": " + details.getString("sentence")) + "\n");
     printOptions();
-    if (details.containsKey("traffic")) {
-      List<JsonObject> row = List.of(ServiceSummary.cells(ServiceSummary.of(name(), details)));
-      console().section("Traffic", row, "ports requests/s messages/s errors/s addresses");
-    }
+    ServiceSummary.printTraffic(console(), name(), details);
     console().section("Replicas", replicas(procs), "replica status version host pid started note");
     printVersions();
     printEvidence(details.getJsonObject("evidence", new JsonObject()));
@@ -61,10 +57,7 @@ record ServiceReport(ClientCommand command, JsonObject details) {
       String key = option.getKey();
       String value = option.getValue().toString();
       if (option.getValue() instanceof JsonArray list) {
-        value =
-            key.equals("env")
-                ? Json.joined(list)
-                : list.stream().map(String::valueOf).collect(Collectors.joining(" "));
+        value = key.equals("env") ? Json.joined(list) : Json.joined(list, " ");
       } else if (key.endsWith("-ms")) {
         value = DurationText.spoken(Duration.ofMillis(options.getLong(key)));
       }

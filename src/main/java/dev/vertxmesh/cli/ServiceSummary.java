@@ -1,6 +1,5 @@
 package dev.vertxmesh.cli;
 
-import dev.vertxmesh.model.Phase;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -22,7 +21,7 @@ final class ServiceSummary {
   /** The names of the services in a list of meshes, without those that have stopped. */
   static List<String> names(List<JsonObject> meshes) {
     return meshes.stream()
-        .filter(mesh -> !Phase.ENDED.is(mesh.getString("status")))
+        .filter(mesh -> !ClientCommand.hasEnded(mesh))
         .map(mesh -> mesh.getString("service-name"))
         .filter(Objects::nonNull)
         .distinct()
@@ -83,5 +82,13 @@ final class ServiceSummary {
     row.put("addresses", Json.joined(row.getJsonArray("addresses")));
     row.getMap().replaceAll((key, value) -> Objects.requireNonNullElse(value, "-"));
     return row;
+  }
+
+  /** Prints the section of {@code mesh describe}, if the mesh has traffic. */
+  static void printTraffic(Console console, String name, JsonObject details) {
+    if (details.containsKey("traffic")) {
+      List<JsonObject> row = List.of(cells(of(name, details)));
+      console.section("Traffic", row, "ports requests/s messages/s errors/s addresses");
+    }
   }
 }

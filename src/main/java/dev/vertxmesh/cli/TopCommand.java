@@ -1,6 +1,5 @@
 package dev.vertxmesh.cli;
 
-import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.process.ProcessLauncher;
 import dev.vertxmesh.protocol.ServiceMessages;
 import io.vertx.core.json.JsonObject;
@@ -81,7 +80,7 @@ final class TopCommand extends ClientCommand {
     List<JsonObject> meshes = new ArrayList<>();
     List<JsonObject> events = new ArrayList<>();
     Json.rows(session.get(WHAT, "meshes"), "meshes").stream()
-        .filter(mesh -> !Phase.ENDED.is(mesh.getString("status")))
+        .filter(mesh -> !hasEnded(mesh))
         .limit(MAX_MESHES)
         .flatMap(mesh -> describe(session, mesh).stream())
         .forEach(meshes::add);
