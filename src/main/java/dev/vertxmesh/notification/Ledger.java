@@ -10,24 +10,14 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** What the cluster has reported, as JSON in the memory of its hosts. */
-final class Ledger {
-
+/**
+ * What the cluster has reported, as JSON in the memory of its hosts.
+ *
+ * @param quorum whether a majority confirms this host; each side of a partition has its own map
+ */
+record Ledger(Vertx vertx, Supplier<Future<Boolean>> quorum) {
   /** The number is the format of the records. */
   private static final String MAP = "mesh.reported.1";
-
-  private final Vertx vertx;
-  private final Supplier<Future<Boolean>> quorum;
-
-  /**
-   * Opens the ledger of the cluster.
-   *
-   * @param quorum whether a majority confirms this host; each side of a partition has its own map
-   */
-  Ledger(Vertx vertx, Supplier<Future<Boolean>> quorum) {
-    this.vertx = vertx;
-    this.quorum = quorum;
-  }
 
   /**
    * Reads a record, then compares, then replaces the record unless another host has meanwhile.

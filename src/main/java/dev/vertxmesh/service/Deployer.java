@@ -30,6 +30,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -161,6 +163,10 @@ public final class Deployer {
     return Future.succeededFuture(Optional.empty());
   }
 
+  private static <T> Function<Throwable, Future<Optional<T>>> againIf(Predicate<Throwable> when) {
+    return failure -> when.test(failure) ? again() : Future.failedFuture(failure);
+  }
+
   /** Reads the store again: the registry may have been slow, and clusters may have merged. */
   private Future<Optional<Deployed>> removeActors(MeshRecord actors) {
     return host.stored(ServiceMessages.procMesh(actors.name()))
@@ -257,9 +263,7 @@ public final class Deployer {
                         target.spec(),
                         MeshState.class,
                         target.limit(LIMIT))
-                    .compose(
-                        procs -> awaitCreated(target, procs),
-                        failure -> isTaken(failure) ? again() : Future.failedFuture(failure)));
+                    .compose(procs -> awaitCreated(target, procs), againIf(Deployer::isTaken)));
   }
 
   /** Another host has created the service first. */
@@ -293,7 +297,7 @@ public final class Deployer {
                     ? again()
                     : resolve(request, Optional.of(state.spec()), hosts)
                         .compose(target -> update(service, state, target)),
-            failure -> hasGone(failure) ? again() : Future.failedFuture(failure));
+            againIf(Deployer::hasGone));
   }
 
   /** The mesh has stopped, or a host of an earlier release has taken it over. */
@@ -319,9 +323,7 @@ public final class Deployer {
                                     .incidents(service)
                                     .map(after -> Advice.since(before, after))
                                     .compose(news -> conclude(seen, target, state.get(), news)))
-                    .recover(
-                        failure ->
-                            Releases.isTooNew(failure) ? again() : Future.failedFuture(failure)));
+                    .recover(againIf(Releases::isTooNew)));
   }
 
   /** A request whose controller was lost is repeated, and the successor knows if it was stored. */
@@ -368,9 +370,7 @@ public final class Deployer {
             services
                 .query(mesh, Optional.of(id), PATIENCE)
                 .map(Optional::of)
-                .recover(
-                    failure ->
-                        Services.isUnanswered(failure) ? again() : Future.failedFuture(failure));
+                .recover(againIf(Services::isUnanswered));
     Supplier<RuntimeException> silent =
         () ->
             ErrorCode.UNAVAILABLE.because(

@@ -39,7 +39,7 @@ import java.util.stream.Stream;
  * state of its {@linkplain Service#replicas replicas}. Where a deadline is optional, the service's
  * timeouts apply without one. {@link Deployer} creates and updates services.
  */
-public final class Services {
+public record Services(ServiceCluster cluster) {
 
   /** How long to wait for a controller that enforces the deadline itself. */
   public static final Duration LONGEST = Duration.ofDays(1);
@@ -48,12 +48,6 @@ public final class Services {
   private static final Duration FAILOVER = Duration.ofMinutes(1);
   private static final Duration POLL = Duration.ofMillis(200);
   private static final Duration ACTOR_START = Duration.ofMinutes(2);
-
-  private final ServiceCluster cluster;
-
-  public Services(ServiceCluster cluster) {
-    this.cluster = cluster;
-  }
 
   /** Finds a service by its name, also if it has recently stopped. */
   public Future<Optional<Service>> find(String name) {
@@ -292,9 +286,8 @@ public final class Services {
   static boolean isUnanswered(Throwable failure) {
     return EventBusClient.isNobodyThere(failure)
         || EventBusClient.isTimeout(failure)
-        || ErrorCode.of(failure)
-            .filter(code -> code == ErrorCode.UNAVAILABLE || code == ErrorCode.STALE_EPOCH)
-            .isPresent();
+        || ErrorCode.UNAVAILABLE.matches(failure)
+        || ErrorCode.STALE_EPOCH.matches(failure);
   }
 
   private Future<MeshState> command(
