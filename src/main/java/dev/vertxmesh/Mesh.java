@@ -125,7 +125,7 @@ public final class Mesh implements Shareable {
   private Future<HostMesh> attach(HostSpec spec) {
     return client
         .spawn(spec, Optional.empty())
-        .map(mesh -> new HostMesh(mesh, mesh.whole(), !spec.isResident()));
+        .map(mesh -> new HostMesh(mesh, mesh.whole(), !spec.resident));
   }
 
   /**

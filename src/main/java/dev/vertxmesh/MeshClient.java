@@ -41,7 +41,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -224,7 +223,9 @@ final class MeshClient {
     return registry.askController(
         mesh,
         timeout,
-        failure -> isGone(failure) || (isRepeatable(message) && hasLeft(failure)),
+        failure ->
+            EventBusClient.isNobodyThere(failure.getCause())
+                || (isRepeatable(message) && hasLeft(failure)),
         now ->
             ask(
                 what,
@@ -234,10 +235,6 @@ final class MeshClient {
                 message,
                 reply,
                 timeout));
-  }
-
-  private static boolean isGone(Throwable failure) {
-    return failure.getCause() != null && EventBusClient.isNobodyThere(failure.getCause());
   }
 
   private static boolean hasLeft(Throwable failure) {
@@ -271,7 +268,7 @@ final class MeshClient {
   Future<MeshClientState> spawn(MeshSpec<?> spec, Optional<MeshHandle<?>> base) {
     SpawnMesh request = request(spec, base);
     Context caller = vertx.getOrCreateContext();
-    Handler<MeshEvent> handler = spec.failureHandler().orElse(event -> LOG.warn("{}", event));
+    Handler<MeshEvent> handler = spec.onFailure.orElse(event -> LOG.warn("{}", event));
     Handler<MeshEvent> owner =
         event -> {
           if (!event.isComingBack() && !event.isBack()) {
@@ -279,7 +276,7 @@ final class MeshClient {
           }
         };
     Future<MeshRecord> spawned =
-        spec.isResident() ? spawnResident(request) : spawner.spawn(request, owner);
+        spec.resident ? spawnResident(request) : spawner.spawn(request, owner);
     return spawned
         .map(this::open)
         .recover(cause -> Future.failedFuture(notSpawned(spec.name, cause)));
@@ -307,7 +304,7 @@ final class MeshClient {
                   failure ->
                       isTaken(failure) && System.nanoTime() - deadline < 0
                           ? vertx
-                              .timer(SPAWN_LOOK.toMillis(), TimeUnit.MILLISECONDS)
+                              .timer(SPAWN_LOOK.toMillis())
                               .compose(later -> spawnOrFind(spec, base, deadline))
                           : Future.failedFuture(failure));
             });
@@ -323,7 +320,7 @@ final class MeshClient {
     if (difference.keys().isEmpty()) {
       return Future.succeededFuture(open(mesh));
     }
-    if (!spec.updatesExisting() || !difference.isRollable()) {
+    if (!spec.updateExisting || !difference.isRollable()) {
       throw difference.conflict();
     }
     MeshClientState state = open(mesh);

@@ -26,13 +26,13 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
   private final MeshKind kind;
   private Optional<Duration> lease = Optional.empty();
   private Optional<Duration> poll = Optional.empty();
-  private Optional<Handler<MeshEvent>> onFailure = Optional.empty();
   private Optional<UpdateOrder> updateOrder = Optional.empty();
   private Optional<Duration> minHealthy = Optional.empty();
-  private boolean resident;
-  private boolean persistent;
-  private boolean updateExisting;
 
+  boolean resident;
+  boolean persistent;
+  boolean updateExisting;
+  Optional<Handler<MeshEvent>> onFailure = Optional.empty();
   String name;
   List<String> members = List.of();
   int hosts;
@@ -129,22 +129,6 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
   public S updateExisting() {
     updateExisting = true;
     return self();
-  }
-
-  boolean isPersistent() {
-    return persistent;
-  }
-
-  boolean updatesExisting() {
-    return updateExisting;
-  }
-
-  boolean isResident() {
-    return resident;
-  }
-
-  Optional<Handler<MeshEvent>> failureHandler() {
-    return onFailure;
   }
 
   /** The request to spawn this, {@code on} a mesh or on a {@code slice} of that. */

@@ -12,9 +12,7 @@ public final class ProcMesh extends MeshHandle<ProcMesh> {
   }
 
   static Future<ProcMesh> spawn(MeshClient client, ProcSpec spec, Optional<MeshHandle<?>> hosts) {
-    return client
-        .spawn(spec, hosts)
-        .map(mesh -> new ProcMesh(mesh, mesh.whole(), !spec.isResident()));
+    return client.spawn(spec, hosts).map(mesh -> new ProcMesh(mesh, mesh.whole(), !spec.resident));
   }
 
   @Override
@@ -40,7 +38,7 @@ public final class ProcMesh extends MeshHandle<ProcMesh> {
             () ->
                 client()
                     .spawn(spec, Optional.of(this))
-                    .map(mesh -> new ActorMesh(mesh, mesh.whole(), !spec.isResident())));
+                    .map(mesh -> new ActorMesh(mesh, mesh.whole(), !spec.resident)));
   }
 
   /**

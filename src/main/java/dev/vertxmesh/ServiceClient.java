@@ -21,15 +21,9 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Sends a service's jar and specification to a host. */
-final class ServiceClient {
+record ServiceClient(MeshClient client) {
 
   private static final Duration UPLOAD_TIMEOUT = Duration.ofMinutes(10);
-
-  private final MeshClient client;
-
-  ServiceClient(MeshClient client) {
-    this.client = client;
-  }
 
   Future<Deployed> deploy(ServiceSpec spec) {
     String what = "service '" + spec.request(Optional.empty()).service() + "' was not deployed";

@@ -19,7 +19,7 @@ record Singleton(MeshClient client, ActorSpec actor, ProcSpec proc) {
     proc.hosts = 1;
     proc.restart(ALWAYS).fastFailover();
     actor.restart(ALWAYS);
-    if (actor.isPersistent() || proc.isPersistent()) {
+    if (actor.persistent || proc.persistent) {
       proc.persistent();
       actor.persistent();
     }
@@ -46,7 +46,7 @@ record Singleton(MeshClient client, ActorSpec actor, ProcSpec proc) {
         .spawnOrFind(proc, Optional.empty())
         .recover(
             failure -> {
-              if (failure.getCause() == null || !Releases.isTooNew(failure.getCause())) {
+              if (!Releases.isTooNew(failure.getCause())) {
                 return Future.failedFuture(failure);
               }
               proc.fastFailover = Optional.empty();

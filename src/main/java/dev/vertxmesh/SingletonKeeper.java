@@ -65,7 +65,7 @@ final class SingletonKeeper {
   /** Starts a keeper if one is needed: only a node without data can outlive the registry. */
   static Future<?> keep(Singleton singleton, MeshClientState handle) {
     MeshClient client = singleton.client();
-    if (singleton.actor().isPersistent() || !client.registry().membership().isLite()) {
+    if (singleton.actor().persistent || !client.registry().membership().isLite()) {
       return Future.succeededFuture();
     }
     SingletonKeeper keeper = new SingletonKeeper(singleton, handle);
