@@ -1,5 +1,6 @@
 package dev.vertxmesh.controller.follow;
 
+import dev.vertxmesh.compat.UnlistedProcs;
 import dev.vertxmesh.controller.event.EventPublisher;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshView;
@@ -201,7 +202,9 @@ public final class ProcFollower {
       return Future.succeededFuture(Ack.YES);
     }
     if (request.successor().isPresent()) {
-      return follow(request, request.successor().get());
+      return UnlistedProcs.successor(request, procs.targets())
+          .map(successor -> follow(request, successor))
+          .orElseGet(() -> Future.succeededFuture(Ack.YES));
     }
     long now = mesh.now();
     loop.beginDrain(
@@ -222,29 +225,13 @@ public final class ProcFollower {
   }
 
   /** A host of an earlier release replaces a proc by itself, and names it before it is listed. */
-  private Future<Ack> follow(LeaveHost request, LeaveHost.Successor successor) {
-    Optional<Target> present =
-        procs.targets().stream()
-            .filter(target -> target.member().rank() == successor.rank())
-            .findFirst();
-    if (present.isEmpty()) {
-      return Future.succeededFuture(Ack.YES);
-    }
-    Member before = present.get().member();
-    Member proc =
-        new Member(
-            successor.proc(),
-            request.host(),
-            before.node(),
-            successor.rank(),
-            successor.incarnation());
-    boolean returns = proc.incarnation() <= before.incarnation();
-    Target target = new Target(proc, Target.State.READY, proc.incarnation(), request.reason(), 0);
+  private Future<Ack> follow(LeaveHost request, Target successor) {
+    Member proc = successor.member();
     Predicate<Fault> concerned = fault -> fault.ranks().contains(proc.rank());
     return warmUp(Stream.of(proc))
         .compose(
             warm -> {
-              procs.pin(returns ? target : target.with(Target.State.TRIAL, request.reason()));
+              procs.pin(successor);
               return loop.await(
                   any -> !busy().contains(proc.rank()) || rejections().stream().anyMatch(concerned),
                   request.deadline());
@@ -257,7 +244,7 @@ public final class ProcFollower {
                     fault.map(Fault::cause).orElse("its actors did not move in time"));
               }
               if (procs.isPinned(proc)) {
-                procs.pin(target);
+                procs.pin(successor.with(Target.State.READY, request.reason()));
               }
               return publisher.delivered();
             })

@@ -2,12 +2,11 @@ package dev.vertxmesh.controller.follow;
 
 import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.compat.Releases;
+import dev.vertxmesh.compat.UnlistedProcs;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.PlanLoop;
 import dev.vertxmesh.model.Region;
-import dev.vertxmesh.model.Status;
-import dev.vertxmesh.model.ValueMesh;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
@@ -366,19 +365,11 @@ public final class ProcWatcher {
                 orphan(spawnedAgain(below));
                 return Future.succeededFuture();
               }
-              ValueMesh<Status> statuses = state.byRank();
               return fromRegistry(
                   state.agents().stream().map(Place::agent).toList(),
-                  rank -> stateOf(statuses.get(rank), state.restarting().contains(rank)),
+                  UnlistedProcs.states(state),
                   state.left().union(state.restarting()).isEmpty());
             });
-  }
-
-  private static Target.State stateOf(Status status, boolean restarting) {
-    if (status == Status.RUNNING) {
-      return Target.State.READY;
-    }
-    return status.isTerminated() && !restarting ? Target.State.ENDED : Target.State.PENDING;
   }
 
   private Future<?> fromRegistry(
@@ -389,34 +380,15 @@ public final class ProcWatcher {
         .get(Set.copyOf(ids))
         .compose(records -> lookup.members(records, index -> ids.indexOf(records.get(index).id())))
         .onSuccess(
-            members ->
-                take(
-                    IntStream.range(0, ids.size())
-                        .mapToObj(
-                            rank -> alone(target(rank, ids.get(rank), members, states.apply(rank))))
-                        .toList(),
-                    terminated));
-  }
-
-  /** A proc that is not in the registry cannot be used, whatever its controller says. */
-  private Target target(int rank, String id, List<Member> members, Target.State state) {
-    Optional<Member> found = members.stream().filter(proc -> proc.rank() == rank).findFirst();
-    Member member =
-        found
-            .or(
-                () ->
-                    listed().stream()
-                        .map(Target::member)
-                        .filter(proc -> proc.rank() == rank)
-                        .findFirst())
-            .orElse(new Member(id, "", "", rank, 0));
-    Target target = Target.of(member);
-    if (state == Target.State.ENDED) {
-      return target.with(state, "proc " + id + " has terminated, and is not restarted");
-    }
-    return found.isPresent() || (member.name().equals(id) && state != Target.State.READY)
-        ? target.with(state, "")
-        : target.with(Target.State.PENDING, "");
+            members -> {
+              IntFunction<Target> target =
+                  rank ->
+                      UnlistedProcs.target(
+                          rank, ids.get(rank), states.apply(rank), members, listed());
+              take(
+                  IntStream.range(0, ids.size()).mapToObj(target).map(ProcWatcher::alone).toList(),
+                  terminated);
+            });
   }
 
   public void close() {
