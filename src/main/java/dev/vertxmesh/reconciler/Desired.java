@@ -40,21 +40,9 @@ public record Desired(
     deployments = deployments == null ? List.of() : List.copyOf(deployments);
   }
 
-  /** The desired state of a mesh without deployments. */
-  public Desired(
-      long generation,
-      Shape shape,
-      Rollout rollout,
-      List<StopRequest> stops,
-      List<RestartRequest> restarts,
-      boolean terminating) {
-    this(generation, shape, rollout, stops, restarts, terminating, List.of());
-  }
-
   /** The desired state of a new service. */
   public static Desired of(Deployment first) {
-    return new Desired(
-        1, first.shape(), Rollout.INITIAL, List.of(), List.of(), false, List.of(first));
+    return of(first.shape()).with(List.of(first));
   }
 
   /** The desired state of a new service that has no replica until its before-update succeeds. */
@@ -62,19 +50,12 @@ public record Desired(
     Shape none =
         new Shape(
             Extent.of("replicas", 1), 0, 1, first.shape().homes().subList(0, 1), true, "replicas");
-    return new Desired(
-        1,
-        none,
-        Rollout.INITIAL,
-        List.of(),
-        List.of(),
-        false,
-        List.of(first.awaiting(BeforeUpdate.of(1, ""))));
+    return of(none).with(List.of(first.awaiting(BeforeUpdate.of(1, ""))));
   }
 
   /** The desired state of a new mesh. */
   public static Desired of(Shape shape) {
-    return new Desired(1, shape, Rollout.INITIAL, List.of(), List.of(), false);
+    return new Desired(1, shape, Rollout.INITIAL, List.of(), List.of(), false, List.of());
   }
 
   public Optional<Deployment> openDeployment() {

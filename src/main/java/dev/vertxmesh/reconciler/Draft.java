@@ -231,6 +231,14 @@ final class Draft {
     wakeUp = Math.min(wakeUp, time);
   }
 
+  /** Whether {@code time} has come; if not, there is another plan then. */
+  boolean isDue(long time) {
+    if (time > now) {
+      wakeAt(time);
+    }
+    return time <= now;
+  }
+
   Plan toPlan() {
     List<Announcement> events = new ArrayList<>();
     announcements.forEach(

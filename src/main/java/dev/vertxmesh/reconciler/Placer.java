@@ -231,7 +231,7 @@ public final class Placer {
         .filter(host -> host.accepting() && !host.drained() && host.equipped())
         .filter(host -> obstacle(host, usage, true, 0).isEmpty())
         .filter(host -> improves(from.get(), host, isHome(host, home), usage))
-        .filter(this::hasSettled)
+        .filter(host -> draft.isDue(host.readySince().orElseThrow() + SETTLE_TIME))
         .min(usage.preference(home));
   }
 
@@ -239,13 +239,5 @@ public final class Placer {
   private static boolean improves(Host from, Host to, boolean isHome, Usage usage) {
     int surplus = usage.ranks(from) - usage.ranks(to);
     return surplus > 1 || (isHome && surplus == 1 && usage.load(from) - usage.load(to) > 1);
-  }
-
-  private boolean hasSettled(Host host) {
-    long settled = host.readySince().orElseThrow() + SETTLE_TIME;
-    if (settled > draft.now) {
-      draft.wakeAt(settled);
-    }
-    return settled <= draft.now;
   }
 }

@@ -26,28 +26,6 @@ public record Policy(
     long retryDelay,
     Set<Integer> stopFirstVersions) {
 
-  /** The rules of a mesh that is no service. */
-  public Policy(
-      Kind kind,
-      Restart restart,
-      boolean startFirst,
-      boolean resident,
-      boolean persistent,
-      boolean rebalances,
-      long stopDeadline,
-      long retryDelay) {
-    this(
-        kind,
-        restart,
-        startFirst,
-        resident,
-        persistent,
-        rebalances,
-        stopDeadline,
-        retryDelay,
-        Set.of());
-  }
-
   /** What the ranks are. */
   public enum Kind {
     PROCS,
@@ -74,7 +52,7 @@ public record Policy(
   /** The policy while the mesh is being spawned: a failure then fails the spawn. */
   public Policy withoutRestarts() {
     return new Policy(
-        kind, Restart.never(), startFirst, false, false, false, stopDeadline, retryDelay);
+        kind, Restart.never(), startFirst, false, false, false, stopDeadline, retryDelay, Set.of());
   }
 
   /** Whether the restart policy applies to {@code end}. An expired lease counts as a failure. */

@@ -109,14 +109,7 @@ final class Progress {
   /** Once half of a drain's time has passed, the remaining procs move together. */
   private boolean isUrgent(Slot slot) {
     Drain drain = draft.observed.drains().get(slot.current().member().host());
-    if (drain == null) {
-      return false;
-    }
-    long halfway = (drain.since() + drain.until()) / 2;
-    if (halfway > draft.now) {
-      draft.wakeAt(halfway);
-    }
-    return halfway <= draft.now;
+    return drain != null && draft.isDue((drain.since() + drain.until()) / 2);
   }
 
   private Slot enter(Ranks ranks, Slot slot, Stage stage) {

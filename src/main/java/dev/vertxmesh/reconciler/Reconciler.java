@@ -9,7 +9,6 @@ import dev.vertxmesh.reconciler.Desired.StopRequest;
 import dev.vertxmesh.reconciler.Observed.Drain;
 import dev.vertxmesh.reconciler.Observed.Target;
 import dev.vertxmesh.reconciler.Slot.Outcome;
-import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -119,20 +118,19 @@ public final class Reconciler {
               slot.current().incarnation() <= request.upTo()
                   && slot.isIdle()
                   && (slot.change().isEmpty() || slot.is(Reason.FAILURE));
-      draft.updateEach(
-          withinBudget(request.ranks().intersect(draft.ranks(idle)), restartBudget()),
-          idle,
-          (ranks, slot) ->
-              starts.begin(
-                  ranks,
-                  slot,
-                  Change.of(
-                      Reason.REQUEST,
-                      "asked to: " + request.reason(),
-                      slot.version(),
-                      request.stopDeadline(),
-                      draft.now)));
+      Ranks due = withinBudget(request.ranks().intersect(draft.ranks(idle)), restartBudget());
+      begin(due, Reason.REQUEST, "asked to: " + request.reason(), request.stopDeadline());
     }
+  }
+
+  /** Begins a change in which each of the ranks keeps its version. */
+  private void begin(Ranks selected, Reason reason, String message, long stopDeadline) {
+    draft.updateEach(
+        selected,
+        slot -> true,
+        (ranks, slot) ->
+            starts.begin(
+                ranks, slot, Change.of(reason, message, slot.version(), stopDeadline, draft.now)));
   }
 
   /**
@@ -275,22 +273,16 @@ public final class Reconciler {
   }
 
   private void replace(Ranks candidates, int unavailable, Reason reason) {
-    Rollout.Terms terms = draft.rollout().terms();
-    draft.updateEach(
-        withinBudget(candidates, terms.budget() - unavailable),
-        slot -> true,
-        (ranks, slot) -> {
-          boolean forward = reason == Reason.UPDATE;
-          return starts.begin(
-              ranks,
-              slot,
-              Change.of(
-                  reason,
-                  forward && draft.rollout().failure().isEmpty() ? terms.reason() : "rollback",
-                  forward ? draft.rollout().target() : slot.version(),
-                  terms.stopDeadline(),
-                  draft.now));
-        });
+    Rollout rollout = draft.rollout();
+    Rollout.Terms terms = rollout.terms();
+    Ranks due = withinBudget(candidates, terms.budget() - unavailable);
+    if (reason == Reason.RESTORE) {
+      begin(due, reason, "rollback", terms.stopDeadline());
+    } else {
+      String message = rollout.failure().isEmpty() ? terms.reason() : "rollback";
+      Change update = Change.of(reason, message, rollout.target(), terms.stopDeadline(), draft.now);
+      draft.updateEach(due, slot -> true, (ranks, slot) -> starts.begin(ranks, slot, update));
+    }
   }
 
   /** All of {@code candidates} that are down already, and as many others as the budget leaves. */
@@ -339,17 +331,7 @@ public final class Reconciler {
         && draft.ranks(slot -> slot.change().isPresent()).isEmpty()) {
       placer
           .misplaced()
-          .ifPresent(
-              rank ->
-                  draft.update(
-                      Ranks.of(rank),
-                      slot -> true,
-                      (ranks, slot) ->
-                          starts.begin(
-                              ranks,
-                              slot,
-                              Change.of(
-                                  Reason.REBALANCE, "rebalancing", slot.version(), 0, draft.now))));
+          .ifPresent(rank -> begin(Ranks.of(rank), Reason.REBALANCE, "rebalancing", 0));
     }
   }
 
@@ -402,9 +384,9 @@ public final class Reconciler {
               .intersect(leftover.ranks());
       if (!kept.equals(leftover.ranks())) {
         draft.leftovers.remove(leftover);
-        Optional.of(kept)
-            .filter(ranks -> !ranks.isEmpty())
-            .ifPresent(ranks -> draft.leftovers.add(new Placed(ranks, instance)));
+        if (!kept.isEmpty()) {
+          draft.leftovers.add(new Placed(kept, instance));
+        }
         Stop stop = Stop.replaced("its host was lost", draft.policy.stopDeadline());
         draft.retire(leftover.ranks().minus(kept), instance, stop);
       }

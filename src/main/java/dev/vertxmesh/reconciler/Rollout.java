@@ -25,8 +25,9 @@ public record Rollout(
     Terms terms,
     Optional<Watch> watch) {
 
-  static final Rollout INITIAL =
-      new Rollout(State.COMPLETE, 1, 1, 0, false, "", 0, new Terms(0, "", 1, 0, 0, false));
+  private static final Terms NO_TERMS = new Terms(0, "", 1, 0, 0, false, Optional.empty());
+
+  static final Rollout INITIAL = new Rollout(State.COMPLETE, 1, 1, 0, false, "", 0, NO_TERMS);
 
   public enum State {
     RUNNING,
@@ -52,14 +53,7 @@ public record Rollout(
       long stopDeadline,
       long minHealthy,
       boolean reverts,
-      Optional<Comparison> comparison) {
-
-    /** Terms without a comparison. */
-    public Terms(
-        long id, String reason, int budget, long stopDeadline, long minHealthy, boolean reverts) {
-      this(id, reason, budget, stopDeadline, minHealthy, reverts, Optional.empty());
-    }
-  }
+      Optional<Comparison> comparison) {}
 
   /**
    * How the versions of a service are compared.

@@ -42,8 +42,7 @@ final class Starts {
     }
     Slot next = slot.with(change);
     if (current.isServing()) {
-      if (slot.notBefore() > draft.now) {
-        draft.wakeAt(slot.notBefore());
+      if (!draft.isDue(slot.notBefore())) {
         return slot;
       }
       Optional<Member> member = place(ranks, next, true);
@@ -158,8 +157,7 @@ final class Starts {
     if (slot.change().isEmpty() || !mayAct(ranks)) {
       return slot;
     }
-    if (slot.notBefore() > draft.now) {
-      draft.wakeAt(slot.notBefore());
+    if (!draft.isDue(slot.notBefore())) {
       draft.await(ranks, "back-off: " + slot.change().get().message(), Obstacle.TEMPORARY);
       return slot;
     }

@@ -162,7 +162,8 @@ class ReleasedStateTest {
 
   private static Plan reconcile(SavedMesh.Plan plan, Policy.Kind kind, List<Report> reports) {
     Policy policy =
-        new Policy(kind, plan.spec().restart().orElseThrow(), false, true, false, true, 0, 0);
+        new Policy(
+            kind, plan.spec().restart().orElseThrow(), false, true, false, true, 0, 0, Set.of());
     Observed observed =
         new Observed(
             reports,

@@ -116,7 +116,8 @@ class DeploymentTest {
   }
 
   private void deploy() {
-    Terms terms = new Terms(service.desired.generation() + 1, "deployment", 1, 0, 0, true);
+    Terms terms =
+        new Terms(service.desired.generation() + 1, "deployment", 1, 0, 0, true, Optional.empty());
     Rollout update = service.desired.rollout().forward(2, service.assignments.incarnation(), terms);
     service.request(service.desired.deploy("test", Optional.of(update), THREE));
   }

@@ -80,7 +80,8 @@ final class MeshFixture {
   int mostChanging;
 
   private MeshFixture(Policy.Kind kind, Restart restart, Shape shape) {
-    policy = new Policy(kind, restart, false, true, false, true, STOP_DEADLINE, RETRY_DELAY);
+    policy =
+        new Policy(kind, restart, false, true, false, true, STOP_DEADLINE, RETRY_DELAY, Set.of());
     desired = Desired.of(shape);
     assignments = Assignments.of(shape);
   }
@@ -151,7 +152,8 @@ final class MeshFixture {
             persistent,
             rebalances,
             STOP_DEADLINE,
-            RETRY_DELAY);
+            RETRY_DELAY,
+            Set.of());
     return this;
   }
 
@@ -180,7 +182,7 @@ final class MeshFixture {
 
   /** Begins an update without a health gate, which halts at a failure. */
   void roll(int version, int budget) {
-    roll(version, new Terms(version, "update", budget, 0, 0, false));
+    roll(version, new Terms(version, "update", budget, 0, 0, false, Optional.empty()));
   }
 
   void roll(int version, Terms terms) {
@@ -188,7 +190,7 @@ final class MeshFixture {
   }
 
   void rollBack() {
-    Terms terms = new Terms(desired.generation() + 1, "back", 1, 0, 0, false);
+    Terms terms = new Terms(desired.generation() + 1, "back", 1, 0, 0, false, Optional.empty());
     request(desired.roll(rollout().backward(assignments.incarnation(), terms)));
   }
 

@@ -13,6 +13,7 @@ import dev.vertxmesh.reconciler.Plan.End;
 import dev.vertxmesh.reconciler.Rollout.State;
 import dev.vertxmesh.reconciler.Rollout.Terms;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -139,7 +140,7 @@ class RolloutTest {
   void reverts(Variant variant) {
     mesh = variant.spawn();
     breakVersion(2, 2);
-    mesh.roll(2, new Terms(2, "update", 1, 0, 0, true));
+    mesh.roll(2, new Terms(2, "update", 1, 0, 0, true, Optional.empty()));
     mesh.settle();
     assertComplete(1);
     assertThat(mesh.rollout().failure()).contains("no model");
@@ -265,7 +266,7 @@ class RolloutTest {
   @DisplayName("the next rank waits until the updated one has stayed healthy")
   void healthGate(Variant variant) {
     mesh = variant.spawn();
-    mesh.roll(2, new Terms(2, "update", 1, 0, MIN_HEALTHY, true));
+    mesh.roll(2, new Terms(2, "update", 1, 0, MIN_HEALTHY, true, Optional.empty()));
     mesh.settle();
     mesh.after(MIN_HEALTHY - 1);
     mesh.settle();
@@ -281,7 +282,7 @@ class RolloutTest {
   @DisplayName("an instance that fails the health gate is rolled back")
   void unhealthy(Variant variant) {
     mesh = variant.spawn();
-    mesh.roll(2, new Terms(2, "update", 1, 0, MIN_HEALTHY, true));
+    mesh.roll(2, new Terms(2, "update", 1, 0, MIN_HEALTHY, true, Optional.empty()));
     mesh.settle();
     long candidate = mesh.slot(0).candidate().orElseThrow().incarnation();
     mesh.check =

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** The state of one mesh. Only the plan loop and the lifecycle of the mesh change it. */
@@ -100,7 +101,8 @@ public final class CurrentMesh implements MeshView {
         spec.persistent().orElse(false),
         scope.settings().get(MeshSettings.REBALANCE),
         scope.settings().get(stopDeadline).toMillis(),
-        scope.pollInterval().toMillis());
+        scope.pollInterval().toMillis(),
+        Set.of());
   }
 
   /** The state of a new mesh. */

@@ -254,7 +254,7 @@ class SavedMeshTest {
             false,
             "",
             3,
-            new Terms(4, "more memory", 1, 20_000, 5_000, true));
+            new Terms(4, "more memory", 1, 20_000, 5_000, true, Optional.empty()));
     Desired desired =
         new Desired(
             5,
@@ -262,7 +262,8 @@ class SavedMeshTest {
             rollout,
             List.of(new StopRequest(Ranks.of(3), stop, true)),
             List.of(new RestartRequest(Ranks.of(2), 3, "it is slow", 0)),
-            false);
+            false,
+            List.of());
     Versions versions =
         new Versions(
             List.of(
