@@ -1,5 +1,6 @@
 package dev.vertxmesh.serving;
 
+import dev.vertxmesh.model.LogText;
 import java.util.List;
 import java.util.Optional;
 
@@ -91,12 +92,7 @@ public final class Names {
   }
 
   private static boolean isPrintable(int point) {
-    int type = Character.getType(point);
-    return type != Character.CONTROL
-        && type != Character.FORMAT
-        && type != Character.SURROGATE
-        && type != Character.LINE_SEPARATOR
-        && type != Character.PARAGRAPH_SEPARATOR;
+    return !LogText.breaks(point) && Character.getType(point) != Character.SURROGATE;
   }
 
   /** The innermost frame of the application's own code. */

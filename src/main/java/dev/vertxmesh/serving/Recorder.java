@@ -20,9 +20,6 @@ public final class Recorder {
   /** What has no name of its own, because a table is full. */
   public static final String OTHER = "(other)";
 
-  /** The requests that got 404 without a route. */
-  public static final String NOT_FOUND = Evidence.NOT_FOUND;
-
   private static final long UNANSWERED_NANOS = Duration.ofSeconds(10).toNanos();
   private static final int STATUS_NOT_FOUND = 404;
   private static final int MAX_PLACES = 50;
@@ -111,7 +108,7 @@ public final class Recorder {
       return tally;
     }
     if (notFound && !matched) {
-      return routes.fixed("", NOT_FOUND);
+      return routes.fixed("", Evidence.NOT_FOUND);
     }
     tally = prefix.equals(OTHER_METHOD) ? null : routes.admit(prefix, path, matched);
     return tally == null ? routes.fixed("", OTHER) : tally;

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * What one or more replicas have served. A replica reports totals since it started; {@link #since}
@@ -49,21 +50,9 @@ public record Evidence(long millis, List<Route> routes, List<Thrown> exceptions,
       Latencies latency,
       long overdue) {
 
-    /** A route without overdue requests. */
-    public Route(
-        String name,
-        long requests,
-        long failed,
-        long rejected,
-        long dropped,
-        long unanswered,
-        Latencies latency) {
-      this(name, requests, failed, rejected, dropped, unanswered, latency, 0);
-    }
-
     /** A route without requests. */
     public static Route idle(String name) {
-      return new Route(name, 0, 0, 0, 0, 0, Latencies.NONE);
+      return new Route(name, 0, 0, 0, 0, 0, Latencies.NONE, 0);
     }
 
     public boolean isAddress() {
@@ -149,19 +138,18 @@ public record Evidence(long millis, List<Route> routes, List<Thrown> exceptions,
   private Evidence combine(Evidence other, int sign) {
     return new Evidence(
         millis + sign * other.millis,
-        merge(routes, other.routes, sign, Route::name, (a, b) -> a.plus(b, sign)).stream()
+        merge(routes, other.routes, sign, Route::name, (a, b) -> a.plus(b, sign))
             .filter(route -> route.requests > 0 || route.overdue > 0)
             .toList(),
         merge(exceptions, other.exceptions, sign, a -> a.type + a.frame, (a, b) -> a.plus(b, sign))
-            .stream()
             .filter(thrown -> thrown.count > 0)
             .toList(),
-        merge(holds, other.holds, sign, Hold::frame, (a, b) -> a.plus(b, sign)).stream()
+        merge(holds, other.holds, sign, Hold::frame, (a, b) -> a.plus(b, sign))
             .filter(hold -> hold.count > 0)
             .toList());
   }
 
-  private static <T> List<T> merge(
+  private static <T> Stream<T> merge(
       List<T> first, List<T> second, int sign, Function<T, String> key, BiFunction<T, T, T> sum) {
     Map<String, T> all = new LinkedHashMap<>();
     first.forEach(one -> all.put(key.apply(one), one));
@@ -170,6 +158,6 @@ public record Evidence(long millis, List<Route> routes, List<Thrown> exceptions,
         all.merge(key.apply(one), one, sum);
       }
     }
-    return List.copyOf(all.values());
+    return all.values().stream();
   }
 }

@@ -62,7 +62,7 @@ public final class Regression {
         period.routes().stream()
             .filter(route -> !route.name().equals(Evidence.NOT_FOUND))
             .filter(route -> !known.contains(route.name()))
-            .map(route -> new Route(route.name(), PRESUMED, 0, 0, 0, 0, Latencies.NONE))
+            .map(route -> new Route(route.name(), PRESUMED, 0, 0, 0, 0, Latencies.NONE, 0))
             .toList();
     return new Evidence(0, routes, List.of(), List.of());
   }

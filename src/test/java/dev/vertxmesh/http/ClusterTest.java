@@ -191,7 +191,7 @@ class ClusterTest {
   }
 
   private static Future<ProcState> serving(String route) {
-    Route requests = new Route(route, 9, 0, 0, 0, 0, Latencies.NONE);
+    Route requests = new Route(route, 9, 0, 0, 0, 0, Latencies.NONE, 0);
     Evidence evidence = new Evidence(1_000, List.of(requests), List.of(), List.of());
     Traffic traffic =
         new Traffic(

@@ -75,7 +75,8 @@ final class FakeCluster extends Cluster {
       new Evidence(
           60_000,
           List.of(
-              new Evidence.Route("address orders", 3, 0, 0, 0, 0, Latencies.of(Map.of(800L, 3L))),
+              new Evidence.Route(
+                  "address orders", 3, 0, 0, 0, 0, Latencies.of(Map.of(800L, 3L)), 0),
               new Evidence.Route(
                   "POST /checkout",
                   6,
@@ -83,7 +84,8 @@ final class FakeCluster extends Cluster {
                   1,
                   0,
                   0,
-                  Latencies.of(Map.of(14_000L, 5L, 610_000L, 1L)))),
+                  Latencies.of(Map.of(14_000L, 5L, 610_000L, 1L)),
+                  0)),
           List.of(
               new Evidence.Thrown(
                   "java.lang.IllegalStateException",

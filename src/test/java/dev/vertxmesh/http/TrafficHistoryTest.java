@@ -27,8 +27,8 @@ class TrafficHistoryTest {
     long count = 10 * seconds;
     List<Route> routes =
         List.of(
-            new Route("address stock", count, 0, 0, 0, 0, Latencies.of(Map.of(500L, count))),
-            new Route("GET /", count, 0, 0, 0, seconds, Latencies.of(Map.of(14_000L, count))));
+            new Route("address stock", count, 0, 0, 0, 0, Latencies.of(Map.of(500L, count)), 0),
+            new Route("GET /", count, 0, 0, 0, seconds, Latencies.of(Map.of(14_000L, count)), 0));
     return new Traffic(
         "shop",
         List.of(80),

@@ -29,7 +29,7 @@ class DescribeProcTest {
     Evidence evidence =
         new Evidence(
             5,
-            List.of(new Evidence.Route("GET /", 5, 1, 1, 1, 1, Latencies.of(Map.of(999L, 5L)))),
+            List.of(new Evidence.Route("GET /", 5, 1, 1, 1, 1, Latencies.of(Map.of(999L, 5L)), 0)),
             List.of(new Evidence.Thrown("Boom", "A.b(A.java:1)", "no", "GET /", 1)),
             List.of(new Evidence.Hold("A.c(A.java:2)", 1, 300, 300)));
     Traffic traffic =

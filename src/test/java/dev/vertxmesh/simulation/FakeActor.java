@@ -85,7 +85,7 @@ final class FakeActor {
     failedByFault += proc.world.faults.failsRequests.test(instance) ? requests - counted : 0;
     counted = requests;
     long failed = Math.max(failedRequests(), failedByFault);
-    Route route = new Route("GET /", requests, failed, 0, 0, 0, Latencies.NONE);
+    Route route = new Route("GET /", requests, failed, 0, 0, 0, Latencies.NONE, 0);
     return new Evidence(requests * MILLIS_PER_REQUEST, List.of(route), List.of(), List.of());
   }
 

@@ -190,8 +190,8 @@ class TrialTest {
     List<String> addresses = List.of("orders", "unused", "worker.5f3a9c01");
     List<Route> used =
         List.of(
-            new Route("address orders", 9, 0, 0, 0, 0, Latencies.NONE),
-            new Route("address worker.5f3a9c01", 9, 0, 0, 0, 0, Latencies.NONE));
+            new Route("address orders", 9, 0, 0, 0, 0, Latencies.NONE, 0),
+            new Route("address worker.5f3a9c01", 9, 0, 0, 0, 0, Latencies.NONE, 0));
     Sample old = sample("old", List.of(), addresses, new Evidence(0, used, List.of(), List.of()));
     Sample fresh = sample("new", List.of(), List.of(), Evidence.NONE);
 
