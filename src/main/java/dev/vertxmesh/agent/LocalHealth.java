@@ -113,9 +113,7 @@ public final class LocalHealth {
    * Whether a node has left that seems to: after a freeze of this node the others seem to leave.
    */
   public boolean maySeeDepartures(Duration now) {
-    boolean isFrozen =
-        expected.filter(due -> now.minus(due).compareTo(longestUnnoticed) > 0).isPresent();
-    return !isFrozen && !isBefore(now, cutOffUntil);
+    return !isOverdue(now, longestUnnoticed) && !isBefore(now, cutOffUntil);
   }
 
   /** Its next timer is due at that time; if that is long past, it is or was frozen. */
@@ -158,9 +156,11 @@ public final class LocalHealth {
    * Whether an answer that did not come is missing, and not only unread because this node is late.
    */
   public boolean isInTime(Duration now) {
-    boolean isOverdue =
-        expected.filter(due -> now.minus(due).compareTo(limits.late()) > 0).isPresent();
-    return !isOverdue && !isBefore(now, lateUntil);
+    return !isOverdue(now, limits.late()) && !isBefore(now, lateUntil);
+  }
+
+  private boolean isOverdue(Duration now, Duration by) {
+    return expected.filter(due -> now.minus(due).compareTo(by) > 0).isPresent();
   }
 
   private static boolean isBefore(Duration now, Optional<Duration> end) {

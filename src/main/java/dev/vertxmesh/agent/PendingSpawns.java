@@ -7,9 +7,9 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The spawns that an agent has accepted and still checks, so that a stop can cancel them. A stop
@@ -19,47 +19,33 @@ public final class PendingSpawns {
 
   private static final int REMEMBERED_STOPS = 1_000;
 
-  private final Set<Pending> pending = new LinkedHashSet<>();
+  /** Each with the latest stop that cancels it. */
+  private final Map<Pending, Optional<StopRanks>> pending = new LinkedHashMap<>();
+
   private final Deque<StopRanks> stops = new ArrayDeque<>();
 
-  private static final class Pending {
-    private final String mesh;
-    private final long epoch;
-    private final long incarnation;
-    private final Ranks ranks;
-    private final Promise<Void> settled = Promise.promise();
-    private Optional<StopRanks> stop = Optional.empty();
-
-    Pending(String mesh, long epoch, long incarnation, Ranks ranks) {
-      this.incarnation = incarnation;
-      this.mesh = mesh;
-      this.epoch = epoch;
-      this.ranks = ranks;
-    }
-
-    void apply(StopRanks request) {
-      if (mesh.equals(request.mesh())
-          && request.covers(epoch, incarnation)
-          && ranks.intersects(request.ranks())) {
-        stop = Optional.of(request);
-      }
+  private record Pending(
+      String mesh, long epoch, long incarnation, Ranks ranks, Promise<Void> settled) {
+    boolean isCancelledBy(StopRanks stop) {
+      return mesh.equals(stop.mesh())
+          && stop.covers(epoch, incarnation)
+          && ranks.intersects(stop.ranks());
     }
   }
 
   /** What {@code check} says; refused as a conflict if a stop comes before it is done. */
   public <T> Future<T> until(
       String mesh, long epoch, long incarnation, Ranks ranks, Future<T> check) {
-    Pending one = new Pending(mesh, epoch, incarnation, ranks);
-    stops.forEach(one::apply);
-    pending.add(one);
+    Pending one = new Pending(mesh, epoch, incarnation, ranks, Promise.promise());
+    pending.put(one, stops.stream().filter(one::isCancelledBy).reduce((earlier, later) -> later));
     Promise<T> outcome = Promise.promise();
     check.onComplete(
         (result, failure) -> {
-          pending.remove(one);
-          if (failure == null && one.stop.isPresent()) {
+          Optional<StopRanks> stop = pending.remove(one);
+          if (failure == null && stop.isPresent()) {
             outcome.fail(
                 ErrorCode.CONFLICT.because(
-                    mesh + " was stopped before it began: " + one.stop.get().reason()));
+                    mesh + " was stopped before it began: " + stop.get().reason()));
           } else {
             outcome.complete(result, failure);
           }
@@ -73,14 +59,14 @@ public final class PendingSpawns {
     return pending.isEmpty()
         ? Future.succeededFuture()
         : Future.join(
-            pending.stream()
+            pending.keySet().stream()
                 .filter(one -> one.mesh.equals(mesh))
                 .map(one -> one.settled.future())
                 .toList());
   }
 
   public void stop(StopRanks stop) {
-    pending.forEach(one -> one.apply(stop));
+    pending.replaceAll((one, earlier) -> one.isCancelledBy(stop) ? Optional.of(stop) : earlier);
     if (stop.incarnation().isPresent()) {
       stops.addLast(stop);
       if (stops.size() > REMEMBERED_STOPS) {

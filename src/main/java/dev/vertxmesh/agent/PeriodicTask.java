@@ -38,10 +38,8 @@ public final class PeriodicTask {
 
   public void stop() {
     running = false;
-    if (timer != Scheduler.NO_TIMER) {
-      scheduler.cancel(timer);
-      timer = Scheduler.NO_TIMER;
-    }
+    scheduler.cancel(timer);
+    timer = Scheduler.NO_TIMER;
   }
 
   public boolean isRunning() {

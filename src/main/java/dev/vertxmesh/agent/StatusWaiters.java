@@ -6,7 +6,6 @@ import dev.vertxmesh.protocol.AgentMessages.WaitStatus;
 import dev.vertxmesh.protocol.ErrorCode;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,10 +20,6 @@ public final class StatusWaiters {
   private final Scheduler scheduler;
   private final Function<String, StateReport> present;
   private final Map<String, List<PendingStatus>> waiters = new HashMap<>();
-
-  public StatusWaiters(Vertx vertx, Function<String, StateReport> present) {
-    this(Scheduler.of(vertx), present);
-  }
 
   public StatusWaiters(Scheduler scheduler, Function<String, StateReport> present) {
     this.scheduler = scheduler;

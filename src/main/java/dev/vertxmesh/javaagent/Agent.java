@@ -187,18 +187,16 @@ public final class Agent {
 
   private void onHang(Thread loop, StackTraceElement[] stack) {
     List<String> frames = Arrays.stream(stack).limit(MAX_FRAMES).map(Object::toString).toList();
-    send(
-        new Blocked(
-            new Cause(
-                DetectedBy.PING,
-                "event loop %s has been blocked for more than %s ms"
-                    .formatted(loop.getName(), options.hangTimeout().toMillis()),
-                Optional.of(
-                    new ExceptionInfo(
-                        "io.vertx.core.VertxException", "Thread blocked", frames, List.of())),
-                Optional.empty(),
-                List.of(),
-                Optional.empty())));
+    String message =
+        "event loop %s has been blocked for more than %s ms"
+            .formatted(loop.getName(), options.hangTimeout().toMillis());
+    ExceptionInfo blocked =
+        new ExceptionInfo("io.vertx.core.VertxException", "Thread blocked", frames, List.of());
+    send(new Blocked(cause(DetectedBy.PING, message, Optional.of(blocked))));
+  }
+
+  private static Cause cause(DetectedBy learned, String message, Optional<ExceptionInfo> thrown) {
+    return new Cause(learned, message, thrown, Optional.empty(), List.of(), Optional.empty());
   }
 
   private Observation observe() {
@@ -241,15 +239,7 @@ public final class Agent {
           cause
               .thrown()
               .map(all -> new ExceptionInfo(all.type(), all.message(), all.stack(), List.of()));
-      send(
-          note.apply(
-              new Cause(
-                  cause.learned(),
-                  cause.message(),
-                  alone,
-                  Optional.empty(),
-                  List.of(),
-                  Optional.empty())));
+      send(note.apply(cause(cause.learned(), cause.message(), alone)));
     }
   }
 

@@ -27,14 +27,7 @@ final class ExceptionReporter {
   private final Map<ExceptionInfo, Place> places = new LinkedHashMap<>();
   private long pauseEnd = System.nanoTime();
 
-  private static final class Place {
-    private final Cause first;
-    private int count;
-
-    Place(Cause first) {
-      this.first = first;
-    }
-  }
+  private record Place(Cause first, int count) {}
 
   ExceptionReporter(Consumer<Cause> report) {
     this.report = report;
@@ -54,7 +47,7 @@ final class ExceptionReporter {
       ExceptionInfo thrown = cause.thrown().orElseThrow();
       ExceptionInfo place = new ExceptionInfo(thrown.type(), "", thrown.stack(), List.of());
       if (places.size() < MAX_PLACES || places.containsKey(place)) {
-        places.computeIfAbsent(place, fresh -> new Place(cause)).count++;
+        places.merge(place, new Place(cause, 1), (old, one) -> new Place(old.first, old.count + 1));
       }
     }
     if (!places.isEmpty() && (atOnce || System.nanoTime() - pauseEnd >= 0)) {

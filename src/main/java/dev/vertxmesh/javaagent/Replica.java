@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 
@@ -41,9 +42,10 @@ public final class Replica {
   private final List<Drain.Participant> participants = new CopyOnWriteArrayList<>();
   private final Set<IntSupplier> tcpServers = ConcurrentHashMap.newKeySet();
   private final AtomicInteger deployments = new AtomicInteger();
+  private final AtomicBoolean startActivity = new AtomicBoolean();
   private volatile Optional<Throwable> startFailure = Optional.empty();
   private volatile boolean hasVerticles;
-  private volatile boolean startActivity;
+
   private volatile boolean starting = true;
 
   /** Must be called on the main thread. */
@@ -173,18 +175,14 @@ public final class Replica {
   }
 
   void onStartActivity() {
-    startActivity = true;
+    startActivity.set(true);
   }
 
   /**
    * Whether the application has loaded a class, or a step of its start ended, since the last call.
    */
   boolean pollStartActivity() {
-    boolean active = startActivity;
-    if (active) {
-      startActivity = false;
-    }
-    return active;
+    return startActivity.getAndSet(false);
   }
 
   boolean isDeploying() {

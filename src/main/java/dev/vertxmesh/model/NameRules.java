@@ -28,12 +28,8 @@ public final class NameRules {
     }
     if (name.length() > MOST_CHARACTERS) {
       throw new IllegalArgumentException(
-          what
-              + " has "
-              + name.length()
-              + " characters; at most "
-              + MOST_CHARACTERS
-              + " are allowed");
+          "%s has %s characters; at most %s are allowed"
+              .formatted(what, name.length(), MOST_CHARACTERS));
     }
     if (!LEGAL.matcher(name).matches()) {
       throw new IllegalArgumentException(

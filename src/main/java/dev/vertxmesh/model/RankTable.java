@@ -3,7 +3,6 @@ package dev.vertxmesh.model;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -101,9 +100,7 @@ public final class RankTable {
 
   /** One cell is enough for a chunk whose ranks are all alike again. */
   private void joinAlike(int start, int end, Cell cell) {
-    if (cell.equals(cell(start))
-        && cell.equals(cell(end - 1))
-        && endOf(start, end, cell::equals) == end) {
+    if (cell.equals(cell(start)) && cell.equals(cell(end - 1)) && endOf(start, end, cell) == end) {
       chunks[start / CHUNK] = new Cell[] {cell};
     }
   }
@@ -118,21 +115,17 @@ public final class RankTable {
     for (Ranks.Run run : ranks.runs()) {
       for (int start = run.start(); start < run.end(); ) {
         Cell cell = cell(start);
-        int end = endOf(start, run.end(), cell::equals);
+        int end = endOf(start, run.end(), cell);
         visitor.visit(start, end, cell);
         start = end;
       }
     }
   }
 
-  /** The end of the run from {@code start} on whose cells pass {@code test}. */
-  public int endOf(int start, Predicate<Cell> test) {
-    return endOf(start, size, test);
-  }
-
-  private int endOf(int start, int limit, Predicate<Cell> test) {
+  /** The end of the run of {@code cell} from {@code start} on, at most {@code limit}. */
+  private int endOf(int start, int limit, Cell cell) {
     int end = start;
-    while (end < limit && test.test(cell(end))) {
+    while (end < limit && cell.equals(cell(end))) {
       end = chunks[end / CHUNK].length == 1 ? endOfChunk(end) : end + 1;
     }
     return Math.min(end, limit);

@@ -120,7 +120,7 @@ public final class Ranks {
    */
   public static Ranks parse(String text) {
     Builder builder = builder();
-    Text.forEachTerm(text, term -> addTerm(term, text, builder));
+    UserText.items(text).forEach(term -> addTerm(term, text, builder));
     return builder.build();
   }
 
@@ -422,26 +422,19 @@ public final class Ranks {
   static final class Text {
     private Text() {}
 
-    /** Reads each term of a comma-separated text, in order; commas and blanks do no harm. */
-    static void forEachTerm(String text, Consumer<String> reader) {
-      UserText.items(text).forEach(reader);
-    }
-
     /**
      * Matches each term of a comma-separated text, in order; the empty text has no terms.
      *
      * @param expected what a term should look like, for the error
      */
     static void forEachTerm(String text, Pattern term, String expected, Consumer<Matcher> reader) {
-      forEachTerm(
-          text,
-          candidate -> {
-            Matcher matcher = term.matcher(candidate);
-            if (!matcher.matches()) {
-              throw unreadable(candidate, text, expected);
-            }
-            reader.accept(matcher);
-          });
+      for (String candidate : UserText.items(text)) {
+        Matcher matcher = term.matcher(candidate);
+        if (!matcher.matches()) {
+          throw unreadable(candidate, text, expected);
+        }
+        reader.accept(matcher);
+      }
     }
 
     /** What to say of a term that has another form. */

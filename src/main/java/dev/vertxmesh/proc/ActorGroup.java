@@ -1,6 +1,7 @@
 package dev.vertxmesh.proc;
 
 import dev.vertxmesh.agent.Contexts;
+import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.agent.StateReporter;
 import dev.vertxmesh.agent.StatusWaiters;
 import dev.vertxmesh.model.Cause;
@@ -75,7 +76,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
             agent.settings().get(MeshSettings.NOTICE_TIMEOUT),
             agent.settings().get(MeshSettings.NOTICE_MISSES),
             (name, ranks) -> report(ranks));
-    this.waiters = new StatusWaiters(agent.vertx(), name -> report(ranks()));
+    this.waiters = new StatusWaiters(Scheduler.of(agent.vertx()), name -> report(ranks()));
   }
 
   String mesh() {

@@ -422,10 +422,8 @@ public final class ProcAgent extends AgentVerticle {
         cause.message());
     Stop stop = Stop.atOnce(cause, options.settings().get(MeshSettings.ACTOR_STOP_TIMEOUT));
     if (isOwn(lease.mesh())) {
-      if (options.bootstrap().isPresent()) {
-        // The end of this JVM is one event, which its host reports.
-        actors.stopReports();
-      }
+      // The end of this JVM is one event, which its host reports.
+      actors.stopReports();
       stopActors(stop);
     } else {
       actors.stop(lease.mesh(), stop);

@@ -16,18 +16,12 @@ import java.util.function.Function;
 /**
  * What an external proc writes into the registry of the cluster: itself. A proc that a host started
  * writes nothing: its host does.
+ *
+ * @param isExposed whether other machines can reach this node
  */
-final class ProcRegistration {
+record ProcRegistration(Optional<Registry> registry, boolean isExposed) {
 
   private static final String NONE = "";
-
-  private final Optional<Registry> registry;
-  private final boolean exposed;
-
-  private ProcRegistration(Optional<Registry> registry, boolean exposed) {
-    this.registry = registry;
-    this.exposed = exposed;
-  }
 
   /** In the registry of the cluster; throws if the Vertx is not clustered by Hazelcast. */
   static ProcRegistration of(Vertx vertx) {
@@ -42,11 +36,6 @@ final class ProcRegistration {
 
   static ProcRegistration none() {
     return new ProcRegistration(Optional.empty(), false);
-  }
-
-  /** Whether other machines can reach this node. */
-  boolean isExposed() {
-    return exposed;
   }
 
   Registration watch(Handler<MembershipChange> handler) {

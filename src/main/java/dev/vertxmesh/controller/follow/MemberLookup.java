@@ -11,7 +11,6 @@ import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -139,9 +138,7 @@ public final class MemberLookup {
 
   /** The members of {@code mesh} in {@code slice}, in the order of the slice. */
   public static List<String> membersIn(Region slice, MeshRecord mesh) {
-    List<String> picked = new ArrayList<>();
-    slice.baseRanks().stream().forEach(rank -> picked.add(mesh.members().get(rank)));
-    return picked;
+    return slice.baseRanks().stream().mapToObj(mesh.members()::get).toList();
   }
 
   public void requireAllowed(Extent extent) {

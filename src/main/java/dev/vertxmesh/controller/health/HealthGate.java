@@ -26,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -90,22 +91,20 @@ public final class HealthGate {
     return Future.all(samples)
         .map(
             done -> {
-              Map<String, Baseline> byMesh = new LinkedHashMap<>();
-              samples.stream()
-                  .flatMap(sample -> sample.result().stream())
-                  .forEach(
-                      one ->
-                          byMesh.merge(
-                              one.mesh(),
-                              new Baseline(one.mesh(), one.requests(), one.failures()),
-                              (a, b) ->
-                                  new Baseline(
-                                      a.mesh(),
-                                      a.requests() + b.requests(),
-                                      a.failures() + b.failures())));
-              baselines = List.copyOf(byMesh.values());
+              baselines =
+                  sum(samples.stream().flatMap(sample -> sample.result().stream()).toList());
               return rules;
             });
+  }
+
+  private static List<Baseline> sum(List<Traffic> all) {
+    Map<String, Baseline> byMesh = new LinkedHashMap<>();
+    for (Traffic one : all) {
+      Baseline sum = byMesh.getOrDefault(one.mesh(), new Baseline(one.mesh(), 0, 0));
+      long requests = sum.requests() + one.requests();
+      byMesh.put(one.mesh(), new Baseline(one.mesh(), requests, sum.failures() + one.failures()));
+    }
+    return List.copyOf(byMesh.values());
   }
 
   private record Sampled(String proc, Ranks ranks, long incarnation) {}
@@ -120,14 +119,10 @@ public final class HealthGate {
       if (scope.spec().kind() == MeshKind.ACTORS) {
         procs.add(new Sampled(one.slot().current().member().name(), one.ranks(), incarnation));
       } else {
-        one.ranks().stream()
-            .forEach(
-                rank ->
-                    procs.add(
-                        new Sampled(
-                            scope.procId(rank, one.slot().listed().incarnation()),
-                            Ranks.of(rank),
-                            incarnation)));
+        for (int rank : one.ranks().stream().toArray()) {
+          String proc = scope.procId(rank, one.slot().listed().incarnation());
+          procs.add(new Sampled(proc, Ranks.of(rank), incarnation));
+        }
       }
     }
     return procs;
@@ -142,29 +137,17 @@ public final class HealthGate {
     Ranks.Builder silent = Ranks.builder();
     List<Future<?>> answers = new ArrayList<>();
     for (Sampled one : procs(slot -> slot.is(Stage.VERIFYING))) {
+      String prefix = one.ranks().named() + " on proc " + one.proc() + " is unhealthy: ";
+      Consumer<String> fault =
+          why -> faults.add(new Fault(one.ranks(), one.incarnation(), prefix + why));
       answers.add(
           traffic(one.proc())
-              .onSuccess(
-                  all ->
-                      all.stream()
-                          .flatMap(traffic -> evidence(traffic).stream())
-                          .map(
-                              why ->
-                                  one.ranks().named()
-                                      + " on proc "
-                                      + one.proc()
-                                      + " is unhealthy: "
-                                      + why)
-                          .forEach(
-                              cause ->
-                                  faults.add(new Fault(one.ranks(), one.incarnation(), cause))))
+              .onSuccess(all -> all.forEach(traffic -> evidence(traffic).ifPresent(fault)))
               .onFailure(failure -> silent.addAll(one.ranks())));
     }
     return Future.join(answers)
-        .transform(
-            done ->
-                Future.succeededFuture(
-                    new Check(at, mesh.assignments().ranks().minus(silent.build()), faults)));
+        .otherwiseEmpty()
+        .map(done -> new Check(at, mesh.assignments().ranks().minus(silent.build()), faults));
   }
 
   private Optional<String> evidence(Traffic traffic) {

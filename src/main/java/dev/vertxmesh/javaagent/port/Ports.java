@@ -7,7 +7,6 @@ import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -165,12 +164,7 @@ public final class Ports {
   }
 
   public List<Integer> numbers() {
-    return listeners().stream()
-        .map(Listener::port)
-        .distinct()
-        .sorted(Comparator.naturalOrder())
-        .limit(MAX_LISTED)
-        .toList();
+    return listeners().stream().map(Listener::port).distinct().sorted().limit(MAX_LISTED).toList();
   }
 
   public Conversations conversations() {

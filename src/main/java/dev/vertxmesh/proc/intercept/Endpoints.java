@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -30,12 +31,12 @@ public final class Endpoints {
   private final Set<Integer> fixedPorts = ConcurrentHashMap.newKeySet();
   private final AtomicInteger openMessages = new AtomicInteger();
   private final AtomicInteger connections = new AtomicInteger();
+  private final AtomicBoolean remoteActivity = new AtomicBoolean();
   private final List<Supplier<Future<?>>> held = new ArrayList<>();
   private boolean holding;
   private int pruneAt = FIRST_PRUNING;
   private boolean started;
   private Optional<Throwable> listenFailure = Optional.empty();
-  private volatile boolean remoteActivity;
 
   /**
    * {@code reporter} receives the failures of {@code listen()} that do not fail the start. If
@@ -165,8 +166,8 @@ public final class Endpoints {
   }
 
   void onMessageDone(boolean remote) {
-    if (remote && !remoteActivity) {
-      remoteActivity = true;
+    if (remote && !remoteActivity.get()) {
+      remoteActivity.set(true);
     }
     openMessages.decrementAndGet();
   }
@@ -177,10 +178,6 @@ public final class Endpoints {
 
   /** Whether a message from another node was completed since the previous call. */
   boolean pollRemoteActivity() {
-    boolean active = remoteActivity;
-    if (active) {
-      remoteActivity = false;
-    }
-    return active;
+    return remoteActivity.getAndSet(false);
   }
 }

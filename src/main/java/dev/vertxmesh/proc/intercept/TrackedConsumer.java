@@ -12,7 +12,6 @@ import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.impl.BodyReadStream;
 import io.vertx.core.eventbus.impl.clustered.ClusteredMessage;
 import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.streams.ReadStream;
 import java.lang.reflect.Method;
 import java.util.Objects;
 import java.util.Optional;
@@ -64,13 +63,9 @@ final class TrackedConsumer {
                 switch (method.getName()) {
                   case "handler" -> setHandler(arguments[0]);
                   case "processor" -> PROCESSOR.invoke(this, arguments);
-                  case "bodyStream" -> bodies(proxy());
+                  case "bodyStream" -> new BodyReadStream<>(proxy());
                   default -> method.invoke(consumer, arguments);
                 });
-  }
-
-  private static <T> ReadStream<T> bodies(MessageConsumer<T> messages) {
-    return new BodyReadStream<>(messages);
   }
 
   Object setHandler(Object handler) throws ReflectiveOperationException {

@@ -165,16 +165,11 @@ record BlockedLoop(
   /** The end of the blocker first, then warnings; the last may ask for the end of this JVM. */
   List<Notice> notices(String proc, boolean endProc) {
     List<Notice> notices = new ArrayList<>();
-    blocker.ifPresent(
-        actor ->
-            notices.add(
-                notice(
-                    proc,
-                    message,
-                    actor.spawn(),
-                    Ranks.of(actor.rank()),
-                    ResourceState.LAST_GENERATION,
-                    timeout)));
+    if (blocker.isPresent()) {
+      Ranks rank = Ranks.of(blocker.get().rank());
+      Assignments spawn = blocker.get().spawn();
+      notices.add(notice(proc, message, spawn, rank, ResourceState.LAST_GENERATION, timeout));
+    }
     Subject subject =
         blocker.map(Actor::subject).orElse(new Subject(Subject.Kind.PROC, "proc " + proc));
     String who = blocker.map(Actor::holdsUp).orElse("blocked");

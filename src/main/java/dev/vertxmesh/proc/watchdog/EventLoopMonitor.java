@@ -292,13 +292,13 @@ public final class EventLoopMonitor implements AutoCloseable {
       synchronized (EventLoopMonitor.this) {
         for (int rank : ranks.stream().toArray()) {
           boolean hadTurn = isOff() || stopping.get(rank - first);
-          Optional.ofNullable(hadTurn ? null : assigned[rank - first])
-              .flatMap(loop -> blocked.computeIfAbsent(loop, Loop::blocker))
-              .filter(blocker -> blocker.spawn() != this || blocker.rank() != rank)
-              .map(BlockedLoop.Actor::holdsUp)
-              .or(() -> Optional.of(""))
-              .ifPresent(
-                  text -> blockers.computeIfAbsent(text, fresh -> Ranks.builder()).add(rank));
+          String text =
+              Optional.ofNullable(hadTurn ? null : assigned[rank - first])
+                  .flatMap(loop -> blocked.computeIfAbsent(loop, Loop::blocker))
+                  .filter(blocker -> blocker.spawn() != this || blocker.rank() != rank)
+                  .map(BlockedLoop.Actor::holdsUp)
+                  .orElse("");
+          blockers.computeIfAbsent(text, fresh -> Ranks.builder()).add(rank);
         }
       }
       Map<String, Ranks> built = new LinkedHashMap<>();
