@@ -121,7 +121,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
     watch = new MeshWatch(parts, members, health);
     finder = new RankFinder(mesh, members.shape(), publisher.log());
     barrier = new StartupBarrier(mesh, members.steps());
-    StepSender steps = new StepSender(mesh, loop, this, members.steps(), watch.poller(), barrier);
+    StepSender steps = new StepSender(parts, members.steps(), watch.poller(), barrier);
     runner = new PlanRunner(mesh, loop, succession, members.observer(), watch.lost(), steps, this);
 
     MeshCommands commands = new MeshCommands(mesh, loop, members, publisher, succession);

@@ -320,18 +320,16 @@ final class Controller {
 
   /** Once this controller is quiet, and what it leaves is written. */
   private Future<Void> handOver(String successor) {
+    String name = order.spec().mesh();
+    Duration limit = order.settings().get(MeshSettings.CLEANUP_TIMEOUT);
     return mesh.scope()
         .client()
-        .tell(
-            Addresses.spawn(successor),
-            Action.TAKE_OVER,
-            new MeshQuery(order.spec().mesh()),
-            order.settings().get(MeshSettings.CLEANUP_TIMEOUT))
+        .tell(Addresses.spawn(successor), Action.TAKE_OVER, new MeshQuery(name), limit)
         .onFailure(
             failure ->
                 LOG.warn(
                     "mesh {}: node {} does not go on with it yet: {}",
-                    order.spec().mesh(),
+                    name,
                     successor,
                     EventBusClient.describe(failure)));
   }

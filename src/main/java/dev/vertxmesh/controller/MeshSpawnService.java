@@ -100,17 +100,20 @@ public final class MeshSpawnService extends VerticleBase {
   @Override
   public Future<?> start() {
     Settings settings = given.orElseGet(() -> Settings.ofVerticle(Json.flatten(config())));
-    ActionConsumer orders =
-        ActionConsumer.at(vertx, Addresses.spawn())
-            .atMost(settings.get(MeshSettings.MESSAGE_LIMIT))
-            .on(Action.SPAWN_MESH, SpawnMesh.class, spec -> spawn(spec, settings));
-    consumers.add(orders);
-    Registry registry = Registry.of(vertx);
-    membership = Optional.of(registry.membership().watch(this::onMembership));
+    Membership cluster = Registry.of(vertx).membership();
+    ActionConsumer orders = consumerAt(Addresses.spawn(), settings);
+    membership = Optional.of(cluster.watch(this::onMembership));
     return orders
         .open()
         .compose(
-            open -> host.isEmpty() ? Future.succeededFuture() : startFailover(registry, settings));
+            open -> host.isEmpty() ? Future.succeededFuture() : startFailover(cluster, settings));
+  }
+
+  private ActionConsumer consumerAt(String address, Settings settings) {
+    ActionConsumer orders =
+        ActionConsumer.at(vertx, address).atMost(settings.get(MeshSettings.MESSAGE_LIMIT));
+    consumers.add(orders);
+    return orders.on(Action.SPAWN_MESH, SpawnMesh.class, spec -> spawn(spec, settings));
   }
 
   private Future<MeshState> spawn(SpawnMesh spec, Settings settings) {
@@ -136,19 +139,13 @@ public final class MeshSpawnService extends VerticleBase {
   }
 
   /** From now on this host takes over controllers. */
-  private Future<?> startFailover(Registry registry, Settings settings) {
-    Membership cluster = registry.membership();
+  private Future<?> startFailover(Membership cluster, Settings settings) {
     Failover controllers = new Failover(new VertxNode(vertx), settings);
     failover = Optional.of(controllers);
-
-    ActionConsumer orders =
-        ActionConsumer.at(vertx, Addresses.spawn(cluster.localNode()))
-            .atMost(settings.get(MeshSettings.MESSAGE_LIMIT))
-            .on(Action.SPAWN_MESH, SpawnMesh.class, spec -> spawn(spec, settings))
-            .on(Action.TAKE_OVER, MeshQuery.class, controllers::onHandover);
-
-    consumers.add(orders);
-    return orders.open().compose(open -> controllers.start());
+    return consumerAt(Addresses.spawn(cluster.localNode()), settings)
+        .on(Action.TAKE_OVER, MeshQuery.class, controllers::onHandover)
+        .open()
+        .compose(open -> controllers.start());
   }
 
   /** The cluster may have forgotten the address. */

@@ -384,7 +384,8 @@ public final class ProcMessages {
         Duration lease,
         Extent extent,
         Ranks ranks,
-        long incarnation) {
+        long incarnation,
+        Optional<Duration> stopDeadline) {
       return new SpawnActors(
           spec.mesh(),
           epoch,
@@ -399,25 +400,7 @@ public final class ProcMessages {
           spec.onEscape(),
           spec.inbox(),
           spec.updateOrder(),
-          Optional.empty());
-    }
-
-    public SpawnActors withStopDeadline(Duration deadline) {
-      return new SpawnActors(
-          mesh,
-          epoch,
-          controller,
-          lease,
-          extent,
-          ranks,
-          incarnation,
-          type,
-          config,
-          threading,
-          onEscape,
-          inbox,
-          updateOrder,
-          Optional.of(deadline));
+          stopDeadline);
     }
 
     /**

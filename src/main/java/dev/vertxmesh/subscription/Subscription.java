@@ -1,6 +1,7 @@
 package dev.vertxmesh.subscription;
 
 import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Ranks;
 import io.netty.channel.EventLoop;
 import io.vertx.core.Closeable;
@@ -52,7 +53,7 @@ public final class Subscription {
       Context context,
       Handler<MeshEvent> handler,
       Function<Subscription, Future<Void>> onCancel) {
-    this.mesh = mesh;
+    this.mesh = NameRules.require("mesh", mesh);
     this.ranks = ranks;
     this.watchdogTimeout = watchdogTimeout;
     this.context = (ContextInternal) context;

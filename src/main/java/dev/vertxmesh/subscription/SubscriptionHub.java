@@ -7,7 +7,6 @@ import dev.vertxmesh.agent.LocalHub;
 import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.model.MeshEvent;
-import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Notice;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
@@ -121,13 +120,9 @@ public final class SubscriptionHub implements Shareable {
    */
   public Future<Subscription> subscribe(
       String mesh, Ranks ranks, Duration watchdogTimeout, Handler<MeshEvent> handler) {
-    NameRules.require("mesh", mesh);
-    Subscription subscription =
+    return begin(
         new Subscription(
-            mesh, ranks, watchdogTimeout, vertx.getOrCreateContext(), handler, this::remove);
-    context.runOnContext(
-        go -> open().onSuccess(opened -> add(subscription)).onFailure(subscription::refuse));
-    return subscription.subscribed();
+            mesh, ranks, watchdogTimeout, vertx.getOrCreateContext(), handler, this::remove));
   }
 
   /**
@@ -136,12 +131,14 @@ public final class SubscriptionHub implements Shareable {
    */
   public Future<Subscription> follow(
       String mesh, Duration watchdogTimeout, Handler<MeshEvent> handler) {
-    NameRules.require("mesh", mesh);
-    Subscription subscription =
-        new Subscription(mesh, Ranks.none(), watchdogTimeout, context, handler, this::remove);
+    return begin(
+        new Subscription(mesh, Ranks.none(), watchdogTimeout, context, handler, this::remove)
+            .first());
+  }
+
+  private Future<Subscription> begin(Subscription subscription) {
     context.runOnContext(
-        go ->
-            open().onSuccess(opened -> add(subscription.first())).onFailure(subscription::refuse));
+        go -> open().onSuccess(opened -> add(subscription)).onFailure(subscription::refuse));
     return subscription.subscribed();
   }
 

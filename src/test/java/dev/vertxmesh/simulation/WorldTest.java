@@ -141,7 +141,8 @@ class WorldTest extends Scenario {
             ofMinutes(1),
             shop.initialExtent(),
             Ranks.of(rank),
-            incarnation);
+            incarnation,
+            Optional.empty());
     transport().tell(Addresses.proc(proc.id), Action.SPAWN_ACTORS, request, TIMEOUT);
   }
 

@@ -1,7 +1,6 @@
 package dev.vertxmesh.controller.loop;
 
 import dev.vertxmesh.controller.member.MemberObserver;
-import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.PlanLoop;
 import dev.vertxmesh.controller.port.PlanLoop.Intent;
@@ -32,24 +31,10 @@ import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
 /** The commands that store a {@link Deployment} in the proc mesh of a service, and follow it. */
-public final class DeploymentCommands {
+public record DeploymentCommands(
+    MeshView mesh, PlanLoop loop, MeshCommands commands, MemberObserver observer) {
 
   private static final Duration LONGEST_SCALING = Duration.ofHours(2);
-
-  private final MeshView mesh;
-  private final PlanLoop loop;
-  private final MeshCommands commands;
-  private final MemberObserver observer;
-  private final ControllerContext scope;
-
-  public DeploymentCommands(
-      MeshView mesh, PlanLoop loop, MeshCommands commands, MemberObserver observer) {
-    this.mesh = mesh;
-    this.loop = loop;
-    this.commands = commands;
-    this.observer = observer;
-    this.scope = mesh.scope();
-  }
 
   public Future<ServiceState> onQuery(ServiceQuery query) {
     return loop.await(any -> state(query.deployment()).settled(), query.patience())
@@ -185,7 +170,7 @@ public final class DeploymentCommands {
           "a service scales by replicas, not by " + request.dimension().get());
     }
     Duration deadline = Optional.ofNullable(request.deadline()).orElse(LONGEST_SCALING);
-    return scale(request.size(), scope.now().plus(deadline));
+    return scale(request.size(), mesh.scope().now().plus(deadline));
   }
 
   private Future<Void> scale(int replicas, Duration until) {
@@ -196,7 +181,9 @@ public final class DeploymentCommands {
               commands.requireStartable("start more");
               if (!free) {
                 throw ErrorCode.CONFLICT.because(
-                    "'" + scope.mesh() + "' is being deployed: scale it when that has completed");
+                    "'"
+                        + mesh.scope().mesh()
+                        + "' is being deployed: scale it when that has completed");
               }
               Desired seen = mesh.desired();
               String id = "scale-" + seen.generation() + "-to-" + replicas;
@@ -223,7 +210,7 @@ public final class DeploymentCommands {
   }
 
   private Duration left(Duration until) {
-    return Duration.ofMillis(Math.max(1, until.minus(scope.now()).toMillis()));
+    return Duration.ofMillis(Math.max(1, until.minus(mesh.scope().now()).toMillis()));
   }
 
   // What has become of a deployment
@@ -253,7 +240,7 @@ public final class DeploymentCommands {
         settled,
         found.flatMap(this::failure),
         desired.deployments().stream()
-            .flatMap(one -> BeforeUpdateRunner.describe(scope, one).stream())
+            .flatMap(one -> BeforeUpdateRunner.describe(mesh.scope(), one).stream())
             .reduce((earlier, later) -> later));
   }
 

@@ -5,7 +5,6 @@ import dev.vertxmesh.controller.event.EventPublisher;
 import dev.vertxmesh.controller.follow.MemberLookup;
 import dev.vertxmesh.controller.health.HealthGate;
 import dev.vertxmesh.controller.member.MeshMembers;
-import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.PlanLoop;
 import dev.vertxmesh.controller.port.PlanLoop.Intent;
 import dev.vertxmesh.controller.stored.Versions;
@@ -44,31 +43,15 @@ import org.slf4j.event.Level;
  * The commands that change a mesh. Each validates its request, stores a new desired state, and
  * completes when the reconciler has reached it, or at its deadline.
  */
-public final class MeshCommands {
+public record MeshCommands(
+    CurrentMesh mesh,
+    PlanLoop loop,
+    MeshMembers members,
+    EventPublisher publisher,
+    Succession succession) {
 
   private static final Duration LONGEST_SCALING = Duration.ofMinutes(10);
   private static final Duration DEFAULT_WATCH = Duration.ofMinutes(2);
-
-  private final CurrentMesh mesh;
-  private final PlanLoop loop;
-  private final MeshMembers members;
-  private final EventPublisher publisher;
-  private final Succession succession;
-  private final ControllerContext scope;
-
-  public MeshCommands(
-      CurrentMesh mesh,
-      PlanLoop loop,
-      MeshMembers members,
-      EventPublisher publisher,
-      Succession succession) {
-    this.mesh = mesh;
-    this.loop = loop;
-    this.members = members;
-    this.publisher = publisher;
-    this.succession = succession;
-    this.scope = mesh.scope();
-  }
 
   private Future<Void> edit(UnaryOperator<Desired> change) {
     return loop.edit(intent -> intent.with(change.apply(intent.desired())));
@@ -78,7 +61,7 @@ public final class MeshCommands {
     requireRunning();
     if (members.steps().whyNotKillable().isPresent()) {
       throw ErrorCode.BAD_REQUEST.because(
-          "'" + scope.mesh() + "' did not start its ranks, and so cannot " + purpose);
+          "'" + mesh.scope().mesh() + "' did not start its ranks, and so cannot " + purpose);
     }
     requireQuorum();
   }
@@ -88,7 +71,7 @@ public final class MeshCommands {
         .ifPresent(
             reason -> {
               throw ErrorCode.UNAVAILABLE.because(
-                  "'" + scope.mesh() + "' cannot change: " + reason);
+                  "'" + mesh.scope().mesh() + "' cannot change: " + reason);
             });
   }
 
@@ -96,7 +79,7 @@ public final class MeshCommands {
     mesh.requireNotHandedOver();
     if (mesh.phase() != Phase.RUNNING) {
       String is = mesh.phase() == Phase.ENDED ? "over" : "starting or stopping";
-      throw ErrorCode.CONFLICT.because("'" + scope.mesh() + "' is " + is);
+      throw ErrorCode.CONFLICT.because("'" + mesh.scope().mesh() + "' is " + is);
     }
   }
 
@@ -113,7 +96,7 @@ public final class MeshCommands {
             .orElse("");
     return ErrorCode.FAILED.because(
         "the %s of %s, %s, has not completed in time, and continues%s"
-            .formatted(what, scope.mesh(), ranks.named(), reason));
+            .formatted(what, mesh.scope().mesh(), ranks.named(), reason));
   }
 
   private static void requireNone(List<Plan.Failure> failures, Reason reason, Ranks ranks) {
@@ -138,7 +121,7 @@ public final class MeshCommands {
     }
     if (mesh.phase() == Phase.STARTING) {
       throw ErrorCode.CONFLICT.because(
-          "'" + scope.mesh() + "' is still coming up; stop all of it, or wait");
+          "'" + mesh.scope().mesh() + "' is still coming up; stop all of it, or wait");
     }
     requireQuorum();
     publisher.logLater(Level.INFO, ranks.named() + ": running → stopping: " + stop.reason());
@@ -157,7 +140,7 @@ public final class MeshCommands {
   public Future<?> restart(RestartRanks request) {
     requireStartable("restart them");
     Ranks ranks = orAll(request.ranks());
-    int turns = scope.isService() ? ranks.size() : 1;
+    int turns = mesh.scope().isService() ? ranks.size() : 1;
     Optional<Duration> given = Optional.ofNullable(request.deadline());
     Duration deadline =
         given.orElseGet(
@@ -200,15 +183,15 @@ public final class MeshCommands {
 
   public Future<?> roll(RollMesh request) {
     requireStartable("start other versions");
-    if (scope.spec().kind() == MeshKind.ACTORS && request.ofProcs()) {
+    if (mesh.scope().spec().kind() == MeshKind.ACTORS && request.ofProcs()) {
       throw ErrorCode.BAD_REQUEST.because(
           "'%s' consists of actors, which have the classes and the JVM of their procs: roll '%s', and they move along"
-              .formatted(scope.mesh(), scope.spec().on().orElse("")));
+              .formatted(mesh.scope().mesh(), mesh.scope().spec().on().orElse("")));
     }
     if (request.ofProcs() && mesh.spec().with(request).beforeUpdate().isPresent()) {
       throw ErrorCode.BAD_REQUEST.because(
           "'%s' has a before-update, which a roll would skip: use `mesh deploy`"
-              .formatted(scope.mesh()));
+              .formatted(mesh.scope().mesh()));
     }
     if (request.back()) {
       requireEarlierVersion(mesh.rollout());
@@ -242,11 +225,11 @@ public final class MeshCommands {
     if (rollout.isReverted()) {
       throw ErrorCode.CONFLICT.because(
           "'%s' is back at version %s already, because its last update was rolled back: to go further back, deploy or roll to that version"
-              .formatted(scope.mesh(), rollout.lastGood()));
+              .formatted(mesh.scope().mesh(), rollout.lastGood()));
     }
     if (rollout.backTarget() == 0) {
       throw ErrorCode.CONFLICT.because(
-          "'" + scope.mesh() + "' was not rolled: there is nothing to go back to");
+          "'" + mesh.scope().mesh() + "' was not rolled: there is nothing to go back to");
     }
   }
 
@@ -254,7 +237,7 @@ public final class MeshCommands {
     Rollout.Comparison comparison =
         new Rollout.Comparison(
             request.accept().orElse(List.of()), request.watch().orElse(DEFAULT_WATCH).toMillis());
-    boolean compares = scope.isService() && !rules.minHealthy().isZero();
+    boolean compares = mesh.scope().isService() && !rules.minHealthy().isZero();
     return new Rollout.Terms(
         id,
         request.reason(),
@@ -300,7 +283,7 @@ public final class MeshCommands {
     if (rollout.terms().id() != id) {
       throw ErrorCode.CONFLICT.because(
           "the update of %s was superseded by another: %s"
-              .formatted(scope.mesh(), rollout.terms().reason()));
+              .formatted(mesh.scope().mesh(), rollout.terms().reason()));
     }
     if (rollout.failure().isEmpty()) {
       return !rollout.isRunning();
@@ -377,10 +360,10 @@ public final class MeshCommands {
             .orElseGet(present.extent()::largest);
     boolean zero = size == 0 && dimension.equals("replicas");
     Extent extent = present.extent().resized(dimension, zero ? 1 : size);
-    new MemberLookup(scope).requireAllowed(extent);
+    new MemberLookup(mesh.scope()).requireAllowed(extent);
     List<String> labels = extent.labels();
     boolean inner =
-        labels.indexOf(dimension) >= labels.size() - scope.spec().extent().labels().size();
+        labels.indexOf(dimension) >= labels.size() - mesh.scope().spec().extent().labels().size();
     return new Shape(
         extent,
         zero ? 0 : extent.ranks(),
@@ -392,7 +375,8 @@ public final class MeshCommands {
 
   private Desired scale(Desired desired, Shape validated, Shape next) {
     if (!desired.shape().equals(validated)) {
-      throw ErrorCode.CONFLICT.because("'" + scope.mesh() + "' was scaled meanwhile: try again");
+      throw ErrorCode.CONFLICT.because(
+          "'" + mesh.scope().mesh() + "' was scaled meanwhile: try again");
     }
     return desired.scale(next);
   }
@@ -407,7 +391,7 @@ public final class MeshCommands {
     boolean same = shape.size() == wanted.size() && shape.extent().equals(wanted.extent());
     if (!same && (reached || failures.isEmpty())) {
       requireNone(failures, Reason.SCALE, added);
-      throw ErrorCode.CONFLICT.because("'" + scope.mesh() + "' was scaled again meanwhile");
+      throw ErrorCode.CONFLICT.because("'" + mesh.scope().mesh() + "' was scaled again meanwhile");
     }
     return reached;
   }

@@ -2,6 +2,7 @@ package dev.vertxmesh.controller.loop;
 
 import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.controller.member.MemberSteps;
+import dev.vertxmesh.controller.member.MeshParts;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshLifecycle;
 import dev.vertxmesh.controller.port.MeshView;
@@ -65,16 +66,10 @@ public final class StepSender {
   /** The actors that start with one incarnation: some of them must come up in each interval. */
   private record Batch(int starting, long timer) {}
 
-  public StepSender(
-      MeshView mesh,
-      PlanLoop loop,
-      MeshLifecycle lifecycle,
-      MemberSteps members,
-      Poller poller,
-      StartupBarrier barrier) {
-    this.mesh = mesh;
-    this.loop = loop;
-    this.lifecycle = lifecycle;
+  public StepSender(MeshParts parts, MemberSteps members, Poller poller, StartupBarrier barrier) {
+    this.mesh = parts.mesh();
+    this.loop = parts.loop();
+    this.lifecycle = parts.lifecycle();
     this.members = members;
     this.poller = poller;
     this.barrier = barrier;

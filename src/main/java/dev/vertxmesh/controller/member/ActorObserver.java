@@ -70,16 +70,14 @@ final class ActorObserver implements MemberObserver {
   private boolean checking;
 
   ActorObserver(
-      MeshView mesh,
-      PlanLoop loop,
-      MeshLifecycle lifecycle,
+      MeshParts parts,
       ReportReader reader,
       ProcWatcher procs,
       ProcFollower follower,
       HealthGate gate) {
-    this.mesh = mesh;
-    this.loop = loop;
-    this.lifecycle = lifecycle;
+    this.mesh = parts.mesh();
+    this.loop = parts.loop();
+    this.lifecycle = parts.lifecycle();
     this.scope = mesh.scope();
     this.reader = reader;
     this.procs = procs;

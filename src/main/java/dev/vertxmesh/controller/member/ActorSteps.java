@@ -47,6 +47,10 @@ final class ActorSteps extends AgentSteps {
     Instance actor = placed.instance();
     Member proc = actor.member();
     beforeStart.accept(proc);
+    Optional<Duration> stopDeadline =
+        replacedInPlace(placed)
+            .map(slot -> slot.change().orElseThrow().stopDeadline())
+            .map(millis -> millis > 0 ? Duration.ofMillis(millis) : mesh.stopDeadline());
     SpawnActors request =
         SpawnActors.of(
             specOf(actor),
@@ -55,24 +59,14 @@ final class ActorSteps extends AgentSteps {
             scope.lease(),
             mesh.assignments().extent(),
             placed.ranks(),
-            actor.incarnation());
-    Optional<Slot> replaced = replacedInPlace(placed);
-    if (replaced.isEmpty()) {
-      return scope
-          .client()
-          .tell(scope.addressOf(proc), Action.SPAWN_ACTORS, request, attemptTimeout())
-          .map(List.of(Reports.of(placed, Status.INITIALIZING)));
-    }
-    long deadline = replaced.get().change().orElseThrow().stopDeadline();
+            actor.incarnation(),
+            stopDeadline);
+    boolean replaces = stopDeadline.isPresent();
+    Action action = replaces ? Action.REPLACE_ACTORS : Action.SPAWN_ACTORS;
     return scope
         .client()
-        .tell(
-            scope.addressOf(proc),
-            Action.REPLACE_ACTORS,
-            request.withStopDeadline(
-                deadline > 0 ? Duration.ofMillis(deadline) : mesh.stopDeadline()),
-            attemptTimeout())
-        .map(List.of(Reports.of(placed, Status.RUNNING)));
+        .tell(scope.addressOf(proc), action, request, attemptTimeout())
+        .map(List.of(Reports.of(placed, replaces ? Status.RUNNING : Status.INITIALIZING)));
   }
 
   private Optional<Slot> replacedInPlace(Placed placed) {

@@ -55,8 +55,7 @@ public record MeshMembers(
       case ACTORS -> {
         ProcWatcher procs = new ProcWatcher(mesh, loop, saved.procEpoch(), saved.targets());
         ProcFollower follower = new ProcFollower(mesh, loop, parts.publisher(), procs);
-        ActorObserver observer =
-            new ActorObserver(mesh, loop, parts.lifecycle(), reader, procs, follower, gate);
+        ActorObserver observer = new ActorObserver(parts, reader, procs, follower, gate);
         ActorSteps steps = new ActorSteps(mesh, procs, observer::watch);
         yield new MeshMembers(
             new ActorShape(mesh, procs), observer, steps, gate, health, Optional.of(procs));

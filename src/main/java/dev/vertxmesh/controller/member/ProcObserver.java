@@ -4,7 +4,6 @@ import dev.vertxmesh.controller.follow.ActorCheck;
 import dev.vertxmesh.controller.follow.ServiceActors;
 import dev.vertxmesh.controller.health.HealthGate;
 import dev.vertxmesh.controller.health.ServiceHealth;
-import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.PlanLoop;
 import dev.vertxmesh.model.Ranks;
@@ -30,36 +29,17 @@ import java.util.List;
 import java.util.Optional;
 
 /** Hosts report their procs; the procs themselves are polled only to renew their leases. */
-final class ProcObserver implements MemberObserver {
+record ProcObserver(
+    MeshView mesh,
+    PlanLoop loop,
+    ReportReader reader,
+    HostSurvey survey,
+    ActorCheck actors,
+    Optional<ServiceActors> service,
+    Optional<ServiceHealth> health)
+    implements MemberObserver {
 
   private static final Duration SURVEY_RETRY = Duration.ofSeconds(1);
-
-  private final MeshView mesh;
-  private final PlanLoop loop;
-  private final ControllerContext scope;
-  private final ReportReader reader;
-  private final HostSurvey survey;
-  private final ActorCheck actors;
-  private final Optional<ServiceActors> service;
-  private final Optional<ServiceHealth> health;
-
-  ProcObserver(
-      MeshView mesh,
-      PlanLoop loop,
-      ReportReader reader,
-      HostSurvey survey,
-      ActorCheck actors,
-      Optional<ServiceActors> service,
-      Optional<ServiceHealth> health) {
-    this.mesh = mesh;
-    this.loop = loop;
-    this.scope = mesh.scope();
-    this.reader = reader;
-    this.survey = survey;
-    this.actors = actors;
-    this.service = service;
-    this.health = health;
-  }
 
   @Override
   public void serve(Endpoint endpoint) {
@@ -103,7 +83,7 @@ final class ProcObserver implements MemberObserver {
     if (plan.needsHosts() && !survey.hosts().fresh() && !survey.isPending()) {
       survey
           .refresh(mesh.spec(), mesh::now)
-          .onComplete(hosts -> loop.run(), failure -> scope.after(SURVEY_RETRY, loop::run));
+          .onComplete(hosts -> loop.run(), failure -> mesh.scope().after(SURVEY_RETRY, loop::run));
     }
   }
 
@@ -116,13 +96,13 @@ final class ProcObserver implements MemberObserver {
   @Override
   public List<PollRequest> polls() {
     List<PollRequest> polls = new ArrayList<>();
-    Duration timeout = scope.stateTimeout();
+    Duration timeout = mesh.scope().stateTimeout();
     PollRequest.pollable(mesh)
         .forEach(
             (host, ranks) ->
-                polls.add(PollRequest.ofHost(host.name(), scope.mesh(), ranks, timeout)));
+                polls.add(PollRequest.ofHost(host.name(), mesh.scope().mesh(), ranks, timeout)));
     // A lease begins with the JVM, which a host of an earlier release reports late.
-    long overdue = mesh.now() - scope.lease().toMillis() / 3;
+    long overdue = mesh.now() - mesh.scope().lease().toMillis() / 3;
     for (Assignment one : mesh.assignments().slots()) {
       Slot slot = one.slot();
       boolean slow = slot.change().filter(change -> change.since() < overdue).isPresent();
@@ -156,10 +136,15 @@ final class ProcObserver implements MemberObserver {
       return;
     }
     for (int rank : ranks.stream().toArray()) {
-      String id = scope.procId(rank, proc.incarnation());
+      String id = mesh.scope().procId(rank, proc.incarnation());
       polls.add(
           PollRequest.ofProc(
-              id, scope.mesh(), false, decides, Ranks.of(rank), scope.stateTimeout()));
+              id,
+              mesh.scope().mesh(),
+              false,
+              decides,
+              Ranks.of(rank),
+              mesh.scope().stateTimeout()));
     }
   }
 

@@ -1,7 +1,6 @@
 package dev.vertxmesh.controller.member;
 
 import dev.vertxmesh.controller.event.RankEvents;
-import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.PlanLoop;
 import dev.vertxmesh.controller.port.Reports;
@@ -26,7 +25,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Reads what a member says about the instances that it has started. */
-public final class ReportReader {
+public record ReportReader(MeshView mesh, PlanLoop loop, RankEvents events) {
 
   /**
    * What was known when a poll was sent. An instance that had been accepted by then and is missing
@@ -34,24 +33,12 @@ public final class ReportReader {
    */
   public record Poll(Assignments assignments, long terminations) {}
 
-  private final MeshView mesh;
-  private final PlanLoop loop;
-  private final RankEvents events;
-  private final ControllerContext scope;
-
-  ReportReader(MeshView mesh, PlanLoop loop, RankEvents events) {
-    this.mesh = mesh;
-    this.loop = loop;
-    this.events = events;
-    this.scope = mesh.scope();
-  }
-
   void read(StateReport report, Optional<Poll> poll) {
     Optional<Member> found = memberOf(report.agent());
-    if (!report.mesh().equals(scope.mesh())
-        || !report.isOf(scope.epoch())
+    if (!report.mesh().equals(mesh.scope().mesh())
+        || !report.isOf(mesh.scope().epoch())
         || found.isEmpty()
-        || (poll.isPresent() && scope.hasLeft(found.get()))) {
+        || (poll.isPresent() && mesh.scope().hasLeft(found.get()))) {
       return;
     }
     Member member = found.get();
@@ -64,14 +51,15 @@ public final class ReportReader {
       loop.observe(reports);
       return;
     }
-    String what = scope.kind() == Policy.Kind.ACTORS ? "actors" : "proc";
+    String what = mesh.scope().kind() == Policy.Kind.ACTORS ? "actors" : "proc";
     String message = "it does not know the " + what + ": it was restarted";
     for (Placed placed : poll.get().assignments().instances()) {
       if (placed.instance().member().equals(member)
           && (placed.instance().status() != Status.NOT_EXIST || mayBeForgotten(placed, report))) {
         missing(placed, report)
             .ifPresent(
-                gone -> reports.add(Reports.vanished(gone, scope.subjectOf(member), message)));
+                gone ->
+                    reports.add(Reports.vanished(gone, mesh.scope().subjectOf(member), message)));
       }
     }
     loop.verify(member::equals, reports);
@@ -79,7 +67,7 @@ public final class ReportReader {
 
   /** A predecessor may have started it, and a proc that has forgotten that would start it again. */
   private boolean mayBeForgotten(Placed unsent, StateReport report) {
-    return scope.kind() == Policy.Kind.ACTORS
+    return mesh.scope().kind() == Policy.Kind.ACTORS
         && !report.known()
         && mesh.unverified().intersects(unsent.ranks());
   }
