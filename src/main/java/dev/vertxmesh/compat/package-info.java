@@ -11,7 +11,7 @@
  * 1-2       open-link                                       messaging.JsonRequests
  * 1-2       heartbeats, self-fencing                        QuorumUpgrade, registry.Majority
  * 1-2       follow-procs                                    OlderActorControllers
- * 1-2       list-procs                                      controller.follow.ProcWatcher
+ * 1-2       list-procs                                      UnlistedProcs
  * 1-2       spawn-beside, for which they use replace-procs  OlderProcHosts, host.ProcReplacer
  * 2         format 2 of the stored state                    ReleasedState
  * 1-3       fencing before a takeover                       OlderReplicas
