@@ -43,6 +43,9 @@
     <property name="hazelcast.connect.all.wait.seconds">0</property>
     <property name="hazelcast.invocation.retry.pause.millis">50</property>
     <property name="hazelcast.invocation.max.retry.count">2500</property>
+    <!-- Hazelcast drops a message if a starved member takes over 1.5 s to connect. A migration that has lost one blocks its
+         partition for this time and a minute, which must be less than the two minutes above. The default is 300. -->
+    <property name="hazelcast.partition.migration.timeout">30</property>
     <!-- A member that joins in the moment when another comes or goes may miss that, and then waits for the next list of
          members. The default is 60. Each list takes some 300 bytes a member, and goes to every member. -->
     <property name="hazelcast.member.list.publish.interval.seconds">10</property>

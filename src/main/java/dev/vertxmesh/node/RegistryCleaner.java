@@ -66,11 +66,14 @@ final class RegistryCleaner extends VerticleBase {
     return Future.succeededFuture();
   }
 
+  /** A join leaves nothing behind, and each sweep asks every member, the starting one too. */
   private void onMembership(MembershipChange change) {
     if (change.kind() == MembershipChange.Kind.MERGED) {
       health.merged();
     }
-    sweep();
+    if (change.kind() != MembershipChange.Kind.JOINED) {
+      sweep();
+    }
   }
 
   /** Completes when it has removed what it can. */
