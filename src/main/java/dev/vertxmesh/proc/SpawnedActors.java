@@ -495,7 +495,9 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   private void abandonLater(Ranks ranks) {
     if (!ranks.isEmpty()) {
       long limit = agent.settings().get(MeshSettings.ACTOR_STOP_TIMEOUT).toMillis();
-      CompletableFuture.delayedExecutor(limit, TimeUnit.MILLISECONDS).execute(() -> abandon(ranks));
+      // With two cores or fewer, the default executor would start a thread for each task.
+      CompletableFuture.delayedExecutor(limit, TimeUnit.MILLISECONDS, Runnable::run)
+          .execute(() -> abandon(ranks));
     }
   }
 
@@ -505,7 +507,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     for (Batch.Outcome<Void> outcome : outcomes) {
       int rank = outcome.rank();
       if (states.status(rank).isTerminated()) {
-        LOG.debug("{} is undeployed", spawn.name(Ranks.of(rank)), outcome.failure());
+        LOG.debug("{}[{}] is undeployed", spawn.request().mesh(), rank, outcome.failure());
       } else if (outcome.failure() == null || isUndeployedAlready(outcome.failure())) {
         if (outcome.failure() != null) {
           byOthers.add(rank);
