@@ -242,7 +242,7 @@ public final class RankEvents {
         meters.count(series -> series.escaped(ranks.size()));
         owner.send(notice);
       }
-      publisher.logLater(Level.WARN, warning.toString());
+      publisher.logLater(Level.WARN, ranks.named() + ": " + event);
     }
   }
 
