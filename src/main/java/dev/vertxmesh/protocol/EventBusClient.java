@@ -191,21 +191,32 @@ public class EventBusClient implements Transport {
       return message;
     }
 
-    public Buffer bytes() {
+    public synchronized Buffer bytes() {
       if (bytes == null) {
         bytes = Json.toBuffer(message);
       }
       return bytes;
     }
 
-    /** For plain consumers, any number of them. */
+    /**
+     * For plain consumers, any number of them. Each gets a copy, which it parses if it reads it.
+     */
     public JsonObject json() {
-      return new JsonObject(bytes()) {
+      return new JsonObject(fields()) {
         @Override
         public Buffer toBuffer() {
-          return bytes;
+          return bytes();
+        }
+
+        @Override
+        public JsonObject copy() {
+          return new JsonObject(fields());
         }
       };
+    }
+
+    private DeferredFields fields() {
+      return new DeferredFields(new JsonObject(), () -> List.of(message));
     }
   }
 }

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.SubscriberCount;
+import dev.vertxmesh.protocol.EventBusClient.EncodedMessage;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -42,6 +45,32 @@ class EventBusClientTest {
     assertThat(ask(Action.GET_STATE, Duration.ofSeconds(6)).await().count()).isEqualTo(3);
     assertThat(ask(Action.STOP, Duration.ofMillis(300)).otherwiseEmpty().await()).isNull();
     assertThat(heard).containsExactly("get-state", "get-state", "stop");
+  }
+
+  @Test
+  @DisplayName("each local consumer of a topic gets an object of its own, which it may change")
+  void topic() {
+    EncodedMessage published = new EncodedMessage(new MeshQuery("scores"));
+    List<Promise<String>> encoded = List.of(Promise.promise(), Promise.promise());
+    for (Promise<String> one : encoded) {
+      vertx
+          .eventBus()
+          .<JsonObject>consumer(
+              "events",
+              message -> {
+                JsonObject body = message.body();
+                one.complete(body.put("was", body.remove("mesh")).toBuffer().toString());
+              });
+    }
+
+    new EventBusClient(vertx).topic("events", Action.NOTICE).accept(published);
+
+    assertThat(encoded)
+        .allSatisfy(
+            one ->
+                assertThat(one.future().timeout(30, TimeUnit.SECONDS).await())
+                    .isEqualTo("{\"was\":\"scores\"}"));
+    assertThat(published.json().toBuffer()).hasToString("{\"mesh\":\"scores\"}");
   }
 
   private Future<SubscriberCount> ask(Action action, Duration timeout) {
