@@ -3,6 +3,7 @@ package dev.vertxmesh.reconciler;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.reconciler.Deployment.Stage;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -89,18 +90,11 @@ public record Desired(
   /** A kill overrides an earlier stop of the same ranks; another stop does not. */
   public Desired stop(StopRequest request) {
     Ranks ranks = request.stop().kill() ? request.ranks() : request.ranks().minus(stopped());
-    Stream<StopRequest> all =
-        Stream.concat(
-            stops(others -> others.minus(ranks)).stream(),
-            Stream.of(new StopRequest(ranks, request.stop(), request.byOwner())));
-    return new Desired(
-        generation + 1,
-        shape,
-        rollout,
-        all.filter(stop -> !stop.ranks().isEmpty()).toList(),
-        restarts(others -> others.minus(request.ranks())),
-        terminating,
-        deployments);
+    List<StopRequest> all = new ArrayList<>(stops(others -> others.minus(ranks)));
+    if (!ranks.isEmpty()) {
+      all.add(new StopRequest(ranks, request.stop(), request.byOwner()));
+    }
+    return requesting(shape, all, restarts(others -> others.minus(request.ranks())));
   }
 
   /** Stops all ranks, and then the mesh. */
@@ -112,21 +106,19 @@ public record Desired(
 
   public Desired restart(RestartRequest request) {
     UnaryOperator<Ranks> others = ranks -> ranks.minus(request.ranks());
-    return new Desired(
-        generation + 1,
-        shape,
-        rollout,
-        stops(others),
-        Stream.concat(restarts(others).stream(), Stream.of(request)).toList(),
-        terminating,
-        deployments);
+    List<RestartRequest> all = new ArrayList<>(restarts(others));
+    all.add(request);
+    return requesting(shape, stops(others), all);
   }
 
   /** A rank that is removed and added again is no longer stopped. */
   public Desired scale(Shape next) {
     UnaryOperator<Ranks> kept = ranks -> ranks.intersect(next.ranks());
-    return new Desired(
-        generation + 1, next, rollout, stops(kept), restarts(kept), terminating, deployments);
+    return requesting(next, stops(kept), restarts(kept));
+  }
+
+  private Desired requesting(Shape next, List<StopRequest> stop, List<RestartRequest> restart) {
+    return new Desired(generation + 1, next, rollout, stop, restart, terminating, deployments);
   }
 
   public Desired roll(Rollout next) {
@@ -211,16 +203,11 @@ public record Desired(
   }
 
   Desired withoutRestarts(Ranks ranks) {
-    return restarting().intersects(ranks)
-        ? new Desired(
-            generation,
-            shape,
-            rollout,
-            stops,
-            restarts(others -> others.minus(ranks)),
-            terminating,
-            deployments)
-        : this;
+    if (!restarting().intersects(ranks)) {
+      return this;
+    }
+    List<RestartRequest> left = restarts(others -> others.minus(ranks));
+    return new Desired(generation, shape, rollout, stops, left, terminating, deployments);
   }
 
   private List<StopRequest> stops(UnaryOperator<Ranks> change) {

@@ -186,6 +186,14 @@ final class Draft {
     }
   }
 
+  /** Stops keeping track of {@code leftover} for {@code gone}, which are some of its ranks. */
+  void forget(Placed leftover, Ranks gone) {
+    leftovers.remove(leftover);
+    if (!gone.equals(leftover.ranks())) {
+      leftovers.add(new Placed(leftover.ranks().minus(gone), leftover.instance()));
+    }
+  }
+
   void exclude(Member host, String reason, long time, boolean refused) {
     exclusions.add(new Exclusion(host.node(), reason, now, now + time, refused));
   }
@@ -209,7 +217,7 @@ final class Draft {
   private static boolean isSameEnd(MeshEvent one, MeshEvent other) {
     return one.next().equals(other.next())
         && one.status() == other.status()
-        && one.event().subject().equals(other.event().subject())
+        && one.subject().equals(other.subject())
         && one.cause().equals(other.cause());
   }
 

@@ -138,21 +138,16 @@ final class Observations {
         gone = ranks;
       }
       if (!gone.isEmpty()) {
-        draft.leftovers.remove(leftover);
-        if (!gone.equals(leftover.ranks())) {
-          draft.leftovers.add(new Placed(leftover.ranks().minus(gone), instance));
-        }
+        draft.forget(leftover, gone);
       }
     }
     return matched;
   }
 
   private static boolean hasTerminated(Report report) {
-    return report.status().isTerminated() && !mayStillRun(report);
-  }
-
-  private static boolean mayStillRun(Report report) {
-    return report.evidence() == Evidence.LOST || report.evidence() == Evidence.UNCONFIRMED;
+    return report.status().isTerminated()
+        && report.evidence() != Evidence.LOST
+        && report.evidence() != Evidence.UNCONFIRMED;
   }
 
   /** An owner has acted on the failure by then; a resident mesh has nobody who would. */
@@ -273,7 +268,7 @@ final class Observations {
   }
 
   private static Slot retry(Slot slot) {
-    return slot.with(slot.change().orElseThrow().replacing(slot.current().incarnation()));
+    return slot.begin(slot.change().orElseThrow());
   }
 
   /** What follows the termination of {@code instance}, which {@code slot} already shows. */
@@ -337,9 +332,7 @@ final class Observations {
 
   private Slot move(Ranks ranks, Slot slot, Reason reason, String message) {
     draft.announce(Kind.MOVING, ranks, message);
-    return slot.with(
-        Change.of(reason, message, slot.version(), 0, draft.now)
-            .replacing(slot.current().incarnation()));
+    return slot.begin(Change.of(reason, message, slot.version(), 0, draft.now));
   }
 
   private Slot onFailure(Ranks ranks, Slot failed, Instance instance, MeshEvent end) {
@@ -391,9 +384,7 @@ final class Observations {
     draft.announce(Kind.RESTARTING, ranks, message);
     long since =
         slot.change().filter(any -> slot.is(Reason.FAILURE)).map(Change::since).orElse(draft.now);
-    return slot.with(
-        Change.of(Reason.FAILURE, message, slot.version(), 0, since)
-            .replacing(slot.current().incarnation()));
+    return slot.begin(Change.of(Reason.FAILURE, message, slot.version(), 0, since));
   }
 
   // Instances that run, and do not work

@@ -378,17 +378,12 @@ public final class Reconciler {
       if (instance.stop().isPresent()) {
         continue;
       }
-      Ranks kept =
-          draft
-              .ranks(slot -> Observations.mayReinstate(draft.policy, slot, instance))
-              .intersect(leftover.ranks());
-      if (!kept.equals(leftover.ranks())) {
-        draft.leftovers.remove(leftover);
-        if (!kept.isEmpty()) {
-          draft.leftovers.add(new Placed(kept, instance));
-        }
+      Ranks kept = draft.ranks(slot -> Observations.mayReinstate(draft.policy, slot, instance));
+      Ranks superseded = leftover.ranks().minus(kept);
+      if (!superseded.isEmpty()) {
+        draft.forget(leftover, superseded);
         Stop stop = Stop.replaced("its host was lost", draft.policy.stopDeadline());
-        draft.retire(leftover.ranks().minus(kept), instance, stop);
+        draft.retire(superseded, instance, stop);
       }
     }
   }

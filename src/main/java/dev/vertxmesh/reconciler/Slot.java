@@ -123,6 +123,11 @@ public record Slot(
         rejection);
   }
 
+  /** With {@code next} at its beginning, as the replacement of the current instance. */
+  Slot begin(Change next) {
+    return with(next.replacing(current.incarnation()));
+  }
+
   /** Without a change in progress. */
   Slot settled(Outcome next) {
     return new Slot(

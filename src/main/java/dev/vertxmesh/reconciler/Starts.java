@@ -28,9 +28,7 @@ final class Starts {
   Slot add(Slot removed) {
     int version = draft.rollout().lastGood();
     return Slot.of(version, removed.current(), Outcome.NONE)
-        .with(
-            Change.of(Reason.SCALE, "", version, 0, draft.now)
-                .replacing(removed.current().incarnation()));
+        .begin(Change.of(Reason.SCALE, "", version, 0, draft.now));
   }
 
   /** Begins a planned change. A rank that serves is left alone until it has a place to go. */
