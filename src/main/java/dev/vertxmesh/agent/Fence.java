@@ -36,4 +36,10 @@ public final class Fence {
     }
     return deadline;
   }
+
+  /** Checks, and returns the pause before the next call. */
+  public Duration poll() {
+    check();
+    return CHECK_INTERVAL;
+  }
 }

@@ -150,17 +150,12 @@ public final class Agent {
   }
 
   private void watch() {
-    repeat("mesh-fence", this::checkLease);
+    repeat("mesh-fence", fence::poll);
     if (options.isTask()) {
       return;
     }
     repeat("mesh-monitor", this::monitor);
     health.ifPresent(check -> repeat("mesh-health", () -> probe(check)));
-  }
-
-  private Duration checkLease() {
-    fence.check();
-    return Fence.CHECK_INTERVAL;
   }
 
   private Duration probe(HealthCheck check) {

@@ -20,12 +20,7 @@ public final class QuorumWatch {
 
   public void start() {
     if (fastFailover) {
-      threads.start(
-          "mesh-fence",
-          () -> {
-            fence.check();
-            return Fence.CHECK_INTERVAL;
-          });
+      threads.start("mesh-fence", fence::poll);
     }
   }
 
