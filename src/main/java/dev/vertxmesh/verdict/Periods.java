@@ -3,6 +3,7 @@ package dev.vertxmesh.verdict;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Turns the totals of some replicas into what they have served since the previous samples. */
 final class Periods {
@@ -29,5 +30,10 @@ final class Periods {
     return samples.stream()
         .flatMap(sample -> sample.totals().stream())
         .reduce(Evidence.NONE, Evidence::plus);
+  }
+
+  /** Why the first replica that is unhealthy is. */
+  static Optional<String> unhealthy(List<Sample> samples) {
+    return samples.stream().flatMap(sample -> sample.unhealthy().stream()).findFirst();
   }
 }

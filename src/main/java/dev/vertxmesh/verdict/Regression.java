@@ -37,10 +37,7 @@ public final class Regression {
   public Optional<Finding> observe(List<Sample> samples) {
     List<Sample> healthy = samples.stream().filter(one -> one.unhealthy().isEmpty()).toList();
     if (2 * healthy.size() < samples.size()) {
-      return samples.stream()
-          .flatMap(sample -> sample.unhealthy().stream())
-          .findFirst()
-          .map(why -> new Finding(Verdict.HEALTH_PATH, "passed", why));
+      return Periods.unhealthy(samples).map(why -> new Finding(Verdict.HEALTH_PATH, "passed", why));
     }
     // A few unhealthy replicas say nothing about their version, and are replaced.
     if (reference.isEmpty() && !healthy.isEmpty()) {

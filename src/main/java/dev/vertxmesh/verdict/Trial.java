@@ -80,13 +80,9 @@ public final class Trial {
     Evidence before = oldPeriods.next(old);
     Evidence after = newPeriods.next(fresh);
     comparison.add(before, after, now - youngest);
-    boolean onlyNew = unhealthy(fresh).isPresent() && unhealthy(old).isEmpty();
+    boolean onlyNew = Periods.unhealthy(fresh).isPresent() && Periods.unhealthy(old).isEmpty();
     unhealthySince = onlyNew ? unhealthySince.or(() -> Optional.of(now)) : Optional.empty();
     return balance(before.httpRequests(), after.httpRequests());
-  }
-
-  private static Optional<String> unhealthy(List<Sample> samples) {
-    return samples.stream().flatMap(sample -> sample.unhealthy().stream()).findFirst();
   }
 
   /** Clients keep their connections, so a new replica gets no requests by itself. */
@@ -125,7 +121,8 @@ public final class Trial {
   public Optional<Verdict> verdict(long elapsed, long minimum) {
     List<Finding> findings = new ArrayList<>(comparison.findings());
     if (unhealthySince.filter(since -> now - since >= UNHEALTHY_FOR).isPresent()) {
-      findings.add(new Finding(Verdict.HEALTH_PATH, "passes", unhealthy(fresh).orElseThrow()));
+      findings.add(
+          new Finding(Verdict.HEALTH_PATH, "passes", Periods.unhealthy(fresh).orElseThrow()));
     }
     long requests = comparison.requests().newAll();
     List<Finding> missing =
