@@ -11,22 +11,17 @@ import java.util.Optional;
 /** The event bus of actors: it tracks their consumers and reports what their handlers throw. */
 final class SupervisedEventBus {
 
-  private final EventBus bus;
-  private final ActorCodecs codecs;
+  private SupervisedEventBus() {}
 
-  SupervisedEventBus(EventBus bus) {
-    this.bus = bus;
-    this.codecs = new ActorCodecs(bus);
-  }
-
-  EventBus proxy() {
+  static EventBus of(EventBus bus) {
+    ActorCodecs codecs = new ActorCodecs(bus);
     return (EventBus)
         Proxies.of(
             bus,
             (method, arguments) ->
                 switch (method.getName()) {
-                  case "consumer" -> consumer(arguments, false);
-                  case "localConsumer" -> consumer(arguments, true);
+                  case "consumer" -> consumer(bus, arguments, false);
+                  case "localConsumer" -> consumer(bus, arguments, true);
                   case "registerCodec", "registerDefaultCodec" ->
                       codecs.register(method, arguments);
                   case "unregisterCodec", "unregisterDefaultCodec" ->
@@ -35,7 +30,8 @@ final class SupervisedEventBus {
                 });
   }
 
-  private Object consumer(Object[] arguments, boolean local) throws ReflectiveOperationException {
+  private static Object consumer(EventBus bus, Object[] arguments, boolean local)
+      throws ReflectiveOperationException {
     MessageConsumerOptions options =
         arguments[0] instanceof MessageConsumerOptions given
             ? given

@@ -36,7 +36,7 @@ public final class SupervisedVertx {
   private final Listeners listeners = new Listeners();
 
   public SupervisedVertx(Vertx vertx) {
-    EventBus eventBus = new SupervisedEventBus(vertx.eventBus()).proxy();
+    EventBus eventBus = SupervisedEventBus.of(vertx.eventBus());
     this.vertx = vertx;
     this.supervised =
         (Vertx)

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -165,25 +166,19 @@ record BlockedLoop(
   /** The end of the blocker first, then warnings; the last may ask for the end of this JVM. */
   List<Notice> notices(String proc, boolean endProc) {
     List<Notice> notices = new ArrayList<>();
+    Map<Assignments, Ranks> others = new LinkedHashMap<>(actors);
     if (blocker.isPresent()) {
       Ranks rank = Ranks.of(blocker.get().rank());
       Assignments spawn = blocker.get().spawn();
       notices.add(notice(proc, message, spawn, rank, ResourceState.LAST_GENERATION, timeout));
+      others.computeIfPresent(spawn, (same, ranks) -> ranks.minus(rank));
     }
     Subject subject =
         blocker.map(Actor::subject).orElse(new Subject(Subject.Kind.PROC, "proc " + proc));
     String who = blocker.map(Actor::holdsUp).orElse("blocked");
     Cause cause = timeout.cause().says(who + ": " + message);
     MeshEvent warning = new MeshEvent(Kind.STALLED, subject, Status.RUNNING, cause, timeout.time());
-    actors.forEach(
-        (spawn, ranks) -> {
-          Ranks blocking =
-              blocker
-                  .filter(actor -> actor.spawn() == spawn)
-                  .map(actor -> Ranks.of(actor.rank()))
-                  .orElseGet(Ranks::none);
-          notices.addAll(notices(proc, message, spawn, ranks.minus(blocking), warning));
-        });
+    others.forEach((spawn, ranks) -> notices.addAll(notices(proc, message, spawn, ranks, warning)));
     if (endProc) {
       Notice last = notices.remove(notices.size() - 1);
       notices.add(
