@@ -138,8 +138,6 @@ public final class LeaseMonitor {
             lease.lapsesAt().minus(now).toMillis());
       }
     }
-    for (Lease lapsed : leases.expired(now)) {
-      onLapse.accept(lapsed);
-    }
+    leases.expired(now).forEach(onLapse);
   }
 }

@@ -49,16 +49,11 @@ public final class PeriodicTask {
   private void arm() {
     Duration wait = interval.get();
     Duration due = scheduler.now().plus(wait);
-    timer =
-        scheduler.after(
-            wait,
-            () -> {
-              timer = Scheduler.NO_TIMER;
-              runThenArm(due);
-            });
+    timer = scheduler.after(wait, () -> runThenArm(due));
   }
 
   private void runThenArm(Duration due) {
+    timer = Scheduler.NO_TIMER;
     try {
       round.run(due, scheduler.now());
     } finally {

@@ -98,11 +98,8 @@ public final class Replica {
     return tcpServers.stream().map(IntSupplier::getAsInt).toList();
   }
 
-  public void addToDrain(Drain.Participant participant) {
-    participants.add(participant);
-  }
-
-  List<Drain.Participant> participants() {
+  /** Those that a drain waits for; they add themselves. */
+  public List<Drain.Participant> participants() {
     return participants;
   }
 

@@ -85,7 +85,6 @@ public record Region(Extent extent, int offset, List<Integer> strides) {
 
   /** The members at one index of a dimension, which stays, with size 1. */
   public Region at(String label, int index) {
-    extent.dimension(label);
     if (index < 0 || index >= extent.size(label)) {
       throw new IllegalArgumentException(
           "%s has no index %s in '%s': its indices are 0 to %s"

@@ -3,6 +3,7 @@ package dev.vertxmesh.model;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * One value for each rank of a mesh.
@@ -37,12 +38,6 @@ public record ValueMesh<T>(List<T> values) implements Iterable<T> {
   }
 
   public Ranks ranksOf(Predicate<? super T> kind) {
-    Ranks.Builder ranks = Ranks.builder();
-    for (int rank = 0; rank < ranks(); rank++) {
-      if (kind.test(values.get(rank))) {
-        ranks.add(rank);
-      }
-    }
-    return ranks.build();
+    return Ranks.of(IntStream.range(0, ranks()).filter(rank -> kind.test(get(rank))).toArray());
   }
 }

@@ -24,11 +24,10 @@ public final class ThreadDumper {
   /** Each thread with its state, below it its frames and monitors, then an empty line. */
   public static List<String> lines() {
     ThreadInfo[] threads = ManagementFactory.getThreadMXBean().dumpAllThreads(true, false);
-    List<String> lines = new ArrayList<>();
-    Arrays.stream(threads)
+    return Arrays.stream(threads)
         .sorted(Comparator.comparing(ThreadInfo::getThreadName))
-        .forEach(thread -> add(lines, thread));
-    return lines;
+        .flatMap(thread -> describe(thread).stream())
+        .toList();
   }
 
   /** At most {@code limit} characters: the threads that matter most, with their top frames. */
@@ -43,8 +42,7 @@ public final class ThreadDumper {
     StringBuilder text = new StringBuilder();
     int shown = 0;
     for (ThreadInfo thread : threads) {
-      List<String> lines = new ArrayList<>();
-      add(lines, thread);
+      List<String> lines = describe(thread);
       String entry =
           lines.stream()
               .limit(rank(thread) == IDLE ? IDLE_LINES : lines.size() - 1L)
@@ -71,7 +69,8 @@ public final class ThreadDumper {
     return contends || (runs && stack.length > 0 && !stack[0].isNativeMethod()) ? 3 : IDLE;
   }
 
-  private static void add(List<String> lines, ThreadInfo thread) {
+  private static List<String> describe(ThreadInfo thread) {
+    List<String> lines = new ArrayList<>();
     lines.add(
         "\"%s\" id=%s%s %s%s"
             .formatted(
@@ -90,6 +89,7 @@ public final class ThreadDumper {
       }
     }
     lines.add("");
+    return lines;
   }
 
   private static String waits(ThreadInfo thread) {

@@ -21,7 +21,7 @@ public final class NettyHooks implements Hook.Receiver, Drain.Participant {
 
   public NettyHooks(Replica replica) {
     this.replica = replica;
-    replica.addToDrain(this);
+    replica.participants().add(this);
   }
 
   /**
