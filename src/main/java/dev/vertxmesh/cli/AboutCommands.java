@@ -10,10 +10,8 @@ import java.util.Locale;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** What the command says about itself. */
 final class AboutCommands {
@@ -99,8 +97,6 @@ final class AboutCommands {
         return name().toLowerCase(Locale.ROOT);
       }
     }
-
-    @Spec private CommandSpec spec;
 
     @Parameters(description = "One of: ${COMPLETION-CANDIDATES}.")
     private Shell shell;

@@ -92,15 +92,10 @@ final class BeforeUpdateOutput {
   private void printAll() {
     boolean more = true;
     while (more) {
+      String query = "?out=" + out.position + "&err=" + err.position;
       Optional<JsonObject> answer =
           rollout
-              .read(
-                  path
-                      + "?out="
-                      + out.position
-                      + "&err="
-                      + err.position
-                      + (run.isEmpty() ? "" : "&run=" + ClusterSession.path(run)))
+              .read(path + query + (run.isEmpty() ? "" : "&run=" + ClusterSession.path(run)))
               .filter(latest -> !latest.getString("run", earlier).equals(earlier));
       more = answer.isPresent() && print(answer.get()) && !answer.get().getBoolean("running");
     }

@@ -2,6 +2,7 @@ package dev.vertxmesh.cli;
 
 import dev.vertxmesh.node.ClusterStartException;
 import dev.vertxmesh.protocol.ErrorCode;
+import java.util.function.Supplier;
 
 /** Ends a command with an exit code, and a message that says what was wrong and what to do. */
 final class CliException extends RuntimeException {
@@ -24,6 +25,15 @@ final class CliException extends RuntimeException {
 
   static CliException usage(String message, Throwable cause) {
     return new CliException(ExitCode.USAGE, message, cause);
+  }
+
+  /** Reads what a user gave; if that is invalid, the error has {@code prefix} before the reason. */
+  static <T> T reading(String prefix, Supplier<T> input) {
+    try {
+      return input.get();
+    } catch (IllegalArgumentException invalid) {
+      throw usage(prefix + invalid.getMessage() + ".", invalid);
+    }
   }
 
   /** Any failure, with the exit code of the first of its causes that is known. */

@@ -71,6 +71,12 @@ abstract class ClientCommand extends MeshCommand {
     return Phase.ENDED.is(mesh.getString("status"));
   }
 
+  /** Prints the result of a command that has succeeded: as JSON, or in a sentence. */
+  ExitCode answer(JsonObject result, String sentence) {
+    console.line(json ? Json.encode(result, true) : sentence);
+    return ExitCode.OK;
+  }
+
   /** Another command for the same cluster, to be pasted. */
   String hint(String command) {
     return console.program() + command + (namedFile().isPresent() ? address() : given()).options();

@@ -1,5 +1,7 @@
 package dev.vertxmesh.cli;
 
+import static dev.vertxmesh.cli.ClusterAddress.TOKEN_VARIABLE;
+
 import dev.vertxmesh.http.ApiSocket;
 import dev.vertxmesh.security.KeyFile;
 import dev.vertxmesh.settings.UserText;
@@ -148,11 +150,9 @@ final class ClusterSession {
     String url = address.api().orElseThrow();
     Server server = Server.parse(url);
     String token =
-        address
-            .tokenFile()
-            .map(Path::of)
-            .map(ClusterSession::token)
-            .orElseGet(ClusterSession::token);
+        address.tokenFile().isPresent()
+            ? token(Path.of(address.tokenFile().get()))
+            : token(TOKEN_VARIABLE, Console.variable(TOKEN_VARIABLE).orElse(""));
     String authorization = token.isEmpty() ? "" : "Authorization: Bearer " + token + "\r\n";
     return new ClusterSession(
         await,
@@ -178,11 +178,6 @@ final class ClusterSession {
               .formatted(peer.getHostAddress()));
     }
     return peer;
-  }
-
-  private static String token() {
-    return token(
-        ClusterAddress.TOKEN_VARIABLE, Console.variable(ClusterAddress.TOKEN_VARIABLE).orElse(""));
   }
 
   private static String token(Path file) {

@@ -55,7 +55,7 @@ final class DemoCommand extends MeshCommand.NodeCommand {
     long ready;
     String key = MeshSettings.HOST_JVM_OPTIONS.key(JVM_OPTIONS);
     Settings settings = settings().with(SettingsLayer.commandLine(Map.of(key, SMALL_JVM)));
-    try (OwnHost host = OwnHost.start(this, settings)) {
+    try (OwnHost host = new OwnHost(this, settings)) {
       console.line("host " + host.name() + " is up: " + millisSince(start) + " ms");
       List<ProcRecord> procs = new ArrayList<>();
       ActorMesh actors = spawn(host, procs);
@@ -110,7 +110,7 @@ final class DemoCommand extends MeshCommand.NodeCommand {
     if (event.isFailure()) {
       failureNanos.complete(System.nanoTime());
     }
-    host.print(event);
+    host.print(event, event.toString());
   }
 
   /** Prints what the darts of all ranks say about pi, once a second. */

@@ -16,11 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParseResult;
-import picocli.CommandLine.Spec;
 
 /** {@code mesh deploy}. */
 @Command(
@@ -73,8 +70,6 @@ final class DeployCommand extends ClientCommand {
 
   @Option(names = "--dry-run", description = "Prints what would change, and changes nothing.")
   private boolean dryRun;
-
-  @Spec private CommandSpec spec;
 
   @Override
   ExitCode run() {
@@ -166,13 +161,12 @@ final class DeployCommand extends ClientCommand {
                   ? ": rename mesh.yml, or add --file mesh.yml."
                   : "."));
     }
-    ParseResult given = spec.commandLine().getParseResult();
     Stream.concat(
             Stream.of(ServiceKey.values())
                 .filter(key -> key != ServiceKey.ACCEPT && key != ServiceKey.WATCH)
                 .flatMap(key -> key.options().stream()),
             Stream.of("--unset-env"))
-        .filter(option -> isGiven(option, given))
+        .filter(this::isGiven)
         .findFirst()
         .ifPresent(
             option -> {
@@ -183,11 +177,12 @@ final class DeployCommand extends ClientCommand {
     return new ServiceFile(path, variable -> Optional.ofNullable(System.getenv(variable)));
   }
 
-  private boolean isGiven(String option, ParseResult given) {
+  @Override
+  boolean isGiven(String option) {
     return switch (option) {
       case "<jar>" -> jar != null;
       case "--" -> options.hasArguments();
-      default -> given.hasMatchedOption(option);
+      default -> super.isGiven(option);
     };
   }
 

@@ -12,10 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IDefaultValueProvider;
 import picocli.CommandLine.Model.ArgSpec;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Ends of ranks: in order, at once, or of all on a host; and what gives them new lives. */
 final class EndCommands {
@@ -37,8 +35,6 @@ final class EndCommands {
         })
     Duration deadline;
 
-    @Spec private CommandSpec command;
-
     JsonObject withTerms(JsonObject body) {
       return body.put("reason", reason).put("deadline", deadline.toMillis() + "ms");
     }
@@ -58,9 +54,7 @@ final class EndCommands {
         String problem) {
       String path = what.path() + "/" + operation;
       JsonObject body = withTerms(what.body());
-      boolean ownTimeouts =
-          what.isService()
-              && !command.commandLine().getParseResult().hasMatchedOption("--deadline");
+      boolean ownTimeouts = what.isService() && !isGiven("--deadline");
       if (ownTimeouts) {
         body.remove("deadline");
       }
@@ -70,14 +64,12 @@ final class EndCommands {
               : session.post(doing + what, ownTimeouts ? Services.LONGEST : deadline, path, body);
       String ranks = result.getString(late);
       if (!ranks.isEmpty()) {
+        Target those = what.with(Ranks.parse(ranks));
+        String when = ownTimeouts ? "in time" : "after " + deadline.toMillis() + " ms";
         throw new CliException(
             ExitCode.FAILED,
             "%s %s %s. `mesh describe %s` shows more."
-                .formatted(
-                    what.with(Ranks.parse(ranks)),
-                    problem,
-                    ownTimeouts ? "in time" : "after " + deadline.toMillis() + " ms",
-                    what.mesh()));
+                .formatted(those, problem, when, what.mesh()));
       }
       return new JsonObject().put("mesh", what.mesh()).mergeIn(result);
     }
@@ -125,10 +117,9 @@ final class EndCommands {
         if (!forced.isEmpty()) {
           console.line("Terminated by force: " + what.members(Ranks.parse(forced)) + ".");
         }
-        meshes.forEach(
-            mesh ->
-                console.line(
-                    "Also stopped: the ranks there of mesh " + mesh.getString("mesh") + "."));
+        for (JsonObject mesh : meshes) {
+          console.line("Also stopped: the ranks there of mesh " + mesh.getString("mesh") + ".");
+        }
       }
       return ExitCode.OK;
     }
@@ -168,12 +159,7 @@ final class EndCommands {
       ClusterSession session = session();
       what = what.among(session.list("meshes"));
       JsonObject result = order(session, "restarting ", what, "restart", "away", "did not run");
-      if (json) {
-        console.json(result);
-      } else {
-        console.line("Restarted " + what + ".");
-      }
-      return ExitCode.OK;
+      return answer(result, "Restarted " + what + ".");
     }
   }
 

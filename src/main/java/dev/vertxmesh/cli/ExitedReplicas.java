@@ -11,8 +11,6 @@ import java.util.function.Predicate;
 /** The replicas of a service that have exited, oldest first, as the hosts remember them. */
 record ExitedReplicas(List<JsonObject> all) {
 
-  static final ExitedReplicas NONE = new ExitedReplicas(List.of());
-
   /** Hosts of earlier releases remember none. */
   static ExitedReplicas of(String service, ClusterSession session, Console console) {
     JsonObject found;
@@ -23,7 +21,7 @@ record ExitedReplicas(List<JsonObject> all) {
       if (failure.exitCode() != ExitCode.NOT_FOUND && failure.exitCode() != ExitCode.USAGE) {
         throw failure;
       }
-      return NONE;
+      return new ExitedReplicas(List.of());
     }
     JsonArray unanswered = found.getJsonArray("unanswered");
     if (!unanswered.isEmpty()) {

@@ -79,11 +79,8 @@ final class Json {
   /** The text of a file, whose name may have an {@code @} before it. */
   static String file(String what, String given) {
     String name = given.startsWith("@") ? given.substring(1) : given;
-    try {
-      return UserText.read(Path.of(UserText.path(name)), MOST_BYTES);
-    } catch (IllegalArgumentException unusable) {
-      throw CliException.usage(
-          "%s: cannot read file %s: %s.".formatted(what, name, unusable.getMessage()), unusable);
-    }
+    return CliException.reading(
+        "%s: cannot read file %s: ".formatted(what, name),
+        () -> UserText.read(Path.of(UserText.path(name)), MOST_BYTES));
   }
 }

@@ -47,10 +47,14 @@ final class KeysCommand extends MeshCommand {
 
   @Override
   ExitCode run() {
-    return names.isEmpty() ? makeClusterKeys() : makeApiKeys();
+    try {
+      return names.isEmpty() ? makeClusterKeys() : makeApiKeys();
+    } catch (IOException failure) {
+      throw new CliException(ExitCode.FAILED, "No keys were made: " + failure, failure);
+    }
   }
 
-  private ExitCode makeApiKeys() {
+  private ExitCode makeApiKeys() throws IOException {
     for (String name : names) {
       if (!name.matches("[A-Za-z0-9][A-Za-z0-9.-]*|[0-9A-Fa-f]*(:[0-9A-Fa-f]*){2,7}")) {
         throw CliException.usage(
@@ -70,15 +74,10 @@ final class KeysCommand extends MeshCommand {
     }
     byte[] random = new byte[TOKEN_BYTES];
     new SecureRandom().nextBytes(random);
-    try {
-      Files.writeString(certificate, KeyFile.read(KeyFile.make(keys, names)).pem());
-      Files.createFile(
-          token,
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-      Files.writeString(token, HexFormat.of().formatHex(random) + "\n");
-    } catch (IOException failure) {
-      throw new CliException(ExitCode.FAILED, "No keys were made: " + failure, failure);
-    }
+    Files.writeString(certificate, KeyFile.read(KeyFile.make(keys, names)).pem());
+    Files.createFile(
+        token, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    Files.writeString(token, HexFormat.of().formatHex(random) + "\n");
     console.remark(
         "Made api.p12, api.pem and api.token in "
             + directory
@@ -106,15 +105,13 @@ final class KeysCommand extends MeshCommand {
     return ExitCode.OK;
   }
 
-  private ExitCode makeClusterKeys() {
+  private ExitCode makeClusterKeys() throws IOException {
     Path made = file == null ? KeyFile.usual() : file;
     try {
       KeyFile.make(made);
     } catch (FileAlreadyExistsException exists) {
       throw new CliException(
           ExitCode.CONFLICT, made + " exists: nodes that use it would lose their cluster.", exists);
-    } catch (IOException failure) {
-      throw new CliException(ExitCode.FAILED, "No keys were made: " + failure, failure);
     }
     console.line("Made " + made);
     console.remark(

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -50,15 +51,12 @@ final class ListCommands {
     @Option(names = "--names", description = "Prints only the names, one per line.")
     boolean names;
 
-    /** What the table shows of a row beside its fields. */
-    void complete(JsonObject row) {}
-
-    /** Prints a list; its columns are separated by blanks, and the first has the names. */
-    ExitCode list(String name, String none, String columns) {
-      return print(session().list(name), none, columns);
-    }
-
-    ExitCode print(List<JsonObject> rows, String none, String columns) {
+    /**
+     * Prints a list; its columns are separated by blanks, and the first has the names.
+     *
+     * @param cells adds what the table shows of a row beside its fields
+     */
+    ExitCode print(List<JsonObject> rows, Consumer<JsonObject> cells, String none, String columns) {
       String[] keys = columns.split(" ");
       if (names) {
         // The shell evaluates what completion gives it.
@@ -69,7 +67,7 @@ final class ListCommands {
       } else if (json) {
         console.json(rows);
       } else {
-        rows.forEach(this::complete);
+        rows.forEach(cells);
         console.table(none, rows, keys);
       }
       return ExitCode.OK;
@@ -103,6 +101,7 @@ final class ListCommands {
       }
       return print(
           rows,
+          ServiceSummary::cells,
           "No service runs in this cluster. `" + console.program() + " deploy` starts one.",
           "service version runtime ready state ports requests/s messages/s errors/s");
     }
@@ -120,11 +119,6 @@ final class ListCommands {
         console.remark(name + ": " + failure.getMessage());
         return new JsonObject();
       }
-    }
-
-    @Override
-    void complete(JsonObject row) {
-      ServiceSummary.cells(row);
     }
   }
 
@@ -157,7 +151,8 @@ final class ListCommands {
         forget();
       }
       String none = "No host is registered; they may be starting.";
-      ExitCode code = list("hosts", none, "host machine pid procs max-procs started version");
+      String columns = "host machine pid procs max-procs started version";
+      ExitCode code = print(session().list("hosts"), HostsCommand::showVersion, none, columns);
       JsonObject cluster = session().get("looking for unreachable hosts", "cluster");
       // Hosts of the first version do not tell.
       JsonArray silent = cluster.getJsonArray("silent", new JsonArray());
@@ -178,8 +173,7 @@ final class ListCommands {
       return code;
     }
 
-    @Override
-    void complete(JsonObject row) {
+    private static void showVersion(JsonObject row) {
       if (row.getString("version", "").isEmpty()) {
         row.put("version", "unknown");
       }
@@ -211,12 +205,8 @@ final class ListCommands {
     @Override
     ExitCode run() {
       String none = "No proc runs in this cluster.";
-      return list("procs", none, "proc mesh rank incarnation host pid started cpu memory threads");
-    }
-
-    @Override
-    void complete(JsonObject row) {
-      showUsage(row);
+      String columns = "proc mesh rank incarnation host pid started cpu memory threads";
+      return print(session().list("procs"), ListCommands::showUsage, none, columns);
     }
   }
 
@@ -227,13 +217,11 @@ final class ListCommands {
   static final class MeshesCommand extends ListCommand {
     @Override
     ExitCode run() {
-      String none = "There is no mesh in this cluster.";
-      return list("meshes", none, "mesh kind extent on actor status owner started service");
-    }
-
-    @Override
-    void complete(JsonObject row) {
-      row.put("service", row.getString("service-name", ""));
+      return print(
+          session().list("meshes"),
+          row -> row.put("service", row.getString("service-name", "")),
+          "There is no mesh in this cluster.",
+          "mesh kind extent on actor status owner started service");
     }
   }
 }

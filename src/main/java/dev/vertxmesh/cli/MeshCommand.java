@@ -8,18 +8,25 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** A command. {@link Main} sets the fields. */
 abstract class MeshCommand implements Callable<Integer> {
   Console console;
   Await await;
+  @Spec CommandSpec spec;
 
   abstract ExitCode run();
 
   @Override
   public final Integer call() {
     return run().number();
+  }
+
+  boolean isGiven(String option) {
+    return spec.commandLine().getParseResult().hasMatchedOption(option);
   }
 
   static void requirePositive(String option, int count) {

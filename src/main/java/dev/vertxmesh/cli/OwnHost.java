@@ -35,15 +35,10 @@ final class OwnHost implements AutoCloseable {
   private final Path directory;
   private volatile boolean ending;
 
-  private OwnHost(MeshCommand command, HostNode node, Mesh mesh, Path directory) {
+  /** Starts the host. */
+  OwnHost(MeshCommand command, Settings settings) {
     this.command = command;
-    this.node = node;
-    this.mesh = mesh;
-    this.directory = directory;
-  }
-
-  static OwnHost start(MeshCommand command, Settings settings) {
-    Path directory = temporaryDirectory();
+    directory = temporaryDirectory();
     try {
       Map<String, String> own = new HashMap<>();
       own.put(MeshSettings.HOST_DIRECTORY.name(), directory.toString());
@@ -52,11 +47,11 @@ final class OwnHost implements AutoCloseable {
       }
       Settings all = settings.with(SettingsLayer.commandLine(own));
       List<String> members = all.get(MeshSettings.CLUSTER_MEMBERS);
-      HostNode node = command.await.get("starting a host", HostNode.start(all, members));
+      node = command.await.get("starting a host", HostNode.start(all, members));
       node.url().ifPresent(url -> command.console.line("Dashboard  " + url));
       MeshOptions options = new MeshOptions();
       all.explicit().forEach(options::set);
-      return new OwnHost(command, node, Mesh.create(node.vertx(), options), directory);
+      mesh = Mesh.create(node.vertx(), options);
     } catch (RuntimeException failure) {
       delete(directory);
       throw failure;
@@ -90,10 +85,6 @@ final class OwnHost implements AutoCloseable {
   static void ignore(MeshEvent event) {}
 
   /** Prints an event in a line, unless everything ends because the command does. */
-  void print(MeshEvent event) {
-    print(event, event.toString());
-  }
-
   void print(MeshEvent event, String sentence) {
     if (!ending) {
       JsonObject line =

@@ -123,12 +123,8 @@ final class RollCommand extends ClientCommand {
           ExitCode.FAILED,
           "the update of " + name + " has not completed: " + result.getString("message") + ".");
     }
-    if (json) {
-      console.json(new JsonObject().put("mesh", name).mergeIn(result));
-    } else {
-      console.line("Rolled " + name + ": " + result.getString("message") + ".");
-    }
-    return ExitCode.OK;
+    String sentence = "Rolled " + name + ": " + result.getString("message") + ".";
+    return answer(JsonObject.of("mesh", name).mergeIn(result), sentence);
   }
 
   private void requireJar() {
@@ -141,14 +137,12 @@ final class RollCommand extends ClientCommand {
   }
 
   private void requireProcs(JsonObject mesh) {
-    if (!mesh.containsKey("service") && !mesh.getString("kind").equals("procs")) {
+    String kind = mesh.getString("kind");
+    if (!mesh.containsKey("service") && !kind.equals("procs")) {
       String on = mesh.getString("on", "");
+      String advice = on.isEmpty() ? "" : ": roll " + on + ", and they move along";
       throw CliException.usage(
-          "%s consists of %s, and a jar is for procs%s."
-              .formatted(
-                  name,
-                  mesh.getString("kind"),
-                  on.isEmpty() ? "" : ": roll " + on + ", and they move along"));
+          "%s consists of %s, and a jar is for procs%s.".formatted(name, kind, advice));
     }
   }
 

@@ -14,13 +14,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Sends a new version to a host, prints its progress, and on failure the last log lines. */
@@ -97,19 +97,15 @@ record Rollout(Console console, Await await, ClusterSession session) {
 
   /** Prints the result of {@link #deploy}. */
   void announce(JsonObject result) {
+    String service = result.getString("service");
+    String outcome = result.getString("outcome");
     int replicas = result.getInteger("replicas");
-    console.line(
-        console.paint(
-            Console.Colour.GREEN,
-            "Service %s %s: %s %s of %s."
-                .formatted(
-                    result.getString("service"),
-                    result.getString("outcome"),
-                    replicas,
-                    replicas == 1 ? "replica" : "replicas",
-                    result.getString("jar"))));
-    if (result.getString("outcome").equals("updated")) {
-      latestVerdict(result.getString("service"))
+    String count = replicas + (replicas == 1 ? " replica" : " replicas");
+    String text =
+        "Service %s %s: %s of %s.".formatted(service, outcome, count, result.getString("jar"));
+    console.line(console.paint(Console.Colour.GREEN, text));
+    if (outcome.equals("updated")) {
+      latestVerdict(service)
           .map(VerdictText::summary)
           .filter(summary -> !summary.isEmpty())
           .ifPresent(summary -> console.line("Verdict:  " + summary));
@@ -167,28 +163,19 @@ record Rollout(Console console, Await await, ClusterSession session) {
   }
 
   private static String progress(JsonObject mesh) {
-    Stream<String> waiting =
-        Json.rows(mesh.getJsonObject("desired", new JsonObject()), "waiting").stream()
-            .map(ranks -> ranks.getString("reason"));
-    Stream<String> roll =
-        Stream.ofNullable(mesh.getJsonObject("roll"))
-            // The evidence follows as a table.
-            .map(
-                found ->
-                    found.getString("message").replaceFirst("(new version is worse): .*", "$1"));
-    Stream<String> ready =
-        Stream.ofNullable(mesh.getJsonObject("desired"))
-            .filter(desired -> mesh.containsKey("service-name") && !mesh.containsKey("roll"))
-            .filter(desired -> desired.getInteger("ready") < desired.getInteger("ranks"))
-            .map(
-                desired ->
-                    desired.getInteger("ready")
-                        + " of "
-                        + desired.getInteger("ranks")
-                        + " replicas ready");
-    return Stream.of(roll, ready, waiting)
-        .flatMap(parts -> parts)
-        .collect(Collectors.joining("; "));
+    List<String> parts = new ArrayList<>();
+    JsonObject roll = mesh.getJsonObject("roll");
+    JsonObject desired = mesh.getJsonObject("desired", new JsonObject());
+    int ready = desired.getInteger("ready", 0);
+    int ranks = desired.getInteger("ranks", 0);
+    if (roll != null) {
+      // The evidence follows as a table.
+      parts.add(roll.getString("message").replaceFirst("(new version is worse): .*", "$1"));
+    } else if (mesh.containsKey("service-name") && ready < ranks) {
+      parts.add(ready + " of " + ranks + " replicas ready");
+    }
+    Json.rows(desired, "waiting").forEach(waiting -> parts.add(waiting.getString("reason")));
+    return String.join("; ", parts);
   }
 
   private void printLog(String proc, String name) {
@@ -209,11 +196,9 @@ record Rollout(Console console, Await await, ClusterSession session) {
         log.getJsonArray("lines").stream()
             .map(String::valueOf)
             .filter(
-                ROUTINE
-                    .asPredicate()
-                    .or(PLATFORM_FRAME.asPredicate())
-                    .or(NOISE.asPredicate())
-                    .negate())
+                line ->
+                    Stream.of(ROUTINE, PLATFORM_FRAME, NOISE)
+                        .noneMatch(hidden -> hidden.matcher(line).find()))
             .toList();
     return lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size());
   }

@@ -19,6 +19,7 @@ import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.SettingsLayer;
 import dev.vertxmesh.settings.UserText;
 import io.vertx.core.Deployable;
+import io.vertx.core.Handler;
 import io.vertx.core.json.JsonObject;
 import java.io.File;
 import java.io.IOException;
@@ -36,11 +37,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code mesh run}. */
 @Command(
@@ -97,8 +96,6 @@ final class RunCommand extends MeshCommand.NodeCommand {
   @Mixin(name = "service")
   private ServiceOptions service;
 
-  @Spec private CommandSpec command;
-
   private final AtomicReference<Ranks> failed = new AtomicReference<>(Ranks.none());
   private volatile boolean lost;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -116,8 +113,7 @@ final class RunCommand extends MeshCommand.NodeCommand {
           "a class; a jar takes the options of `mesh deploy`");
       return runService(DeployCommand.requireFile(Path.of(UserText.path(type))));
     }
-    refuse(
-        command.mixins().get("service").options().stream().map(OptionSpec::longestName), "a jar");
+    refuse(spec.mixins().get("service").options().stream().map(OptionSpec::longestName), "a jar");
     if (service.hasArguments()) {
       throw CliException.usage("arguments after -- are only for a jar.");
     }
@@ -127,10 +123,6 @@ final class RunCommand extends MeshCommand.NodeCommand {
   private boolean isApplication() {
     return type.matches(".*\\.(jar|zip|tar|tar\\.gz|tgz)")
         || (!isGiven("--classpath") && Files.isDirectory(Path.of(UserText.path(type))));
-  }
-
-  private boolean isGiven(String option) {
-    return command.commandLine().getParseResult().hasMatchedOption(option);
   }
 
   private void refuse(Stream<String> options, String use) {
@@ -149,7 +141,7 @@ final class RunCommand extends MeshCommand.NodeCommand {
         Optional.of(conf).filter(any -> isGiven("--conf")).map(Json::configuration);
     // An invalid option is refused before a host starts.
     service.request(serviceName, config, List.of());
-    try (OwnHost host = OwnHost.start(this, settings())) {
+    try (OwnHost host = new OwnHost(this, settings())) {
       if (Service.resolve(serviceName, await.get("listing meshes", host.mesh().list()))
           .filter(mesh -> !mesh.hasEnded())
           .isPresent()) {
@@ -168,14 +160,10 @@ final class RunCommand extends MeshCommand.NodeCommand {
           new Rollout(console, await, ClusterSession.local(await, Optional.of(host.cluster())));
       rollout.announce(rollout.deploy(request, Optional.of(jar)));
       console.line("Details:  " + host.describe(serviceName));
+      Handler<MeshEvent> printer =
+          event -> onEvent(host, event, new ServiceText(serviceName).of(event));
       await.get(
-          "subscribing",
-          host.mesh()
-              .find(serviceName)
-              .compose(
-                  replicas ->
-                      replicas.subscribe(
-                          event -> onEvent(host, event, new ServiceText(serviceName).of(event)))));
+          "subscribing", host.mesh().find(serviceName).compose(all -> all.subscribe(printer)));
       Main.run(console, await, "logs", serviceName, "--follow", "--cluster", host.cluster());
       await.untilEnd(ended);
       await.finish(
@@ -197,14 +185,14 @@ final class RunCommand extends MeshCommand.NodeCommand {
       String key = MeshSettings.HOST_CLASSPATH.key(CLASS_PATH);
       settings = settings.with(SettingsLayer.commandLine(Map.of(key, absolute)));
     }
-    try (OwnHost host = OwnHost.start(this, settings)) {
+    try (OwnHost host = new OwnHost(this, settings)) {
       HostMesh here = await.get("looking up the host", host.mesh().hosts(host.name()));
-      ProcSpec spec = ProcSpec.named(name + "-procs").perHost(Extent.of("procs", procs));
+      ProcSpec proc = ProcSpec.named(name + "-procs").perHost(Extent.of("procs", procs));
       if (!absolute.isEmpty()) {
-        spec.classPath(CLASS_PATH);
+        proc.classPath(CLASS_PATH);
       }
-      spec.restart(restart.policy());
-      ProcMesh mesh = await.get("starting procs", here.spawn(spec.onFailure(OwnHost::ignore)));
+      proc.restart(restart.policy());
+      ProcMesh mesh = await.get("starting procs", here.spawn(proc.onFailure(OwnHost::ignore)));
       ActorSpec actor = ActorSpec.of(name, type).perProc(Extent.of("actors", actors));
       actor.config(config).restart(restart.policy()).onFailure(OwnHost::ignore);
       ActorMesh deployed = await.get("deploying " + type, mesh.spawn(actor));

@@ -59,19 +59,13 @@ final class ScaleCommand extends ClientCommand {
         what.isService()
             ? new Rollout(console, await, session).follow(name, session.post(path, order))
             : session.post("scaling " + what, LIMIT, path, order);
-    if (json) {
-      console.json(mesh);
-    } else if (mesh.containsKey("service-name")) {
-      long replicas = mesh.getLong("ranks");
-      console.line(
-          "Service %s has %s %s now."
-              .formatted(name, replicas, replicas == 1 ? "replica" : "replicas"));
-    } else {
-      long ranks = mesh.getLong("ranks");
-      String kind = mesh.getString("kind").replaceFirst("s$", ranks == 1 ? "" : "s");
-      console.line(
-          "Mesh %s has %s %s now: %s.".formatted(name, ranks, kind, mesh.getString("extent")));
+    long ranks = mesh.getLong("ranks");
+    if (mesh.containsKey("service-name")) {
+      String noun = ranks == 1 ? "replica" : "replicas";
+      return answer(mesh, "Service %s has %s %s now.".formatted(name, ranks, noun));
     }
-    return ExitCode.OK;
+    String kind = mesh.getString("kind").replaceFirst("s$", ranks == 1 ? "" : "s");
+    return answer(
+        mesh, "Mesh %s has %s %s now: %s.".formatted(name, ranks, kind, mesh.getString("extent")));
   }
 }

@@ -62,12 +62,10 @@ final class ServiceFile {
 
   /** The cluster that a file names. Only a file that may do so loads the YAML library. */
   static ClusterAddress clusterOf(Path file) {
-    String text;
-    try {
-      text = Files.isRegularFile(file) ? UserText.read(file, MAX_BYTES) : "";
-    } catch (IllegalArgumentException unreadable) {
-      throw CliException.usage(file + ": " + unreadable.getMessage() + ".", unreadable);
+    if (!Files.isRegularFile(file)) {
+      return ClusterAddress.NONE;
     }
+    String text = CliException.reading(file + ": ", () -> UserText.read(file, MAX_BYTES));
     return Stream.of("cluster", "services")
             .allMatch(key -> Pattern.compile("\\b" + key + "[\"']?\\h*:").matcher(text).find())
         ? new ServiceFile(file, name -> Optional.empty()).cluster()
@@ -75,30 +73,23 @@ final class ServiceFile {
   }
 
   private ClusterAddress cluster() {
-    return explained(
-        () -> {
-          Map<String, Entry> given =
-              top.containsKey("cluster")
-                  ? known(
-                      entries(
-                          top.get("cluster"),
-                          "keys below it, such as 'api: https://10.0.0.1:7080'"),
-                      CLUSTER_KEYS,
-                      "the cluster")
-                  : Map.of();
-          Function<String, Optional<Entry>> entry = key -> Optional.ofNullable(given.get(key));
-          return new ClusterAddress(
-              entry.apply("name").map(ServiceFile::text),
-              entry.apply("api").map(ServiceFile::url),
-              entry
-                  .apply("certificate")
-                  .map(
-                      one ->
-                          ClusterSession.isPem(text(one))
-                              ? text(one)
-                              : path(one, text(one)).toString()),
-              entry.apply("token-file").map(one -> path(one, text(one)).toString()));
-        });
+    return top.containsKey("cluster")
+        ? explained(() -> cluster(top.get("cluster")))
+        : ClusterAddress.NONE;
+  }
+
+  private ClusterAddress cluster(Entry cluster) {
+    String what = "keys below it, such as 'api: https://10.0.0.1:7080'";
+    Map<String, Entry> given = known(entries(cluster, what), CLUSTER_KEYS, "the cluster");
+    Function<String, Optional<Entry>> entry = key -> Optional.ofNullable(given.get(key));
+    Function<Entry, String> path = one -> path(one, text(one)).toString();
+    return new ClusterAddress(
+        entry.apply("name").map(ServiceFile::text),
+        entry.apply("api").map(ServiceFile::url),
+        entry
+            .apply("certificate")
+            .map(one -> ClusterSession.isPem(text(one)) ? text(one) : path.apply(one)),
+        entry.apply("token-file").map(path));
   }
 
   private static String url(Entry entry) {
@@ -120,7 +111,7 @@ final class ServiceFile {
           Map<String, Entry> named =
               entries(services, "the name of each service, and below it its keys");
           if (named.isEmpty()) {
-            throw services.key().problem("'services' is empty: indent each service below it");
+            throw services.problem("'services' is empty: indent each service below it");
           }
           return named.values().stream().map(this::service).toList();
         });
@@ -151,14 +142,12 @@ final class ServiceFile {
   private static void requireVersion(Entry version) {
     String text = text(version);
     if (!text.equals(String.valueOf(VERSION))) {
-      throw version
-          .key()
-          .problem(
-              text.matches("[1-9]\\d{0,5}")
-                  ? "the file has version %s, and this mesh command reads version %s: upgrade it"
-                      .formatted(text, VERSION)
-                  : "'version' is that of the file's format: write %s, or remove it"
-                      .formatted(VERSION));
+      throw version.problem(
+          text.matches("[1-9]\\d{0,5}")
+              ? "the file has version %s, and this mesh command reads version %s: upgrade it"
+                  .formatted(text, VERSION)
+              : "'version' is that of the file's format: write %s, or remove it"
+                  .formatted(VERSION));
     }
   }
 
@@ -167,7 +156,7 @@ final class ServiceFile {
     for (Entry entry : entries.values()) {
       String name = entry.key().text();
       if (!keys.contains(name) && !name.startsWith(EXTENSION)) {
-        throw entry.key().problem(unknown(name, keys, owner));
+        throw entry.problem(unknown(name, keys, owner));
       }
     }
     return entries;
@@ -186,6 +175,8 @@ final class ServiceFile {
     Function<String, Integer> distance =
         key -> UserText.distance(typed, key) + UserText.distance(key, typed);
     String closest = keys.stream().min(Comparator.comparing(distance)).orElseThrow();
+    boolean isClose =
+        distance.apply(closest) <= 4 || typed.contains(closest) || closest.contains(typed);
     String problem = "'%s' is not a key of %s".formatted(name, owner);
     if (Stream.of(ServiceKey.values()).anyMatch(key -> key.key().equals(name))) {
       return problem + ": indent it below the name of its service";
@@ -194,12 +185,7 @@ final class ServiceFile {
         .filter(key -> keys.contains(key.key()) && key.options().contains("--" + typed))
         .map(ServiceKey::key)
         .findFirst()
-        .or(
-            () ->
-                Optional.of(closest)
-                    .filter(
-                        key ->
-                            distance.apply(key) <= 4 || typed.contains(key) || key.contains(typed)))
+        .or(() -> isClose ? Optional.of(closest) : Optional.empty())
         .map(key -> problem + ". Did you mean '" + key + "'?")
         .orElse(problem + "; it takes " + String.join(", ", keys));
   }
@@ -227,23 +213,18 @@ final class ServiceFile {
     for (ServiceKey key :
         clustered ? List.of(ServiceKey.MAIN, ServiceKey.ARGUMENTS) : List.of(ServiceKey.VERTICLE)) {
       if (given.containsKey(key.key())) {
-        throw given
-            .get(key.key())
-            .key()
-            .problem(
-                "'%s' needs 'runtime: %s'"
-                    .formatted(key.key(), clustered ? "standalone" : "clustered"));
+        String needed = clustered ? "standalone" : "clustered";
+        throw given.get(key.key()).problem("'%s' needs 'runtime: %s'".formatted(key.key(), needed));
       }
     }
     Entry jar = given.get(ServiceKey.JAR.key());
     if (jar == null) {
-      throw named.key().problem("service " + name + " needs a 'jar', indented below it");
+      throw named.problem("service " + name + " needs a 'jar', indented below it");
     }
     Path application = (Path) value(Kind.PATH, jar);
     if (!Files.isReadable(application)) {
-      throw jar.key()
-          .problem(
-              application + " is not a readable file or directory. Build the application first");
+      throw jar.problem(
+          application + " is not a readable file or directory. Build the application first");
     }
     return new Service(application, request);
   }
@@ -253,12 +234,8 @@ final class ServiceFile {
     try {
       read(DeployService.class, request);
     } catch (RequestRejectedException invalid) {
-      throw entry
-          .key()
-          .problem(
-              invalid
-                  .getMessage()
-                  .replaceFirst("^field '[\\w-]+'", "'" + entry.key().text() + "'"));
+      throw entry.problem(
+          invalid.getMessage().replaceFirst("^field '[\\w-]+'", "'" + entry.key().text() + "'"));
     }
   }
 
@@ -279,7 +256,7 @@ final class ServiceFile {
   // Values
 
   private static IllegalArgumentException takes(Entry entry, String what) {
-    return entry.key().problem("'" + entry.key().text() + "' takes " + what);
+    return entry.problem("'" + entry.key().text() + "' takes " + what);
   }
 
   private static Map<String, Entry> entries(Entry entry, String what) {
@@ -359,7 +336,7 @@ final class ServiceFile {
     try {
       return parser.apply(UserText.read(other, MAX_BYTES));
     } catch (IllegalArgumentException | DecodeException invalid) {
-      throw entry.key().problem(other + ": " + invalid.getMessage());
+      throw entry.problem(other + ": " + invalid.getMessage());
     }
   }
 
@@ -391,17 +368,14 @@ final class ServiceFile {
       check(
           new Entry(new Text(name.line(), "env", true), value),
           JsonObject.of("service", "any", "env", JsonObject.of(name.text(), value.text())));
-      variables.put(
-          name.text(),
-          !value.isEmpty()
-              ? value.text()
-              : shell
-                  .apply(name.text())
-                  .orElseThrow(
-                      () ->
-                          name.problem(
-                              name.text()
-                                  + " has no value, and is not set in this shell: export it, or write \"\" for an empty one")));
+      Optional<String> text =
+          value.isEmpty() ? shell.apply(name.text()) : Optional.of(value.text());
+      if (text.isEmpty()) {
+        throw name.problem(
+            name.text()
+                + " has no value, and is not set in this shell: export it, or write \"\" for an empty one");
+      }
+      variables.put(name.text(), text.get());
     }
     return variables;
   }

@@ -244,26 +244,19 @@ final class ServiceOptions {
   }
 
   private static Optional<Duration> timeout(String option, String text) {
-    try {
-      return Optional.ofNullable(text)
-          .map(
-              given ->
-                  given.equals(ServiceMessages.NONE) ? Duration.ZERO : DurationText.parse(given));
-    } catch (IllegalArgumentException invalid) {
-      throw CliException.usage(
-          option + " is '" + text + "': " + invalid.getMessage() + ".", invalid);
-    }
+    return ServiceMessages.NONE.equals(text)
+        ? Optional.of(Duration.ZERO)
+        : CliException.reading(
+            option + " is '" + text + "': ",
+            () -> Optional.ofNullable(text).map(DurationText::parse));
   }
 
   private Map<String, String> environment() {
     Map<String, String> variables = new HashMap<>();
     for (String file : envFiles) {
-      try {
-        variables.putAll(EnvFile.parse(Json.file("--env-file", file)));
-      } catch (IllegalArgumentException malformed) {
-        throw CliException.usage(
-            "--env-file " + file + ", " + malformed.getMessage() + ".", malformed);
-      }
+      String text = Json.file("--env-file", file);
+      variables.putAll(
+          CliException.reading("--env-file " + file + ", ", () -> EnvFile.parse(text)));
     }
     for (String assignment : env) {
       String[] parts = assignment.split("=", 2);

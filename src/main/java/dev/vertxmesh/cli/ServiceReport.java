@@ -78,18 +78,13 @@ record ServiceReport(ClientCommand command, JsonObject details) {
               .orElseGet(() -> JsonObject.of("host", "-", "pid", "-", "started", "-"));
       Optional<String> unhealthy = find(desired(), "unhealthy", rank, "reason");
       String status = find(details, "ranks", rank, "status").orElse("starting");
-      int replica = rank;
+      String note = unhealthy.orElse(find(desired(), "waiting", rank, "reason").orElse(""));
       rows.add(
           proc.copy()
               .put("replica", rank)
               .put("status", unhealthy.isPresent() ? "unhealthy" : status)
               .put("version", find(desired(), "versions", rank, "number").orElse("-"))
-              .put(
-                  "note",
-                  cell(
-                      unhealthy
-                          .or(() -> find(desired(), "waiting", replica, "reason"))
-                          .orElse(""))));
+              .put("note", cell(note)));
     }
     return rows;
   }

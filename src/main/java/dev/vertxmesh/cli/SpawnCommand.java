@@ -45,12 +45,8 @@ final class SpawnCommand {
     private String limit;
 
     Restart policy() {
-      try {
-        return Restart.parse(when + " " + limit);
-      } catch (IllegalArgumentException unreadable) {
-        throw CliException.usage(
-            "--restart, --restarts: " + unreadable.getMessage() + ".", unreadable);
-      }
+      return CliException.reading(
+          "--restart, --restarts: ", () -> Restart.parse(when + " " + limit));
     }
   }
 

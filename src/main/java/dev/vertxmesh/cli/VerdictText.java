@@ -82,14 +82,10 @@ record VerdictText(JsonObject version, Optional<JsonObject> before) {
   }
 
   String headline(String service) {
-    String target =
-        before
-            .map(
-                old ->
-                    jar(old).equals(jar(version))
-                        ? "version " + old.getInteger("number") + " (" + jar(old) + ")"
-                        : jar(old))
-            .orElse("its previous version");
+    String target = before.map(VerdictText::jar).orElse("its previous version");
+    if (before.isPresent() && target.equals(jar(version))) {
+      target = "version " + before.get().getInteger("number") + " (" + target + ")";
+    }
     return "Rolled back " + service + " to " + target + ": the new version is worse.";
   }
 

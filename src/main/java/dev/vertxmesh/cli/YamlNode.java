@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.events.AliasEvent;
@@ -39,7 +40,11 @@ sealed interface YamlNode {
   /** A mapping, in the order of the document. */
   record Entries(int line, Map<String, Entry> entries) implements YamlNode {}
 
-  record Entry(Text key, YamlNode value) {}
+  record Entry(Text key, YamlNode value) {
+    IllegalArgumentException problem(String text) {
+      return key.problem(text);
+    }
+  }
 
   /** Whether nothing follows its key. */
   default boolean isEmpty() {
@@ -222,7 +227,7 @@ sealed interface YamlNode {
       for (YamlNode source :
           merge.value() instanceof Items all ? all.items() : List.of(merge.value())) {
         if (!(source instanceof Entries mapping)) {
-          throw merge.key().problem(MERGE + " takes an alias of keys and values");
+          throw merge.problem(MERGE + " takes an alias of keys and values");
         }
         mapping.entries().forEach(entries::putIfAbsent);
       }
@@ -230,13 +235,8 @@ sealed interface YamlNode {
 
     private IllegalArgumentException explain(YamlEngineException malformed) {
       if (malformed instanceof ReaderException unreadable) {
-        line =
-            1
-                + (int)
-                    text.codePoints()
-                        .limit(unreadable.getPosition())
-                        .filter(c -> c == '\n')
-                        .count();
+        IntStream before = text.codePoints().limit(unreadable.getPosition());
+        line = 1 + (int) before.filter(c -> c == '\n').count();
         return here("it has a control character: remove it");
       }
       if (!(malformed instanceof MarkedYamlEngineException marked)) {
