@@ -390,12 +390,8 @@ public class ApiServer extends VerticleBase {
                     ? path.matches(NOT_OF_THE_API)
                     : path.matches(route.getPath().replaceAll(":[a-z]+", "[^/]+")))
         .flatMap(route -> route.methods().stream())
-        .flatMap(
-            method ->
-                method.equals(HttpMethod.GET)
-                    ? Stream.of(HttpMethod.GET, HttpMethod.HEAD)
-                    : Stream.of(method))
         .map(HttpMethod::name)
+        .flatMap(method -> method.equals("GET") ? Stream.of("GET", "HEAD") : Stream.of(method))
         .distinct()
         .collect(Collectors.joining(", "));
   }

@@ -303,13 +303,7 @@ class Cluster {
   Future<Followed> follow(String name, Handler<MeshEvent> handler) {
     Promise<Void> ended = Promise.promise();
     return mesh.find(name)
-        .compose(
-            found ->
-                found.subscribe(
-                    failure -> {
-                      handler.handle(failure);
-                      endWith(failure, ended);
-                    }))
+        .compose(found -> found.subscribe(event -> pass(event, handler, ended)))
         .map(
             subscription ->
                 new Followed(
@@ -317,12 +311,13 @@ class Cluster {
                     () -> subscription.cancel().onComplete(gone -> ended.tryComplete())));
   }
 
-  private static void endWith(MeshEvent failure, Promise<Void> ended) {
-    MeshEvent.Kind kind = failure.kind();
+  private static void pass(MeshEvent event, Handler<MeshEvent> handler, Promise<Void> ended) {
+    handler.handle(event);
+    MeshEvent.Kind kind = event.kind();
     if (kind == MeshEvent.Kind.ENDED) {
       ended.tryComplete();
     } else if (kind == MeshEvent.Kind.CONTROLLER_LOST || kind == MeshEvent.Kind.CLUSTER_LOST) {
-      ended.tryFail(failure.toString());
+      ended.tryFail(event.toString());
     }
   }
 
@@ -431,14 +426,9 @@ class Cluster {
 
   Future<Deployed> deploy(DeployService request) {
     return anyHost()
+        .map(any -> Addresses.host(any.name()))
         .compose(
-            host ->
-                client.ask(
-                    Addresses.host(host.name()),
-                    Action.DEPLOY,
-                    request,
-                    Deployed.class,
-                    DeployService.TIMEOUT));
+            to -> client.ask(to, Action.DEPLOY, request, Deployed.class, DeployService.TIMEOUT));
   }
 
   /** The specification of a service's procs; empty once it has stopped. */
@@ -529,13 +519,10 @@ class Cluster {
   /** Tells the cluster that a silent host is dead. */
   Future<Void> forget(String host, String reason) {
     return anyHost()
+        .map(any -> Addresses.host(any.name()))
         .compose(
-            any ->
-                client.tell(
-                    Addresses.host(any.name()),
-                    Action.FORGET_HOST,
-                    new ForgetHost(host, reason),
-                    EVENTS_TIMEOUT));
+            to ->
+                client.tell(to, Action.FORGET_HOST, new ForgetHost(host, reason), EVENTS_TIMEOUT));
   }
 
   Future<Drill.Started> drill(String name, int rank, Drill.Fault fault, Duration duration) {

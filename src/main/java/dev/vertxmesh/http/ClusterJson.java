@@ -14,6 +14,7 @@ import dev.vertxmesh.protocol.HostMessages.HostState.Proc.Usage;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.MeshState.LeaseStatus;
+import dev.vertxmesh.protocol.MeshState.StatusRun;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Backlog;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
@@ -127,33 +128,28 @@ final class ClusterJson {
       json.put("waiting", list(behind, ClusterJson::waiting));
     }
     return json.put("health", state.status().text())
-        .put(
-            "message",
-            mesh.serviceName()
-                .map(name -> new ServiceText(name).of(state.message()))
-                .orElse(state.message()))
+        .put("message", inTermsOf(mesh, state.message()))
         .put("out-of-reach", state.outOfReach().toString())
         .put("stalled", state.stalled().toString())
         .put("subscribers", state.subscribers())
-        .put(
-            RANKS,
-            list(
-                state.statuses(),
-                run ->
-                    new JsonObject()
-                        .put(RANKS, run.ranks().toString())
-                        .put("count", run.ranks().size())
-                        .put("status", run.status().text())))
-        .put(
-            "places",
-            list(
-                state.agents(),
-                place ->
-                    new JsonObject()
-                        .put("agent", place.agent())
-                        .put(RANKS, place.ranks().toString())))
+        .put(RANKS, list(state.statuses(), ClusterJson::run))
+        .put("places", list(state.agents(), ClusterJson::place))
         .put("forgotten", state.forgotten())
         .put("events", new JsonArray());
+  }
+
+  private static String inTermsOf(MeshRecord mesh, String message) {
+    return mesh.serviceName().map(name -> new ServiceText(name).of(message)).orElse(message);
+  }
+
+  private static JsonObject run(StatusRun run) {
+    Ranks ranks = run.ranks();
+    return JsonObject.of(
+        RANKS, ranks.toString(), "count", ranks.size(), "status", run.status().text());
+  }
+
+  private static JsonObject place(MeshState.Place place) {
+    return JsonObject.of("agent", place.agent(), RANKS, place.ranks().toString());
   }
 
   private static JsonObject waiting(Backlog one) {
@@ -189,7 +185,7 @@ final class ClusterJson {
             .put("subject", event.subject().toString())
             .put("status", event.status().text())
             .put("learned", UserText.of(cause.learned()))
-            .put("cause", service.map(text -> text.of(cause.message())).orElse(cause.message()))
+            .put("cause", inTermsOf(mesh, cause.message()))
             .put("sentence", service.map(text -> text.of(event)).orElseGet(event::toString));
     if (event.incarnation() > 0) {
       json.put("incarnation", event.incarnation());
@@ -267,7 +263,16 @@ final class ClusterJson {
         .put("meaning", setting.meaning());
   }
 
-  static JsonObject answer(int rank, Answer answer) {
+  /** The answers of {@code ranks}, in their order. */
+  static JsonObject answers(Ranks ranks, List<Answer> answers) {
+    JsonArray rows = new JsonArray();
+    for (int rank : ranks.stream().toArray()) {
+      rows.add(answer(rank, answers.get(rows.size())));
+    }
+    return new JsonObject().put("answers", rows);
+  }
+
+  private static JsonObject answer(int rank, Answer answer) {
     JsonObject json = new JsonObject().put("rank", rank);
     if (!answer.succeeded()) {
       return json.put("problem", answer.problem());
@@ -288,10 +293,7 @@ final class ClusterJson {
             "missed",
             list(
                 result.missed(),
-                one ->
-                    new JsonObject()
-                        .put(RANKS, one.ranks().toString())
-                        .put("problem", one.problem())));
+                one -> JsonObject.of(RANKS, one.ranks().toString(), "problem", one.problem())));
   }
 
   private static String seconds(Instant instant) {

@@ -40,20 +40,19 @@ final class MeshDetails {
 
   /** Describes a mesh, without its events and leases. */
   Future<JsonObject> describe(MeshRecord mesh, MeshState state) {
-    return cluster
-        .procStates(mesh, state)
-        .compose(
-            procs -> {
-              List<Backlog> backlogs =
-                  procs.stream()
-                      .flatMap(proc -> proc.backlogs().stream())
-                      .filter(backlog -> backlog.mesh().equals(mesh.name()))
-                      .toList();
-              JsonObject json = ClusterJson.meshWithoutEvents(mesh, state, backlogs);
-              return addService(json, mesh, state)
-                  .transform(optional -> addTraffic(json, mesh, state, traffic(mesh, procs)))
-                  .map(json);
-            });
+    return cluster.procStates(mesh, state).compose(procs -> describe(mesh, state, procs));
+  }
+
+  private Future<JsonObject> describe(MeshRecord mesh, MeshState state, List<ProcState> procs) {
+    List<Backlog> backlogs =
+        procs.stream()
+            .flatMap(proc -> proc.backlogs().stream())
+            .filter(backlog -> backlog.mesh().equals(mesh.name()))
+            .toList();
+    JsonObject json = ClusterJson.meshWithoutEvents(mesh, state, backlogs);
+    return addService(json, mesh, state)
+        .transform(optional -> addTraffic(json, mesh, state, traffic(mesh, procs)))
+        .map(json);
   }
 
   /** A service's versions and rolling updates are those of its proc mesh. */
@@ -103,23 +102,17 @@ final class MeshDetails {
         .map(
             rates -> {
               Map<String, String> unhealthy = unhealthy(state, byProc);
-              JsonObject traffic =
-                  new JsonObject()
-                      .put("ports", ports)
-                      .put("addresses", addresses)
-                      .mergeIn(Json.toJson(rates.total()));
+              JsonObject traffic = JsonObject.of("ports", ports, "addresses", addresses);
+              traffic.mergeIn(Json.toJson(rates.total()));
               if (mesh.serviceName().isPresent()) {
                 traffic.put("replicas", replicas(rates, unhealthy));
               }
-              rates
-                  .total()
-                  .problem()
-                  .or(() -> unhealthy.values().stream().findFirst())
-                  .ifPresent(
-                      problem -> {
-                        traffic.put("problem", problem);
-                        append(json, problem);
-                      });
+              Optional<String> problem =
+                  rates.total().problem().or(() -> unhealthy.values().stream().findFirst());
+              if (problem.isPresent()) {
+                traffic.put("problem", problem.get());
+                append(json, problem.get());
+              }
               return json.put("traffic", traffic);
             });
   }
@@ -184,13 +177,12 @@ final class MeshDetails {
   }
 
   private Stream<JsonObject> endpoints(ProcRecord proc, Traffic traffic) {
-    return cluster.address(proc).stream()
-        .flatMap(
-            address ->
-                traffic.ports().stream()
-                    .map(
-                        port ->
-                            JsonObject.of("host", proc.host(), "address", address, "port", port)));
+    Optional<String> address = cluster.address(proc);
+    return address.isEmpty()
+        ? Stream.empty()
+        : traffic.ports().stream()
+            .map(
+                port -> JsonObject.of("host", proc.host(), "address", address.get(), "port", port));
   }
 
   private static Map<String, Traffic> ready(MeshState state, Map<String, Traffic> byProc) {

@@ -57,15 +57,11 @@ public final class MonitoringRoutes {
         .get("/metrics")
         .handler(
             request ->
-                scrape
-                    .get()
-                    .compose(
-                        text ->
-                            request
-                                .response()
-                                .putHeader(HttpHeaders.CONTENT_TYPE, EXPOSITION)
-                                .end(text))
-                    .onFailure(request::fail));
+                scrape.get().compose(text -> expose(request, text)).onFailure(request::fail));
+  }
+
+  private static Future<Void> expose(RoutingContext request, String metrics) {
+    return request.response().putHeader(HttpHeaders.CONTENT_TYPE, EXPOSITION).end(metrics);
   }
 
   private static void mountHealth(Router router, String path, List<Check> checks) {

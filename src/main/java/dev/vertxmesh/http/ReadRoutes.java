@@ -58,11 +58,8 @@ record ReadRoutes(
     row(router, "host", this::hosts);
     row(router, "proc", this::procs);
     get(router, "/procs/:proc/threads", this::threads);
-    get(router, "/meshes/:mesh", this::mesh);
-    get(
-        router,
-        "/meshes/:mesh/endpoints",
-        request -> cluster.mesh(request.pathParam("mesh")).compose(details::endpoints));
+    get(router, "/meshes/:mesh", request -> mesh(request).compose(this::describe));
+    get(router, "/meshes/:mesh/endpoints", request -> mesh(request).compose(details::endpoints));
     get(router, "/meshes/:mesh/ranks/:rank", this::rank);
     get(router, "/services/:service/exits", this::exits);
     JsonArray shown = ClusterJson.list(settings.shown(), ClusterJson::setting);
@@ -165,27 +162,25 @@ record ReadRoutes(
                     .put("time", Instant.now().truncatedTo(ChronoUnit.MILLIS).toString()));
   }
 
-  private Future<JsonObject> mesh(RoutingContext request) {
-    return cluster
-        .mesh(request.pathParam("mesh"))
-        .compose(
-            mesh ->
-                Future.all(
-                        cluster
-                            .state(mesh.name())
-                            .compose(
-                                state ->
-                                    details
-                                        .describe(mesh, state)
-                                        .map(json -> ClusterJson.withLease(json, state))),
-                        cluster.events(mesh.name(), Optional.empty(), EVENTS),
-                        evidence(mesh))
-                    .map(
-                        found ->
-                            found
-                                .<JsonObject>resultAt(0)
-                                .mergeIn(ClusterJson.events(mesh, found.resultAt(1)))
-                                .mergeIn(found.resultAt(2))));
+  private Future<MeshRecord> mesh(RoutingContext request) {
+    return cluster.mesh(request.pathParam("mesh"));
+  }
+
+  private Future<JsonObject> describe(MeshRecord mesh) {
+    Future<JsonObject> described =
+        cluster
+            .state(mesh.name())
+            .compose(
+                state ->
+                    details.describe(mesh, state).map(json -> ClusterJson.withLease(json, state)));
+    return Future.all(
+            described, cluster.events(mesh.name(), Optional.empty(), EVENTS), evidence(mesh))
+        .map(
+            found ->
+                described
+                    .result()
+                    .mergeIn(ClusterJson.events(mesh, found.resultAt(1)))
+                    .mergeIn(found.resultAt(2)));
   }
 
   /** The field {@code evidence} of a service's replicas; no field for any other mesh. */
@@ -206,38 +201,34 @@ record ReadRoutes(
         Parameters.ofQuery(request, "minutes")
             .number("minutes", 0, TrafficHistory.MINUTES)
             .orElse(TrafficHistory.MINUTES);
-    return cluster
-        .mesh(request.pathParam("mesh"))
-        .map(
-            mesh ->
-                mesh.serviceName()
-                    .orElseThrow(
-                        () ->
-                            HttpProblem.Kind.BAD_REQUEST.because(
-                                "mesh %s is not a service: only services have a traffic history"
-                                    .formatted(mesh.name()))))
-        .compose(service -> traffic.report(service, minutes))
-        .map(Json::toJson);
+    return mesh(request).compose(mesh -> traffic(mesh, minutes));
+  }
+
+  private Future<JsonObject> traffic(MeshRecord mesh, int minutes) {
+    if (mesh.serviceName().isEmpty()) {
+      throw HttpProblem.Kind.BAD_REQUEST.because(
+          "mesh %s is not a service: only services have a traffic history".formatted(mesh.name()));
+    }
+    return traffic.report(mesh.serviceName().get(), minutes).map(Json::toJson);
   }
 
   private Future<JsonObject> rank(RoutingContext request) {
     int rank = Parameters.ofPath(request, "rank", 0, MAX_RANK);
-    return cluster
-        .mesh(request.pathParam("mesh"))
-        .compose(
-            mesh -> {
-              if (rank >= mesh.extent().ranks()) {
-                throw HttpProblem.unknownRank(mesh.name(), mesh.extent().ranks(), rank);
-              }
-              return Future.all(
-                      cluster.state(mesh.name()),
-                      cluster.procs(),
-                      cluster.history(mesh.name(), event -> ClusterJson.isEnd(event, rank)))
-                  .map(
-                      found ->
-                          ClusterJson.rank(
-                              mesh, found.resultAt(0), found.resultAt(1), found.resultAt(2), rank));
-            });
+    return mesh(request).compose(mesh -> rank(mesh, rank));
+  }
+
+  private Future<JsonObject> rank(MeshRecord mesh, int rank) {
+    if (rank >= mesh.extent().ranks()) {
+      throw HttpProblem.unknownRank(mesh.name(), mesh.extent().ranks(), rank);
+    }
+    return Future.all(
+            cluster.state(mesh.name()),
+            cluster.procs(),
+            cluster.history(mesh.name(), event -> ClusterJson.isEnd(event, rank)))
+        .map(
+            found ->
+                ClusterJson.rank(
+                    mesh, found.resultAt(0), found.resultAt(1), found.resultAt(2), rank));
   }
 
   /** A page if the request says how long one is, or where it ends; else all events. */
@@ -246,8 +237,7 @@ record ReadRoutes(
     OptionalInt limit = query.number("limit", 1, Cluster.MAX_EVENTS);
     Optional<Long> before =
         query.number("before", 1, MAX_RANK).stream().mapToObj(Long::valueOf).findFirst();
-    return cluster
-        .mesh(request.pathParam("mesh"))
+    return mesh(request)
         .compose(
             mesh -> page(mesh.name(), before, limit).map(page -> ClusterJson.events(mesh, page)));
   }
@@ -285,10 +275,8 @@ record ReadRoutes(
         .readLog(proc, stream, query.flag("previous"), lines, since(query))
         .map(
             found ->
-                new JsonObject()
-                    .put("proc", proc)
-                    .put("stream", UserText.of(stream))
-                    .put("lines", new JsonArray(found)));
+                JsonObject.of(
+                    "proc", proc, "stream", UserText.of(stream), "lines", new JsonArray(found)));
   }
 
   private static Parameters logQuery(RoutingContext request) {
@@ -320,11 +308,8 @@ record ReadRoutes(
         .map(
             all -> {
               exits.sort(Comparator.comparing(ReplicaExit::ended));
-              return JsonObject.of(
-                  "exits",
-                  ClusterJson.list(exits, Json::toJson),
-                  "unanswered",
-                  new JsonArray(unanswered));
+              JsonArray rows = ClusterJson.list(exits, Json::toJson);
+              return JsonObject.of("exits", rows, "unanswered", new JsonArray(unanswered));
             });
   }
 

@@ -261,13 +261,12 @@ record WriteRoutes(
   }
 
   private Future<JsonObject> stop(End order, Ranks ranks) {
+    Duration deadline = order.deadline().orElse(DEADLINE);
     return forService(
             order.mesh(),
             service ->
                 cluster.stopService(service, order.ranks(), order.reason(), order.deadline()),
-            () ->
-                cluster.stop(
-                    order.mesh(), order.ranks(), order.reason(), order.deadline().orElse(DEADLINE)))
+            () -> cluster.stop(order.mesh(), order.ranks(), order.reason(), deadline))
         .map(
             state ->
                 new JsonObject()
@@ -276,16 +275,12 @@ record WriteRoutes(
   }
 
   private Future<JsonObject> restart(End order, Ranks ranks) {
+    Duration deadline = order.deadline().orElse(RESTART_DEADLINE);
     return forService(
             order.mesh(),
             service ->
                 cluster.restartService(service, order.ranks(), order.reason(), order.deadline()),
-            () ->
-                cluster.restart(
-                    order.mesh(),
-                    order.ranks(),
-                    order.reason(),
-                    order.deadline().orElse(RESTART_DEADLINE)))
+            () -> cluster.restart(order.mesh(), order.ranks(), order.reason(), deadline))
         .map(state -> new JsonObject().put("away", ranks.minus(state.running()).toString()));
   }
 
@@ -299,20 +294,16 @@ record WriteRoutes(
         service ->
             cluster
                 .roll(service.roll(order))
-                .map(
-                    state ->
-                        rolled(
-                            state,
-                            "all replicas have "
-                                + state
-                                    .desired()
-                                    .map(desired -> "version " + desired.version())
-                                    .orElse("that version"))),
+                .map(state -> rolled(state, "all replicas have " + version(state))),
         () ->
             cluster
                 .mesh(mesh)
                 .compose(known -> cluster.roll(order))
                 .map(state -> rolled(state, "all ranks have the new version")));
+  }
+
+  private static String version(MeshState state) {
+    return state.desired().map(desired -> "version " + desired.version()).orElse("that version");
   }
 
   private static JsonObject rolled(MeshState state, String complete) {
@@ -325,14 +316,11 @@ record WriteRoutes(
   private static Ranks ranks(MeshRecord mesh, Ranks given) {
     Ranks all = Ranks.range(0, mesh.extent().ranks());
     if (!all.containsAll(given)) {
-      throw Kind.BAD_REQUEST.because(
-          "%s %s, not %s"
-              .formatted(
-                  mesh.serviceName()
-                      .map(name -> "service " + name + " has the replicas")
-                      .orElse("mesh " + mesh.name() + " has the ranks"),
-                  all,
-                  given));
+      String has =
+          mesh.serviceName()
+              .map(name -> "service " + name + " has the replicas")
+              .orElse("mesh " + mesh.name() + " has the ranks");
+      throw Kind.BAD_REQUEST.because("%s %s, not %s".formatted(has, all, given));
     }
     return given.isEmpty() ? all : given;
   }
@@ -415,14 +403,7 @@ record WriteRoutes(
             ranks ->
                 cluster
                     .ask(mesh, ranks, message, timeout)
-                    .map(
-                        answers -> {
-                          JsonArray rows = new JsonArray();
-                          for (int rank : ranks.stream().toArray()) {
-                            rows.add(ClusterJson.answer(rank, answers.get(rows.size())));
-                          }
-                          return new JsonObject().put("answers", rows);
-                        }));
+                    .map(all -> ClusterJson.answers(ranks, all)));
   }
 
   private Future<JsonObject> cast(RoutingContext request) {
@@ -472,14 +453,11 @@ record WriteRoutes(
               }
               List<ProcRecord> there =
                   procs.stream().filter(proc -> proc.host().equals(host)).toList();
+              JsonObject answer =
+                  JsonObject.of("host", host, "procs", ClusterJson.list(there, ClusterJson::proc));
               return cluster
                   .drain(host, reason, deadline)
-                  .map(
-                      drained ->
-                          new JsonObject()
-                              .put("host", host)
-                              .put("procs", ClusterJson.list(there, ClusterJson::proc))
-                              .put("left", drained.failed()));
+                  .map(drained -> answer.put("left", drained.failed()));
             });
   }
 
