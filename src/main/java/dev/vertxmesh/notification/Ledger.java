@@ -35,24 +35,19 @@ record Ledger(Vertx vertx, Supplier<Future<Boolean>> quorum) {
                         before ->
                             compare
                                 .apply(before.map(json -> Json.readNews(type, json)))
-                                .compose(
-                                    step ->
-                                        store(map, key, before, step)
-                                            .map(
-                                                won ->
-                                                    Optional.of(step.changes())
-                                                        .filter(any -> won)))));
+                                .compose(step -> store(map, key, before, step))));
   }
 
   Future<?> remove(String key) {
     return map().compose(map -> map.remove(key));
   }
 
-  private Future<Boolean> store(
+  private Future<Optional<List<Change>>> store(
       AsyncMap<String, String> map, String key, Optional<String> before, Step<?> step) {
     String after = Json.toBuffer(step.reported()).toString();
+    Optional<List<Change>> changes = Optional.of(step.changes());
     if (before.equals(Optional.of(after))) {
-      return Future.succeededFuture(true);
+      return Future.succeededFuture(changes);
     }
     return (step.changes().isEmpty() ? Future.succeededFuture(true) : quorum.get())
         .compose(
@@ -63,7 +58,8 @@ record Ledger(Vertx vertx, Supplier<Future<Boolean>> quorum) {
               return before.isPresent()
                   ? map.replaceIfPresent(key, before.get(), after)
                   : map.putIfAbsent(key, after).map(Objects::isNull);
-            });
+            })
+        .map(won -> won ? changes : Optional.empty());
   }
 
   private Future<AsyncMap<String, String>> map() {

@@ -165,15 +165,14 @@ public final class Notifier extends VerticleBase {
         .advance(
             key(service),
             ReportedService.class,
-            before ->
-                stateOf(service)
-                    .map(
-                        state -> {
-                          Instant now = Instant.now();
-                          Instant since = Collections.max(List.of(startedAt, now.minus(RECENT)));
-                          return ReportedService.compare(before, state, since, now);
-                        }))
+            before -> stateOf(service).map(state -> compare(before, state)))
         .onSuccess(this::post);
+  }
+
+  private Step<ReportedService> compare(Optional<ReportedService> before, ServiceState state) {
+    Instant now = Instant.now();
+    Instant since = Collections.max(List.of(startedAt, now.minus(RECENT)));
+    return ReportedService.compare(before, state, since, now);
   }
 
   private Future<ServiceState> stateOf(Service service) {
@@ -186,15 +185,12 @@ public final class Notifier extends VerticleBase {
         actors.isPresent()
             ? stateOf(actors.get()).map(Optional::of)
             : Future.succeededFuture(Optional.empty());
+    boolean clustered = !procs.isStandalone();
     return Future.all(ofProcs, ofActors)
         .map(
             both ->
                 new ServiceState(
-                    service.name(),
-                    !procs.isStandalone(),
-                    ofProcs.result(),
-                    ofActors.result(),
-                    takeovers));
+                    service.name(), clustered, ofProcs.result(), ofActors.result(), takeovers));
   }
 
   private Future<MeshState> stateOf(MeshRecord mesh) {

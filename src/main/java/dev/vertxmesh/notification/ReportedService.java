@@ -108,10 +108,10 @@ record ReportedService(List<Outcome> versions, Instant since, Optional<Alarm> al
     String name = quote(service.name());
     Map<String, Object> fields = Map.of("service", service.name(), "version", version.number());
     return switch (version.outcome()) {
-      case CURRENT ->
-          Optional.of(
-              new Change(
-                  Event.DEPLOYED, fields, "Deployed %s, %s.".formatted(name, named(version))));
+      case CURRENT -> {
+        String text = "Deployed %s, %s.".formatted(name, named(version));
+        yield Optional.of(new Change(Event.DEPLOYED, fields, text));
+      }
       case ROLLED_BACK -> {
         String restored =
             service.versions().stream()
@@ -120,22 +120,14 @@ record ReportedService(List<Outcome> versions, Instant since, Optional<Alarm> al
                 .map(other -> " to " + named(other))
                 .collect(Collectors.joining());
         String cause = version.cause().isBlank() ? ", on request." : ":" + details(version.cause());
-        yield Optional.of(
-            new Change(
-                Event.ROLLED_BACK,
-                fields,
-                "Rolled back %s from %s%s%s".formatted(name, named(version), restored, cause)));
+        String text = "Rolled back %s from %s%s%s".formatted(name, named(version), restored, cause);
+        yield Optional.of(new Change(Event.ROLLED_BACK, fields, text));
       }
-      case FAILED ->
-          Optional.of(
-              new Change(
-                  Event.HALTED,
-                  fields,
-                  "The update of %s to %s has halted:%s"
-                      .formatted(
-                          name,
-                          named(version),
-                          details(service.procs().roll().map(roll -> roll.message()).orElse("")))));
+      case FAILED -> {
+        String cause = details(service.procs().roll().map(roll -> roll.message()).orElse(""));
+        String text = "The update of %s to %s has halted:%s".formatted(name, named(version), cause);
+        yield Optional.of(new Change(Event.HALTED, fields, text));
+      }
       default -> Optional.empty();
     };
   }

@@ -116,11 +116,8 @@ final class Webhook {
                     failure instanceof CompletionException ? failure.getCause() : failure;
                 drop(message, "the last attempt failed with " + cause.getClass().getSimpleName());
               } else if (code / 100 != 2) {
-                drop(
-                    message,
-                    "the webhook answered "
-                        + code
-                        + (code / 100 == 3 ? ", and redirects are not followed" : ""));
+                String redirect = code / 100 == 3 ? ", and redirects are not followed" : "";
+                drop(message, "the webhook answered " + code + redirect);
               }
               sending = false;
               sendNext();
