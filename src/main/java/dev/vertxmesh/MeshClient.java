@@ -23,7 +23,6 @@ import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Registry;
-import dev.vertxmesh.service.ServiceCluster;
 import dev.vertxmesh.service.Services;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.subscription.SubscriptionHub;
@@ -425,6 +424,6 @@ final class MeshClient {
   }
 
   Services services() {
-    return new Services(ServiceCluster.of(vertx()));
+    return Services.of(vertx());
   }
 }

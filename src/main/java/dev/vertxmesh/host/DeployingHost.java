@@ -7,7 +7,7 @@ import dev.vertxmesh.protocol.ServiceMessages.Deployed;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.service.Deployer;
-import dev.vertxmesh.service.ServiceCluster;
+import dev.vertxmesh.service.Services;
 import dev.vertxmesh.service.VersionResolver;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -21,7 +21,7 @@ record DeployingHost(Vertx vertx, HostAgentOptions options, UploadedJars jars)
 
   Future<Deployed> onDeploy(DeployService request) {
     jars.requirePermission();
-    return new Deployer(ServiceCluster.of(vertx), this).deploy(request);
+    return new Deployer(Services.of(vertx), this).deploy(request);
   }
 
   @Override

@@ -43,7 +43,6 @@ import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.service.BeforeUpdateLog;
 import dev.vertxmesh.service.Service;
-import dev.vertxmesh.service.ServiceCluster;
 import dev.vertxmesh.service.Services;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -417,11 +416,11 @@ class Cluster {
   }
 
   private Services services() {
-    return new Services(ServiceCluster.of(vertx));
+    return Services.of(vertx);
   }
 
   Future<JsonObject> beforeUpdate(String service, BeforeUpdateLog.Position position) {
-    return new BeforeUpdateLog(ServiceCluster.of(vertx)).read(service, position);
+    return new BeforeUpdateLog(services()).read(service, position);
   }
 
   Future<Deployed> deploy(DeployService request) {

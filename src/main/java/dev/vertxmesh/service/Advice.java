@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -36,19 +35,13 @@ public final class Advice {
 
   /** One warning for each old replica whose stop has interrupted requests. */
   static List<String> interruptions(List<MeshEvent> incidents) {
-    return incidents.stream()
-        .flatMap(
-            end ->
-                INTERRUPTED
-                    .matcher(end.cause().message())
-                    .results()
-                    .map(MatchResult::group)
-                    .map(
-                        what ->
-                            "%s when replica %s stopped: raise --stop-timeout to give them more time"
-                                .formatted(what, end.ranks())))
-        .distinct()
-        .toList();
+    return incidents.stream().flatMap(Advice::interruptions).distinct().toList();
+  }
+
+  private static Stream<String> interruptions(MeshEvent end) {
+    String advice =
+        " when replica " + end.ranks() + " stopped: raise --stop-timeout to give them more time";
+    return INTERRUPTED.matcher(end.cause().message()).results().map(what -> what.group() + advice);
   }
 
   /**

@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** Reads the output of the latest before-update of a service from the host that has run it. */
-public record BeforeUpdateLog(ServiceCluster cluster) {
+public record BeforeUpdateLog(Services services) {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -27,29 +27,21 @@ public record BeforeUpdateLog(ServiceCluster cluster) {
   /** The run, if there is one, and the next part of each stream unless its host does not answer. */
   public Future<JsonObject> read(String service, Position position) {
     String mesh = ServiceMessages.procMesh(service);
-    ServiceQuery query = new ServiceQuery(mesh, Optional.empty(), Duration.ZERO);
-    return cluster
+    Future<JsonObject> none = Future.succeededFuture(JsonObject.of("running", false));
+    return services
         .registry()
         .meshes()
         .get(mesh)
-        .compose(
-            found ->
-                found.isEmpty()
-                    ? Future.succeededFuture(Optional.<LatestRun>empty())
-                    : cluster
-                        .transport()
-                        .ask(
-                            Addresses.controller(mesh),
-                            Action.GET_SERVICE,
-                            query,
-                            ServiceState.class,
-                            TIMEOUT)
-                        .map(ServiceState::beforeUpdate))
-        .compose(
-            latest ->
-                latest
-                    .map(run -> read(run, position))
-                    .orElseGet(() -> Future.succeededFuture(JsonObject.of("running", false))));
+        .compose(found -> found.isEmpty() ? Future.succeededFuture(Optional.empty()) : latest(mesh))
+        .compose(latest -> latest.map(run -> read(run, position)).orElse(none));
+  }
+
+  private Future<Optional<LatestRun>> latest(String mesh) {
+    ServiceQuery query = new ServiceQuery(mesh, Optional.empty(), Duration.ZERO);
+    return services
+        .transport()
+        .ask(Addresses.controller(mesh), Action.GET_SERVICE, query, ServiceState.class, TIMEOUT)
+        .map(ServiceState::beforeUpdate);
   }
 
   private Future<JsonObject> read(LatestRun run, Position position) {
@@ -69,7 +61,7 @@ public record BeforeUpdateLog(ServiceCluster cluster) {
   /** A run that has not started yet has no log. */
   private Future<?> add(JsonObject json, LatestRun run, LogStream stream, long from) {
     ReadLog request = new ReadLog(run.run(), stream, false, from, null);
-    return cluster
+    return services
         .transport()
         .ask(Addresses.host(run.host()), Action.READ_LOG, request, LogPart.class, TIMEOUT)
         .recover(

@@ -13,6 +13,7 @@ import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
+import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ServiceControl;
 import dev.vertxmesh.protocol.ServiceControl.ApplyService;
 import dev.vertxmesh.protocol.ServiceControl.ServiceState;
@@ -24,7 +25,6 @@ import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.service.VersionResolver.Resolved;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -43,7 +43,6 @@ import java.util.stream.Stream;
 public final class Deployer {
 
   private static final Duration PATIENCE = Duration.ofSeconds(5);
-  private static final Duration PAUSE = Duration.ofMillis(200);
   private static final Duration PROC_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration SETTLE_LIMIT = Duration.ofSeconds(30);
 
@@ -53,7 +52,6 @@ public final class Deployer {
   /** How long no controller may answer, as during a failover. */
   private static final Duration SILENCE = Duration.ofMinutes(2);
 
-  private final ServiceCluster cluster;
   private final Services services;
   private final Host host;
 
@@ -74,9 +72,8 @@ public final class Deployer {
         Optional<ServiceDefinition> current);
   }
 
-  public Deployer(ServiceCluster cluster, Host host) {
-    this.cluster = cluster;
-    this.services = new Services(cluster);
+  public Deployer(Services services, Host host) {
+    this.services = services;
     this.host = host;
   }
 
@@ -94,21 +91,11 @@ public final class Deployer {
 
   /** Completes with nothing if the service has to be read again. */
   private Future<Optional<Deployed>> attempt(DeployService request) {
-    String name = request.service();
-    return host.stored(ServiceMessages.procMesh(name))
-        .compose(
-            stored ->
-                cluster
-                    .registry()
-                    .meshes()
-                    .list()
-                    .compose(
-                        meshes ->
-                            cluster
-                                .registry()
-                                .hosts()
-                                .list()
-                                .compose(hosts -> attempt(request, stored, meshes, hosts))));
+    Future<Optional<SpawnMesh>> stored = host.stored(ServiceMessages.procMesh(request.service()));
+    Future<List<MeshRecord>> meshes = stored.compose(read -> services.registry().meshes().list());
+    return meshes
+        .compose(read -> services.registry().hosts().list())
+        .compose(hosts -> attempt(request, stored.result(), meshes.result(), hosts));
   }
 
   private Future<Optional<Deployed>> attempt(
@@ -182,7 +169,7 @@ public final class Deployer {
     StopMesh stop =
         new StopMesh(
             mesh.name(), Ranks.none(), "the service is deployed again", SETTLE_LIMIT, false);
-    return cluster
+    return services
         .transport()
         .tell(Addresses.controller(mesh.name()), Action.STOP, stop, SETTLE_LIMIT.multipliedBy(2))
         .compose(
@@ -199,15 +186,12 @@ public final class Deployer {
   private Future<Target> resolve(
       DeployService request, Optional<SpawnMesh> current, List<HostRecord> hosts) {
     Optional<String> previous = current.flatMap(Target::jarOf);
-    String jar =
-        request
-            .jar()
-            .or(() -> previous)
-            .orElseThrow(
-                () ->
-                    ErrorCode.NOT_FOUND.because(
-                        "no service is called '%s': its first deployment needs a jar"
-                            .formatted(request.service())));
+    if (request.jar().isEmpty() && previous.isEmpty()) {
+      throw ErrorCode.NOT_FOUND.because(
+          "no service is called '%s': its first deployment needs a jar"
+              .formatted(request.service()));
+    }
+    String jar = request.jar().or(() -> previous).orElseThrow();
     Optional<ServiceDefinition> kept = Target.kept(request, current).flatMap(SpawnMesh::service);
     Future<Resolved> inspected =
         request.isDryRun() && !previous.equals(Optional.of(jar))
@@ -252,18 +236,15 @@ public final class Deployer {
   // The first deployment
 
   private Future<Optional<Deployed>> create(DeployService request, List<HostRecord> hosts) {
-    return resolve(request, Optional.empty(), hosts)
-        .compose(
-            target ->
-                cluster
-                    .transport()
-                    .ask(
-                        Addresses.spawn(host.node()),
-                        Action.SPAWN_MESH,
-                        target.spec(),
-                        MeshState.class,
-                        target.limit(LIMIT))
-                    .compose(procs -> awaitCreated(target, procs), againIf(Deployer::isTaken)));
+    return resolve(request, Optional.empty(), hosts).compose(this::spawn);
+  }
+
+  private Future<Optional<Deployed>> spawn(Target target) {
+    String spawner = Addresses.spawn(host.node());
+    return services
+        .transport()
+        .ask(spawner, Action.SPAWN_MESH, target.spec(), MeshState.class, target.limit(LIMIT))
+        .compose(procs -> awaitCreated(target, procs), againIf(Deployer::isTaken));
   }
 
   /** Another host has created the service first. */
@@ -306,7 +287,7 @@ public final class Deployer {
   }
 
   private Future<Optional<Deployed>> update(Service service, ServiceState seen, Target target) {
-    String id = host.node() + "-" + cluster.scheduler().jitter();
+    String id = host.node() + "-" + services.scheduler().jitter();
     ApplyService edit = target.edit(id, seen);
     return services
         .incidents(service)
@@ -314,7 +295,8 @@ public final class Deployer {
             before ->
                 store(edit)
                     .compose(
-                        stored -> stored ? awaitOutcome(target, id).map(Optional::of) : again())
+                        ack ->
+                            ack.accepted() ? awaitOutcome(target, id).map(Optional::of) : again())
                     .compose(
                         state ->
                             state.filter(ServiceState::known).isEmpty()
@@ -327,22 +309,21 @@ public final class Deployer {
   }
 
   /** A request whose controller was lost is repeated, and the successor knows if it was stored. */
-  private Future<Boolean> store(ApplyService edit) {
-    Supplier<Future<Boolean>> send =
-        () ->
-            services
-                .ask(edit.mesh(), Action.APPLY_SERVICE, edit, Ack.class, SILENCE)
-                .map(Ack::accepted);
+  private Future<Ack> store(ApplyService edit) {
+    Supplier<Future<Ack>> send =
+        () -> services.ask(edit.mesh(), Action.APPLY_SERVICE, edit, Ack.class, SILENCE);
     return send.get()
         .recover(
-            first ->
-                Services.isUnanswered(first)
-                    // Only the first failure can tell that the outcome is uncertain.
-                    ? send.get()
-                        .recover(
-                            second ->
-                                Future.failedFuture(Services.isUnanswered(second) ? first : second))
-                    : Future.failedFuture(first));
+            first -> {
+              if (!Services.isUnanswered(first)) {
+                return Future.failedFuture(first);
+              }
+              // Only the first failure can tell that the outcome is uncertain.
+              return send.get()
+                  .recover(
+                      second ->
+                          Future.failedFuture(Services.isUnanswered(second) ? first : second));
+            });
   }
 
   private Future<Optional<Deployed>> conclude(
@@ -387,29 +368,12 @@ public final class Deployer {
   /** Runs {@code attempt} until it has a result or fails, and begins none after {@code limit}. */
   private <T> Future<T> repeat(
       Duration limit, Supplier<Future<Optional<T>>> attempt, Supplier<RuntimeException> late) {
-    Promise<T> result = Promise.promise();
-    repeat(cluster.scheduler().now().plus(limit), attempt, late, result);
-    return result.future();
-  }
-
-  private <T> void repeat(
-      Duration until,
-      Supplier<Future<Optional<T>>> attempt,
-      Supplier<RuntimeException> late,
-      Promise<T> result) {
-    Future.succeededFuture()
-        .compose(begin -> attempt.get())
-        .onComplete(
-            found -> {
-              if (found.isPresent()) {
-                result.complete(found.get());
-              } else if (cluster.scheduler().now().compareTo(until) >= 0) {
-                result.fail(late.get());
-              } else {
-                cluster.scheduler().after(PAUSE, () -> repeat(until, attempt, late, result));
-              }
-            },
-            result::fail);
+    return services
+        .poll(
+            () -> Future.succeededFuture().compose(begin -> attempt.get()),
+            found -> found.failed() || found.result().isPresent(),
+            limit)
+        .map(found -> found.orElseThrow(late));
   }
 
   // The answer
@@ -430,17 +394,8 @@ public final class Deployer {
                   ? agentWarnings(state)
                   : addresses().map(all -> Advice.sharedAddresses(name, all)).otherwise(List.of());
             })
-        .map(
-            shared ->
-                Optional.of(
-                    new Deployed(
-                        name,
-                        outcome,
-                        target.jar(),
-                        target.replicas(),
-                        Stream.of(target.warnings(), warnings, shared)
-                            .flatMap(List::stream)
-                            .toList())));
+        .map(last -> Stream.of(target.warnings(), warnings, last).flatMap(List::stream).toList())
+        .map(all -> Optional.of(new Deployed(name, outcome, target.jar(), target.replicas(), all)));
   }
 
   private static int missing(MeshState state, Target target) {
@@ -454,30 +409,23 @@ public final class Deployer {
     if (procs.running().isEmpty()) {
       return Future.succeededFuture(List.of());
     }
-    return describe(procs.agents().get(0).agent())
-        .map(
-            proc ->
-                proc.traffic().stream()
-                    .flatMap(traffic -> traffic.warnings().orElse(List.of()).stream())
-                    .toList())
+    return traffic(procs.agents().get(0).agent())
+        .map(all -> all.stream().flatMap(one -> one.warnings().orElse(List.of()).stream()).toList())
         .otherwise(List.of());
   }
 
-  private Future<ProcState> describe(String proc) {
-    return cluster
+  private Future<List<Traffic>> traffic(String proc) {
+    DescribeProc query = new DescribeProc(false);
+    return services
         .transport()
-        .ask(
-            Addresses.proc(proc),
-            Action.DESCRIBE_PROC,
-            new DescribeProc(false),
-            ProcState.class,
-            PROC_TIMEOUT);
+        .ask(Addresses.proc(proc), Action.DESCRIBE_PROC, query, ProcState.class, PROC_TIMEOUT)
+        .map(ProcState::traffic);
   }
 
   /** The addresses of each clustered service, as the first of its procs reports them. */
   private Future<Map<String, List<String>>> addresses() {
     Map<String, List<String>> byService = new HashMap<>();
-    return cluster
+    return services
         .registry()
         .meshes()
         .list()
@@ -491,12 +439,9 @@ public final class Deployer {
   }
 
   private Future<?> addAddresses(MeshRecord actors, Map<String, List<String>> byService) {
-    return describe(actors.members().get(0))
-        .onSuccess(
-            proc ->
-                proc.traffic().stream()
-                    .filter(traffic -> traffic.mesh().equals(actors.name()))
-                    .forEach(traffic -> byService.put(actors.name(), traffic.addresses())))
+    return traffic(actors.members().get(0))
+        .map(all -> all.stream().filter(one -> one.mesh().equals(actors.name())))
+        .onSuccess(own -> own.forEach(one -> byService.put(actors.name(), one.addresses())))
         .otherwiseEmpty();
   }
 }

@@ -51,16 +51,13 @@ final class ModuleCheck {
         }
       }
     }
+    String modules = String.join(", ", broken.keySet());
     return broken.values().stream()
         .findFirst()
+        .map(use -> use.owner().replace('/', '.') + "." + use.name())
         .map(
-            use ->
-                "%s cannot run on it (%s needs %s.%s)"
-                    .formatted(
-                        String.join(", ", broken.keySet()),
-                        broken.firstKey(),
-                        use.owner().replace('/', '.'),
-                        use.name()));
+            need ->
+                "%s cannot run on it (%s needs %s)".formatted(modules, broken.firstKey(), need));
   }
 
   /** The host's modules precede the jar's copies, which therefore never run. */

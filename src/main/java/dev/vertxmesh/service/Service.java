@@ -25,26 +25,23 @@ public record Service(
 
   /** Finds the service of that name among {@code meshes}, also if it has recently stopped. */
   public static Optional<Service> of(String name, List<MeshRecord> meshes, List<HostRecord> hosts) {
+    Optional<MeshRecord> found = named(ServiceMessages.procMesh(name), meshes);
+    if (found.isEmpty()) {
+      return Optional.empty();
+    }
+    MeshRecord procs = found.get();
     Optional<MeshRecord> named = named(name, meshes);
-    return named(ServiceMessages.procMesh(name), meshes)
-        .flatMap(
-            procs -> {
-              Optional<MeshRecord> actors =
-                  named.filter(one -> one.isService() && one.on().equals(procs.name()));
-              boolean hidden =
-                  actors.isEmpty()
-                      && named.filter(other -> !other.hasEnded() || procs.hasEnded()).isPresent();
-              if (hidden || (actors.isEmpty() && procs.serviceName().isEmpty())) {
-                return Optional.empty();
-              }
-              List<String> nodes =
-                  Stream.concat(Stream.of(procs), actors.stream()).map(MeshRecord::node).toList();
-              Optional<HostRecord> released =
-                  hosts.stream()
-                      .filter(host -> host.isOlder() && nodes.contains(host.node()))
-                      .findFirst();
-              return Optional.of(new Service(name, procs, actors, released));
-            });
+    Optional<MeshRecord> actors =
+        named.filter(one -> one.isService() && one.on().equals(procs.name()));
+    boolean hidden = named.filter(other -> !other.hasEnded() || procs.hasEnded()).isPresent();
+    if (actors.isEmpty() && (hidden || procs.serviceName().isEmpty())) {
+      return Optional.empty();
+    }
+    List<String> nodes =
+        Stream.concat(Stream.of(procs), actors.stream()).map(MeshRecord::node).toList();
+    Optional<HostRecord> released =
+        hosts.stream().filter(host -> host.isOlder() && nodes.contains(host.node())).findFirst();
+    return Optional.of(new Service(name, procs, actors, released));
   }
 
   /** The mesh that {@code name} stands for: that of a service's replicas, or the one so called. */

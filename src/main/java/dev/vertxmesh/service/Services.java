@@ -1,5 +1,7 @@
 package dev.vertxmesh.service;
 
+import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.compat.CompatibleClient;
 import dev.vertxmesh.compat.OlderServiceHosts;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshKind;
@@ -21,25 +23,30 @@ import dev.vertxmesh.protocol.ServiceControl.ServiceState;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.protocol.ServiceMessages.Deployed;
+import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.MeshRegistry;
+import dev.vertxmesh.registry.Registry;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * The verbs of a service that exists. Each is one command to its proc mesh, and completes with the
  * state of its {@linkplain Service#replicas replicas}. Where a deadline is optional, the service's
  * timeouts apply without one. {@link Deployer} creates and updates services.
  */
-public record Services(ServiceCluster cluster) {
+public record Services(Scheduler scheduler, Transport transport, MeshRegistry registry) {
 
   /** How long to wait for a controller that enforces the deadline itself. */
   public static final Duration LONGEST = Duration.ofDays(1);
@@ -49,36 +56,32 @@ public record Services(ServiceCluster cluster) {
   private static final Duration POLL = Duration.ofMillis(200);
   private static final Duration ACTOR_START = Duration.ofMinutes(2);
 
+  /** The services of a clustered Vert.x instance. */
+  public static Services of(Vertx vertx) {
+    return new Services(Scheduler.of(vertx), new CompatibleClient(vertx), Registry.of(vertx));
+  }
+
   /** Finds a service by its name, also if it has recently stopped. */
   public Future<Optional<Service>> find(String name) {
-    return cluster
-        .registry()
+    return registry
         .meshes()
         .get(Set.of(name, ServiceMessages.procMesh(name)))
         .compose(
             meshes ->
                 Service.of(name, meshes, List.of()).isEmpty()
                     ? Future.succeededFuture(Optional.empty())
-                    : cluster
-                        .registry()
-                        .hosts()
-                        .list()
-                        .map(hosts -> Service.of(name, meshes, hosts)));
+                    : registry.hosts().list().map(hosts -> Service.of(name, meshes, hosts)));
   }
 
   /** The state of the replicas, in whichever mesh has them now. */
   public Future<MeshState> state(String name) {
+    String unknown = "no service is called '" + name + "'";
     return find(name)
-        .map(
-            found ->
-                found
-                    .map(Service::replicas)
-                    .orElseThrow(
-                        () -> ErrorCode.NOT_FOUND.because("no service is called '" + name + "'")))
-        .compose(this::stateOf);
+        .map(found -> found.orElseThrow(() -> ErrorCode.NOT_FOUND.because(unknown)))
+        .compose(service -> stateOf(service.replicas()));
   }
 
-  Future<MeshState> stateOf(MeshRecord mesh) {
+  private Future<MeshState> stateOf(MeshRecord mesh) {
     return command(mesh, Action.GET_STATE, new MeshQuery(mesh.name()), Optional.of(Duration.ZERO));
   }
 
@@ -98,31 +101,28 @@ public record Services(ServiceCluster cluster) {
 
   private Future<MeshState> terminate(
       Service service, Action action, Ranks ranks, String reason, Optional<Duration> deadline) {
-    Supplier<Future<MeshState>> procs =
-        () -> terminate(service.procs(), action, ranks, reason, deadline);
+    BiFunction<MeshRecord, Ranks, Future<MeshState>> stop =
+        (mesh, some) -> {
+          StopMesh request = new StopMesh(mesh.name(), some, reason, deadline.orElse(null), false);
+          return command(mesh, action, request, deadline);
+        };
+    MeshRecord procs = service.procs();
     if (service.actors().isEmpty()) {
-      return procs.get();
+      return stop.apply(procs, ranks);
     }
     MeshRecord actors = service.actors().get();
     if (!service.follows()) {
-      return terminate(actors, action, ranks, reason, deadline)
-          .compose(first -> procs.get().map(second -> worse(second, first, ranks)));
+      return stop.apply(actors, ranks)
+          .compose(first -> stop.apply(procs, ranks).map(second -> worse(second, first, ranks)));
     }
     // The stop of an actor mesh whose procs have stopped confirms that it is removed too.
-    return procs
-        .get()
+    return stop.apply(procs, ranks)
         .compose(
             first ->
                 (ranks.isEmpty() || ranks.size() == first.extent().ranks()
-                        ? terminate(actors, action, Ranks.none(), reason, deadline)
+                        ? stop.apply(actors, Ranks.none())
                         : await(service.name(), state -> !state.left().intersects(ranks), MARGIN))
                     .map(second -> worse(first, second, ranks)));
-  }
-
-  private Future<MeshState> terminate(
-      MeshRecord mesh, Action action, Ranks ranks, String reason, Optional<Duration> deadline) {
-    StopMesh request = new StopMesh(mesh.name(), ranks, reason, deadline.orElse(null), false);
-    return command(mesh, action, request, deadline);
   }
 
   /** The state of the procs if some of them are left, and otherwise that of the actors. */
@@ -136,26 +136,29 @@ public record Services(ServiceCluster cluster) {
   /** Replaces the JVMs of some replicas, or of all without ranks. Stopped ones start again. */
   public Future<MeshState> restart(
       Service service, Ranks ranks, String reason, Optional<Duration> deadline) {
-    Duration begun = cluster.scheduler().now();
-    return explained(service, () -> restart(service.procs(), ranks, reason, deadline))
+    Duration begun = scheduler.now();
+    Supplier<Future<MeshState>> replace = () -> restart(service.procs(), ranks, reason, deadline);
+    return incidents(service)
+        .compose(before -> replace.get().recover(failure -> explain(service, failure, before)))
         .compose(
             procs -> {
               Ranks started = ranks.isEmpty() ? procs.running() : ranks.intersect(procs.running());
               if (!service.follows()) {
                 return startActors(service, started, reason, deadline);
               }
-
-              boolean clustered =
-                  !service.procs().isStandalone()
-                      && (service.actors().isPresent() || service.procs().hasEnded());
-              Duration spent = cluster.scheduler().now().minus(begun);
-              return await(
-                  service.name(),
-                  state ->
-                      (!clustered || state.kind() == MeshKind.ACTORS)
-                          && state.running().containsAll(started),
-                  deadline.map(given -> given.minus(spent)).orElse(ACTOR_START));
+              Duration spent = scheduler.now().minus(begun);
+              return awaitStarted(
+                  service, started, deadline.map(given -> given.minus(spent)).orElse(ACTOR_START));
             });
+  }
+
+  private Future<MeshState> awaitStarted(Service service, Ranks ranks, Duration limit) {
+    MeshRecord procs = service.procs();
+    boolean clustered = !procs.isStandalone() && (service.actors().isPresent() || procs.hasEnded());
+    Predicate<MeshState> run =
+        state ->
+            (!clustered || state.kind() == MeshKind.ACTORS) && state.running().containsAll(ranks);
+    return await(service.name(), run, limit);
   }
 
   private Future<MeshState> restart(
@@ -205,9 +208,8 @@ public record Services(ServiceCluster cluster) {
 
   Future<Deployed> deployOn(HostRecord older, DeployService deployment) {
     DeployService request = OlderServiceHosts.readable(deployment);
-    return cluster
-        .transport()
-        .ask(older.address(), Action.DEPLOY, request, Deployed.class, DeployService.TIMEOUT);
+    return transport.ask(
+        older.address(), Action.DEPLOY, request, Deployed.class, DeployService.TIMEOUT);
   }
 
   // What replicas have reported
@@ -215,27 +217,17 @@ public record Services(ServiceCluster cluster) {
   /** The recent failures and interrupted stops of replicas, also of those that never served. */
   Future<List<MeshEvent>> incidents(Service service) {
     List<Future<List<MeshEvent>>> pages =
-        Stream.of(service.name(), service.procs().name())
-            .map(
-                mesh ->
-                    cluster
-                        .transport()
-                        .ask(
-                            Addresses.controller(mesh),
-                            Action.GET_INCIDENTS,
-                            new MeshQuery(mesh),
-                            EventPage.class,
-                            MARGIN)
-                        .map(EventPage::events)
-                        .otherwise(List.of()))
-            .toList();
+        List.of(incidents(service.name()), incidents(service.procs().name()));
     return Future.all(pages)
         .map(all -> pages.stream().flatMap(page -> page.result().stream()).distinct().toList());
   }
 
-  private Future<MeshState> explained(Service service, Supplier<Future<MeshState>> replacement) {
-    return incidents(service)
-        .compose(before -> replacement.get().recover(failure -> explain(service, failure, before)));
+  private Future<List<MeshEvent>> incidents(String mesh) {
+    String controller = Addresses.controller(mesh);
+    return transport
+        .ask(controller, Action.GET_INCIDENTS, new MeshQuery(mesh), EventPage.class, MARGIN)
+        .map(EventPage::events)
+        .otherwise(List.of());
   }
 
   private <T> Future<T> explain(Service service, Throwable failure, List<MeshEvent> before) {
@@ -262,22 +254,32 @@ public record Services(ServiceCluster cluster) {
 
   /** The first state of the replicas that satisfies {@code done}, or that after {@code limit}. */
   Future<MeshState> await(String name, Predicate<MeshState> done, Duration limit) {
-    Promise<MeshState> result = Promise.promise();
-    await(name, done, cluster.scheduler().now().plus(limit), result);
+    Predicate<AsyncResult<MeshState>> isOver =
+        state -> state.succeeded() ? done.test(state.result()) : !isUnanswered(state.cause());
+    return poll(() -> state(name), isOver, limit);
+  }
+
+  /** The first outcome of {@code attempt} that {@code isOver}, or that after {@code limit}. */
+  <T> Future<T> poll(
+      Supplier<Future<T>> attempt, Predicate<AsyncResult<T>> isOver, Duration limit) {
+    Promise<T> result = Promise.promise();
+    poll(attempt, isOver, scheduler.now().plus(limit), result);
     return result.future();
   }
 
-  private void await(
-      String name, Predicate<MeshState> done, Duration until, Promise<MeshState> result) {
-    state(name)
+  private <T> void poll(
+      Supplier<Future<T>> attempt,
+      Predicate<AsyncResult<T>> isOver,
+      Duration until,
+      Promise<T> result) {
+    attempt
+        .get()
         .onComplete(
-            state -> {
-              boolean over =
-                  state.succeeded() ? done.test(state.result()) : !isUnanswered(state.cause());
-              if (over || cluster.scheduler().now().compareTo(until) >= 0) {
-                result.handle(state);
+            outcome -> {
+              if (isOver.test(outcome) || scheduler.now().compareTo(until) >= 0) {
+                result.handle(outcome);
               } else {
-                cluster.scheduler().after(POLL, () -> await(name, done, until, result));
+                scheduler.after(POLL, () -> poll(attempt, isOver, until, result));
               }
             });
   }
@@ -296,15 +298,10 @@ public record Services(ServiceCluster cluster) {
   }
 
   <R> Future<R> ask(String mesh, Action action, Object request, Class<R> reply, Duration deadline) {
-    return cluster
-        .registry()
-        .askController(
-            mesh,
-            FAILOVER,
-            () ->
-                cluster
-                    .transport()
-                    .ask(
-                        Addresses.controller(mesh), action, request, reply, deadline.plus(MARGIN)));
+    Duration timeout = deadline.plus(MARGIN);
+    return registry.askController(
+        mesh,
+        FAILOVER,
+        () -> transport.ask(Addresses.controller(mesh), action, request, reply, timeout));
   }
 }

@@ -90,21 +90,15 @@ public final class VersionResolver {
   static Resolved withoutJar(DeployService request, Optional<ServiceDefinition> running) {
     Optional<String> verticle =
         request.verticle().or(() -> running.map(ServiceDefinition::verticle));
-    String type =
-        request
-            .runtime()
-            .map(
-                runtime ->
-                    runtime == ServiceRuntime.STANDALONE
-                        ? ServiceDefinition.NO_VERTICLE
-                        : verticle
-                            .filter(name -> !name.equals(ServiceDefinition.NO_VERTICLE))
-                            .orElse(UNKNOWN))
-            .or(() -> verticle)
-            .orElse(
-                request.arguments().isPresent() || request.main().isPresent()
-                    ? ServiceDefinition.NO_VERTICLE
-                    : UNKNOWN);
+    String type;
+    if (request.runtime().isEmpty()) {
+      boolean hasProgram = request.arguments().isPresent() || request.main().isPresent();
+      type = verticle.orElse(hasProgram ? ServiceDefinition.NO_VERTICLE : UNKNOWN);
+    } else if (request.runtime().get() == ServiceRuntime.STANDALONE) {
+      type = ServiceDefinition.NO_VERTICLE;
+    } else {
+      type = verticle.filter(name -> !name.equals(ServiceDefinition.NO_VERTICLE)).orElse(UNKNOWN);
+    }
     return new Resolved(
         request.applyTo(running.filter(any -> !request.replaces()), type), List.of());
   }
@@ -154,18 +148,14 @@ public final class VersionResolver {
             || (previous.isPresent()
                 && ApplicationJar.attribute(previous.get(), "Main-Verticle").equals(running));
     Optional<String> declared = followsManifest ? jar.mainVerticle() : Optional.empty();
-    String verticle =
-        request
-            .verticle()
-            .or(() -> declared)
-            .or(() -> running)
-            .orElseThrow(
-                () ->
-                    ErrorCode.BAD_REQUEST.because(
-                        file.getFileName()
-                            + " has no Main-Verticle in its manifest: name the class with --verticle,"
-                            + " or run a main class with --standalone and --main"));
-    return clustered(jar, verticle, ClusteredFit.of(file, jar, verticle));
+    Optional<String> verticle = request.verticle().or(() -> declared).or(() -> running);
+    if (verticle.isEmpty()) {
+      throw ErrorCode.BAD_REQUEST.because(
+          file.getFileName()
+              + " has no Main-Verticle in its manifest: name the class with --verticle,"
+              + " or run a main class with --standalone and --main");
+    }
+    return clustered(jar, verticle.get(), ClusteredFit.of(file, jar, verticle.get()));
   }
 
   /** A broken module may be unused, so it is only refused where no earlier release could ask. */

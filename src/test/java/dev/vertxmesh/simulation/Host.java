@@ -188,7 +188,7 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
   Future<Deployed> deploy(DeployService request) {
     Promise<Deployed> deployed = Promise.promise();
     SimulatedDeployer ports = new SimulatedDeployer(this);
-    jvm.execute(() -> new Deployer(ports.cluster(), ports).deploy(request).onComplete(deployed));
+    jvm.execute(() -> new Deployer(ports.services(), ports).deploy(request).onComplete(deployed));
     return deployed.future();
   }
 

@@ -5,7 +5,7 @@ import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.service.Deployer;
-import dev.vertxmesh.service.ServiceCluster;
+import dev.vertxmesh.service.Services;
 import dev.vertxmesh.service.VersionResolver.Resolved;
 import io.vertx.core.Future;
 import java.util.List;
@@ -14,8 +14,8 @@ import java.util.Optional;
 /** A simulated host as the shipped {@link Deployer} uses it. Every jar has a clustered verticle. */
 record SimulatedDeployer(Host host) implements Deployer.Host {
 
-  ServiceCluster cluster() {
-    return new ServiceCluster(host.jvm, host.transport(0), host.storage());
+  Services services() {
+    return new Services(host.jvm, host.transport(0), host.storage());
   }
 
   @Override

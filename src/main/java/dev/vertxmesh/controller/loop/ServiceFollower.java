@@ -16,7 +16,6 @@ import dev.vertxmesh.protocol.ServiceControl.Followed;
 import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.reconciler.Desired;
 import dev.vertxmesh.service.Service;
-import dev.vertxmesh.service.ServiceCluster;
 import dev.vertxmesh.service.Services;
 import io.vertx.core.Future;
 import java.util.Optional;
@@ -115,8 +114,7 @@ public final class ServiceFollower {
       BiFunction<Services, Service, Future<MeshState>> verb,
       Supplier<Future<MeshState>> here) {
     Services services =
-        new Services(
-            new ServiceCluster(scope.scheduler(), scope.node().transport(0), scope.registry()));
+        new Services(scope.scheduler(), scope.node().transport(0), scope.registry());
     return procs
         .refresh()
         .compose(listed -> services.find(scope.mesh()))
