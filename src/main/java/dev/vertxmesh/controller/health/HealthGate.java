@@ -175,22 +175,13 @@ public final class HealthGate {
   }
 
   private Future<List<Traffic>> traffic(String proc) {
+    DescribeProc query = new DescribeProc(false);
+    Predicate<Traffic> isOwn =
+        one -> scope.spec().kind() == MeshKind.PROCS || one.mesh().equals(scope.mesh());
     return scope
         .client()
-        .ask(
-            Addresses.proc(proc),
-            Action.DESCRIBE_PROC,
-            new DescribeProc(false),
-            ProcState.class,
-            TIMEOUT)
-        .map(
-            state ->
-                state.traffic().stream()
-                    .filter(
-                        one ->
-                            scope.spec().kind() == MeshKind.PROCS
-                                || one.mesh().equals(scope.mesh()))
-                    .toList())
+        .ask(Addresses.proc(proc), Action.DESCRIBE_PROC, query, ProcState.class, TIMEOUT)
+        .map(state -> state.traffic().stream().filter(isOwn).toList())
         .recover(
             failure ->
                 ErrorCode.of(failure).isPresent()

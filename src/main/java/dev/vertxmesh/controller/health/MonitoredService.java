@@ -1,13 +1,31 @@
 package dev.vertxmesh.controller.health;
 
+import dev.vertxmesh.controller.event.EventPublisher;
+import dev.vertxmesh.controller.event.RankEvents;
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.port.PlanLoop;
+import dev.vertxmesh.controller.port.PlanLoop.Intent;
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Phase;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.reconciler.Assignments.Assignment;
+import dev.vertxmesh.reconciler.Change.Stage;
+import dev.vertxmesh.reconciler.Desired;
+import dev.vertxmesh.reconciler.Instance;
 import dev.vertxmesh.reconciler.Rollout;
+import dev.vertxmesh.reconciler.Slot;
 import dev.vertxmesh.verdict.Verdict;
 import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.slf4j.event.Level;
 
 /** What the monitors see of a service, and what they can ask of its controller. */
-interface MonitoredService {
+record MonitoredService(MeshView mesh, PlanLoop loop, EventPublisher publisher, RankEvents events) {
 
   /**
    * A proc that serves.
@@ -18,29 +36,124 @@ interface MonitoredService {
       int rank, String proc, String host, long incarnation, int version, boolean onTrial) {}
 
   /** The time of the mesh, in milliseconds. */
-  long now();
+  long now() {
+    return mesh.now();
+  }
 
-  Rollout rollout();
+  Rollout rollout() {
+    return mesh.rollout();
+  }
 
-  List<Replica> replicas();
+  List<Replica> replicas() {
+    List<Replica> replicas = new ArrayList<>();
+    for (Assignment one : mesh.assignments().slots()) {
+      Slot slot = one.slot();
+      boolean tried = slot.is(Stage.MIGRATING) || slot.is(Stage.VERIFYING);
+      List<Instance> serving =
+          Stream.concat(Stream.of(slot.current()), slot.replacement().filter(any -> tried).stream())
+              .filter(proc -> proc.isServing() && !mesh.isLost(proc.member()))
+              .toList();
+      for (Instance proc : serving) {
+        boolean onTrial =
+            tried && rollout().compares(slot) && slot.candidate().filter(proc::equals).isPresent();
+        one.ranks().stream().forEach(rank -> replicas.add(replica(rank, proc, onTrial)));
+      }
+    }
+    return replicas;
+  }
 
-  /** Whether the service runs with quorum, and neither a deployment nor a replica is changing. */
-  boolean isAtRest();
+  private Replica replica(int rank, Instance proc, boolean onTrial) {
+    String id = mesh.scope().procId(rank, proc.incarnation());
+    return new Replica(rank, id, proc.member().name(), proc.incarnation(), proc.version(), onTrial);
+  }
+
+  /**
+   * Whether the service runs with quorum, and neither a deployment nor a replica is changing. A
+   * replica that is down for long, or cannot be placed, must not keep others unhealthy.
+   */
+  boolean isAtRest() {
+    return mesh.phase() == Phase.RUNNING
+        && mesh.noQuorum().isEmpty()
+        && mesh.mayJudge()
+        && !mesh.isEditing()
+        && mesh.desired().openDeployment().isEmpty()
+        && !rollout().isRunning()
+        && !mesh.assignments()
+            .anyMatch(
+                slot ->
+                    slot.candidate().isPresent()
+                        || (slot.change().isPresent() && slot.current().isAlive()));
+  }
 
   /** Whether a replica of the previous version may run beside one of the current version. */
-  boolean allowsControl();
+  boolean allowsControl() {
+    return Stream.of(rollout().target(), rollout().previous())
+        .allMatch(version -> mesh.versions().get(version).spec().startsFirst());
+  }
 
   /** Keeps the verdict with its version, and has the reconciler look at it. */
-  void onVerdict(int version, Verdict verdict);
+  void onVerdict(int version, Verdict verdict) {
+    loop.annotate(versions -> versions.judged(version, verdict));
+  }
 
   /** Stores that the control of that update is to start or to stop. */
-  Future<Void> setControl(long update, boolean wanted);
+  Future<Void> setControl(long update, boolean wanted) {
+    return edit(
+        desired ->
+            desired.rollout().terms().id() == update && desired.rollout().watch().isPresent(),
+        intent ->
+            intent.with(intent.desired().roll(intent.desired().rollout().withControl(wanted))));
+  }
 
   /** Stores that that update is rolled back. */
-  Future<Void> rollBack(long update, Verdict verdict);
+  Future<Void> rollBack(long update, Verdict verdict) {
+    log(Level.WARN, "rolling back: " + verdict.cause());
+    return edit(
+        desired -> desired.rollout().terms().id() == update && desired.rollout().hasControl(),
+        intent -> {
+          Rollout watched = intent.desired().rollout();
+          return new Intent(
+              intent
+                  .desired()
+                  .roll(watched.yieldToControl(verdict.cause(), mesh.assignments().incarnation())),
+              intent
+                  .versions()
+                  .failed(watched.target(), verdict.cause())
+                  .judged(watched.target(), verdict));
+        });
+  }
 
   /** Stores a restart of the replica; its event gets the {@code evidence}. */
-  Future<Void> replace(Replica replica, String reason, List<String> evidence);
+  Future<Void> replace(Replica replica, String reason, List<String> evidence) {
+    Ranks rank = Ranks.of(replica.rank());
+    Desired.RestartRequest restart =
+        new Desired.RestartRequest(rank, replica.incarnation(), reason, 0);
+    events.explainRestart(
+        rank, Optional.of(Cause.of(Cause.DetectedBy.PING, reason).printed(evidence)));
+    return edit(
+            desired ->
+                desired.shape().ranks().minus(desired.stopped()).containsAll(rank)
+                    && !desired.restarting().intersects(rank)
+                    && replicas().contains(replica),
+            intent -> intent.with(intent.desired().restart(restart)))
+        .andThen(
+            stored -> {
+              if (!mesh.desired().restarting().intersects(rank)) {
+                events.explainRestart(rank, Optional.empty());
+              }
+            });
+  }
 
-  void log(Level level, String message);
+  /** A command may have overtaken the decision. One that is not stored is made again. */
+  private Future<Void> edit(Predicate<Desired> applies, UnaryOperator<Intent> change) {
+    return loop.edit(
+        intent ->
+            !intent.desired().terminating() && applies.test(intent.desired())
+                ? change.apply(intent)
+                : intent);
+  }
+
+  void log(Level level, String message) {
+    publisher.logLater(level, message);
+  }
 }

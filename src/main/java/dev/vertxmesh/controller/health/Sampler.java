@@ -35,11 +35,8 @@ record Sampler(Transport transport, String service) {
     return transport
         .ask(Addresses.proc(proc), Action.DESCRIBE_PROC, question, ProcState.class, TIMEOUT)
         .map(
-            state ->
-                state.traffic().stream()
-                    .filter(traffic -> traffic.mesh().equals(service))
-                    .findFirst()
-                    .map(traffic -> toSample(proc, traffic)))
+            state -> state.traffic().stream().filter(one -> one.mesh().equals(service)).findFirst())
+        .map(own -> own.map(traffic -> toSample(proc, traffic)))
         .otherwise(Optional.empty());
   }
 
