@@ -66,15 +66,11 @@ public final class BeforeUpdateRunner {
   }
 
   static Optional<LatestRun> describe(ControllerContext scope, Deployment deployment) {
+    boolean running = deployment.stage() == Deployment.Stage.BEFORE_UPDATE;
     return deployment
         .beforeUpdate()
         .filter(BeforeUpdate::hasHost)
-        .map(
-            run ->
-                new LatestRun(
-                    name(scope, run),
-                    run.host(),
-                    deployment.stage() == Deployment.Stage.BEFORE_UPDATE));
+        .map(run -> new LatestRun(name(scope, run), run.host(), running));
   }
 
   private static String name(ControllerContext scope, BeforeUpdate run) {
@@ -102,13 +98,12 @@ public final class BeforeUpdateRunner {
       desired.deployments().stream()
           .filter(one -> one.stage() == Deployment.Stage.SUPERSEDED)
           .flatMap(one -> describe(scope, one).stream())
-          .forEach(
-              run ->
-                  ask(
-                      run.host(),
-                      new RunQuery(
-                          scope.mesh(), run.run(), Optional.empty(), true, Duration.ZERO)));
+          .forEach(this::cancel);
     }
+  }
+
+  private void cancel(LatestRun run) {
+    ask(run.host(), new RunQuery(scope.mesh(), run.run(), Optional.empty(), true, Duration.ZERO));
   }
 
   private void step(Deployment waiting) {
@@ -149,11 +144,10 @@ public final class BeforeUpdateRunner {
                         state -> {
                           attempts = 0;
                           long deadline = mesh.now() + limit;
-                          return edit(
+                          return editDesired(
                               waiting,
-                              ofDesired(
-                                  desired ->
-                                      desired.runBeforeUpdate(host, state.hostStart(), deadline)));
+                              desired ->
+                                  desired.runBeforeUpdate(host, state.hostStart(), deadline));
                         }));
   }
 
@@ -176,15 +170,13 @@ public final class BeforeUpdateRunner {
 
   private Future<Void> follow(Deployment waiting, BeforeUpdate run) {
     boolean overdue = mesh.now() > run.deadline() + MARGIN.toMillis();
+    String why = "the host has not answered within its time limit, so its outcome is unknown";
     return ask(run.host(), query(run, Optional.empty()))
         .compose(
             state -> onState(waiting, run, state),
             silence ->
                 overdue && mesh.mayJudge()
-                    ? fail(
-                        waiting,
-                        run,
-                        "the host has not answered within its time limit, so its outcome is unknown")
+                    ? fail(waiting, run, why)
                     : Future.failedFuture(silence));
   }
 
@@ -212,15 +204,10 @@ public final class BeforeUpdateRunner {
       return Future.succeededFuture();
     }
     SpawnMesh version = deployments.versionOf(waiting);
-    Start start =
-        new Start(
-            version.classPath().stream()
-                .filter(InternalNames::isUploadedJar)
-                .findFirst()
-                .orElseThrow(),
-            version.service().orElseThrow(),
-            run.hostStart(),
-            state.clock() + run.deadline() - mesh.now());
+    String jar =
+        version.classPath().stream().filter(InternalNames::isUploadedJar).findFirst().orElseThrow();
+    long deadline = state.clock() + run.deadline() - mesh.now();
+    Start start = new Start(jar, version.service().orElseThrow(), run.hostStart(), deadline);
     log(
         Level.INFO,
         "before-update starts on host " + run.host() + "; its log is " + name(scope, run));
@@ -231,12 +218,12 @@ public final class BeforeUpdateRunner {
     String cause =
         "before-update failed on host %s, and nothing was deployed: %s".formatted(run.host(), why);
     log(Level.WARN, cause.lines().findFirst().orElseThrow());
-    return edit(
-        waiting, ofDesired(desired -> desired.abandonDeployment(Deployment.Stage.FAILED, cause)));
+    return editDesired(
+        waiting, desired -> desired.abandonDeployment(Deployment.Stage.FAILED, cause));
   }
 
-  private static UnaryOperator<Intent> ofDesired(UnaryOperator<Desired> change) {
-    return intent -> intent.with(change.apply(intent.desired()));
+  private Future<Void> editDesired(Deployment waiting, UnaryOperator<Desired> change) {
+    return edit(waiting, intent -> intent.with(change.apply(intent.desired())));
   }
 
   /** Changes nothing if the service was stopped meanwhile. */
@@ -244,16 +231,15 @@ public final class BeforeUpdateRunner {
     if (closed) {
       return Future.succeededFuture();
     }
-    return loop.edit(
-        intent ->
-            !intent.desired().terminating()
-                    && intent
-                        .desired()
-                        .awaitingBeforeUpdate()
-                        .filter(open -> open.id().equals(waiting.id()))
-                        .isPresent()
-                ? change.apply(intent)
-                : intent);
+    return loop.edit(intent -> awaits(intent.desired(), waiting) ? change.apply(intent) : intent);
+  }
+
+  private static boolean awaits(Desired desired, Deployment waiting) {
+    return !desired.terminating()
+        && desired
+            .awaitingBeforeUpdate()
+            .filter(open -> open.id().equals(waiting.id()))
+            .isPresent();
   }
 
   private RunQuery query(BeforeUpdate run, Optional<Start> start) {

@@ -53,19 +53,13 @@ public record DeploymentCommands(
         || seen.awaitingBeforeUpdate().isPresent()) {
       return Future.succeededFuture(new Ack(false));
     }
-    if (request
-        .update()
-        .flatMap(RollMesh::service)
-        .flatMap(ServiceDefinition::beforeUpdate)
-        .isPresent()) {
+    Optional<ServiceDefinition> next = request.update().flatMap(RollMesh::service);
+    if (next.flatMap(ServiceDefinition::beforeUpdate).isPresent()) {
       String encoded = Json.toBuffer(request).toString();
-      return store(
-              seen,
-              request.replicas(),
-              (intent, shape) ->
-                  intent.with(
-                      intent.desired().deployAfterBeforeUpdate(request.id(), encoded, shape)))
-          .map(Ack::new);
+      BiFunction<Intent, Shape, Intent> edit =
+          (intent, shape) ->
+              intent.with(intent.desired().deployAfterBeforeUpdate(request.id(), encoded, shape));
+      return store(seen, request.replicas(), edit).map(Ack::new);
     }
     return update(request)
         .compose(change -> store(request.id(), seen, request.replicas(), change))
@@ -88,32 +82,24 @@ public record DeploymentCommands(
     if (waiting.isFirst()) {
       return Future.succeededFuture(intent -> intent.with(intent.desired().startFirstDeployment()));
     }
-    long requested = waiting.beforeUpdate().orElseThrow().generation();
-    return update(requestOf(waiting))
-        .map(
-            change ->
-                intent -> {
-                  Rollout.Terms latest = intent.desired().rollout().terms();
-                  return latest.id() > requested
-                      ? intent.with(
-                          intent
-                              .desired()
-                              .abandonDeployment(
-                                  Deployment.Stage.SUPERSEDED,
-                                  "before-update has run, but another update has begun: "
-                                      + latest.reason()))
-                      : deploy(intent, waiting.id(), waiting.shape(), change);
-                });
+    return update(requestOf(waiting)).map(change -> intent -> proceed(intent, waiting, change));
+  }
+
+  private static Intent proceed(Intent intent, Deployment waiting, UnaryOperator<Intent> update) {
+    Rollout.Terms latest = intent.desired().rollout().terms();
+    if (latest.id() > waiting.beforeUpdate().orElseThrow().generation()) {
+      String cause = "before-update has run, but another update has begun: " + latest.reason();
+      return intent.with(intent.desired().abandonDeployment(Deployment.Stage.SUPERSEDED, cause));
+    }
+    return deploy(intent, waiting.id(), waiting.shape(), update);
   }
 
   private Future<UnaryOperator<Intent>> update(ApplyService request) {
-    return request
-        .update()
-        .map(roll -> update(roll, mesh.spec().deployed(roll, request.updateOrder())))
-        .orElseGet(() -> Future.succeededFuture(UnaryOperator.identity()));
-  }
-
-  private Future<UnaryOperator<Intent>> update(RollMesh roll, SpawnMesh spec) {
+    if (request.update().isEmpty()) {
+      return Future.succeededFuture(UnaryOperator.identity());
+    }
+    RollMesh roll = request.update().get();
+    SpawnMesh spec = mesh.spec().deployed(roll, request.updateOrder());
     return observer
         .gateFor(spec)
         .map(rules -> intent -> commands.forward(intent, roll, rules, any -> spec));
@@ -180,10 +166,8 @@ public record DeploymentCommands(
             free -> {
               commands.requireStartable("start more");
               if (!free) {
-                throw ErrorCode.CONFLICT.because(
-                    "'"
-                        + mesh.scope().mesh()
-                        + "' is being deployed: scale it when that has completed");
+                throw commands.refusal(
+                    ErrorCode.CONFLICT, "is being deployed: scale it when that has completed");
               }
               Desired seen = mesh.desired();
               String id = "scale-" + seen.generation() + "-to-" + replicas;
@@ -199,12 +183,10 @@ public record DeploymentCommands(
               if (!over) {
                 throw commands.unfinished("scaling", mesh.assignments().ranks());
               }
-              state(Optional.of(id))
-                  .failure()
-                  .ifPresent(
-                      failure -> {
-                        throw ErrorCode.FAILED.because(failure);
-                      });
+              Optional<String> failure = state(Optional.of(id)).failure();
+              if (failure.isPresent()) {
+                throw ErrorCode.FAILED.because(failure.get());
+              }
               return null;
             });
   }
@@ -222,14 +204,7 @@ public record DeploymentCommands(
   private ServiceState state(Optional<String> id) {
     Desired desired = mesh.desired();
     Optional<Deployment> found = id.flatMap(this::find);
-    boolean settled =
-        found
-            .map(this::isOver)
-            .orElseGet(
-                () ->
-                    id.isPresent()
-                        || mesh.phase() == Phase.ENDED
-                        || (mesh.phase() == Phase.RUNNING && (isAtRest() || maySupersede())));
+    boolean settled = found.map(this::isOver).orElseGet(() -> id.isPresent() || isSettled());
     return new ServiceState(
         mesh.spec(),
         desired.generation(),
@@ -244,8 +219,11 @@ public record DeploymentCommands(
             .reduce((earlier, later) -> later));
   }
 
-  private boolean isAtRest() {
-    return mesh.desired().openDeployment().isEmpty() && !isUpdating();
+  private boolean isSettled() {
+    if (mesh.phase() != Phase.RUNNING) {
+      return mesh.phase() == Phase.ENDED;
+    }
+    return (mesh.desired().openDeployment().isEmpty() && !isUpdating()) || maySupersede();
   }
 
   private boolean isUpdating() {

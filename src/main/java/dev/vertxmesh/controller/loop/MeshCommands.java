@@ -5,6 +5,7 @@ import dev.vertxmesh.controller.event.EventPublisher;
 import dev.vertxmesh.controller.follow.MemberLookup;
 import dev.vertxmesh.controller.health.HealthGate;
 import dev.vertxmesh.controller.member.MeshMembers;
+import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.PlanLoop;
 import dev.vertxmesh.controller.port.PlanLoop.Intent;
 import dev.vertxmesh.controller.stored.Versions;
@@ -35,7 +36,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.event.Level;
 
@@ -53,6 +53,15 @@ public record MeshCommands(
   private static final Duration LONGEST_SCALING = Duration.ofMinutes(10);
   private static final Duration DEFAULT_WATCH = Duration.ofMinutes(2);
 
+  private ControllerContext scope() {
+    return mesh.scope();
+  }
+
+  /** A refusal whose message begins with the name of the mesh. */
+  RuntimeException refusal(ErrorCode code, String predicate) {
+    return code.because("'" + scope().mesh() + "' " + predicate);
+  }
+
   private Future<Void> edit(UnaryOperator<Desired> change) {
     return loop.edit(intent -> intent.with(change.apply(intent.desired())));
   }
@@ -60,26 +69,23 @@ public record MeshCommands(
   void requireStartable(String purpose) {
     requireRunning();
     if (members.steps().whyNotKillable().isPresent()) {
-      throw ErrorCode.BAD_REQUEST.because(
-          "'" + mesh.scope().mesh() + "' did not start its ranks, and so cannot " + purpose);
+      throw refusal(ErrorCode.BAD_REQUEST, "did not start its ranks, and so cannot " + purpose);
     }
     requireQuorum();
   }
 
   private void requireQuorum() {
-    mesh.noQuorum()
-        .ifPresent(
-            reason -> {
-              throw ErrorCode.UNAVAILABLE.because(
-                  "'" + mesh.scope().mesh() + "' cannot change: " + reason);
-            });
+    Optional<String> reason = mesh.noQuorum();
+    if (reason.isPresent()) {
+      throw refusal(ErrorCode.UNAVAILABLE, "cannot change: " + reason.get());
+    }
   }
 
   private void requireRunning() {
     mesh.requireNotHandedOver();
     if (mesh.phase() != Phase.RUNNING) {
       String is = mesh.phase() == Phase.ENDED ? "over" : "starting or stopping";
-      throw ErrorCode.CONFLICT.because("'" + mesh.scope().mesh() + "' is " + is);
+      throw refusal(ErrorCode.CONFLICT, "is " + is);
     }
   }
 
@@ -96,7 +102,7 @@ public record MeshCommands(
             .orElse("");
     return ErrorCode.FAILED.because(
         "the %s of %s, %s, has not completed in time, and continues%s"
-            .formatted(what, mesh.scope().mesh(), ranks.named(), reason));
+            .formatted(what, scope().mesh(), ranks.named(), reason));
   }
 
   private static void requireNone(List<Plan.Failure> failures, Reason reason, Ranks ranks) {
@@ -120,8 +126,7 @@ public record MeshCommands(
       return succession.stop(stop, request.byOwner());
     }
     if (mesh.phase() == Phase.STARTING) {
-      throw ErrorCode.CONFLICT.because(
-          "'" + mesh.scope().mesh() + "' is still coming up; stop all of it, or wait");
+      throw refusal(ErrorCode.CONFLICT, "is still coming up; stop all of it, or wait");
     }
     requireQuorum();
     publisher.logLater(Level.INFO, ranks.named() + ": running → stopping: " + stop.reason());
@@ -140,15 +145,13 @@ public record MeshCommands(
   public Future<?> restart(RestartRanks request) {
     requireStartable("restart them");
     Ranks ranks = orAll(request.ranks());
-    int turns = mesh.scope().isService() ? ranks.size() : 1;
+    int turns = scope().isService() ? ranks.size() : 1;
     Optional<Duration> given = Optional.ofNullable(request.deadline());
     Duration deadline =
         given.orElseGet(
             () -> mesh.stopDeadline().plus(members.steps().startLimit()).multipliedBy(turns));
     long stopDeadline = given.map(Deadlines::forAnswers).map(Duration::toMillis).orElse(0L);
     publisher.logLater(Level.INFO, ranks.named() + ": restart: " + request.reason());
-    Supplier<Ranks> unfinished =
-        () -> mesh.desired().restarting().union(mesh.ranks(Slot::isPending)).intersect(ranks);
     return edit(desired ->
             desired.restart(
                 new Desired.RestartRequest(
@@ -156,22 +159,12 @@ public record MeshCommands(
                     mesh.assignments().incarnation(),
                     request.reason(),
                     stopDeadline)))
-        .compose(
-            stored ->
-                loop.await(
-                    failures -> {
-                      boolean over = unfinished.get().isEmpty();
-                      if (over) {
-                        requireNone(failures, Reason.REQUEST, ranks);
-                      }
-                      return over;
-                    },
-                    deadline))
+        .compose(stored -> loop.await(failures -> hasRestarted(ranks, failures), deadline))
         .map(
             over -> {
               // The state shows ranks that are down, but not old instances that still run.
               Ranks old =
-                  unfinished.get().intersect(mesh.ranks(slot -> slot.status() == Status.RUNNING));
+                  restarting(ranks).intersect(mesh.ranks(slot -> slot.status() == Status.RUNNING));
               if (!old.isEmpty()) {
                 throw unfinished("restart", old);
               }
@@ -179,19 +172,31 @@ public record MeshCommands(
             });
   }
 
+  private Ranks restarting(Ranks ranks) {
+    return mesh.desired().restarting().union(mesh.ranks(Slot::isPending)).intersect(ranks);
+  }
+
+  private boolean hasRestarted(Ranks ranks, List<Plan.Failure> failures) {
+    boolean over = restarting(ranks).isEmpty();
+    if (over) {
+      requireNone(failures, Reason.REQUEST, ranks);
+    }
+    return over;
+  }
+
   // Rolling update
 
   public Future<?> roll(RollMesh request) {
     requireStartable("start other versions");
-    if (mesh.scope().spec().kind() == MeshKind.ACTORS && request.ofProcs()) {
-      throw ErrorCode.BAD_REQUEST.because(
-          "'%s' consists of actors, which have the classes and the JVM of their procs: roll '%s', and they move along"
-              .formatted(mesh.scope().mesh(), mesh.scope().spec().on().orElse("")));
+    if (scope().spec().kind() == MeshKind.ACTORS && request.ofProcs()) {
+      throw refusal(
+          ErrorCode.BAD_REQUEST,
+          "consists of actors, which have the classes and the JVM of their procs: roll '%s', and they move along"
+              .formatted(scope().spec().on().orElse("")));
     }
     if (request.ofProcs() && mesh.spec().with(request).beforeUpdate().isPresent()) {
-      throw ErrorCode.BAD_REQUEST.because(
-          "'%s' has a before-update, which a roll would skip: use `mesh deploy`"
-              .formatted(mesh.scope().mesh()));
+      throw refusal(
+          ErrorCode.BAD_REQUEST, "has a before-update, which a roll would skip: use `mesh deploy`");
     }
     if (request.back()) {
       requireEarlierVersion(mesh.rollout());
@@ -223,13 +228,13 @@ public record MeshCommands(
 
   private void requireEarlierVersion(Rollout rollout) {
     if (rollout.isReverted()) {
-      throw ErrorCode.CONFLICT.because(
-          "'%s' is back at version %s already, because its last update was rolled back: to go further back, deploy or roll to that version"
-              .formatted(mesh.scope().mesh(), rollout.lastGood()));
+      throw refusal(
+          ErrorCode.CONFLICT,
+          "is back at version %s already, because its last update was rolled back: to go further back, deploy or roll to that version"
+              .formatted(rollout.lastGood()));
     }
     if (rollout.backTarget() == 0) {
-      throw ErrorCode.CONFLICT.because(
-          "'" + mesh.scope().mesh() + "' was not rolled: there is nothing to go back to");
+      throw refusal(ErrorCode.CONFLICT, "was not rolled: there is nothing to go back to");
     }
   }
 
@@ -237,7 +242,7 @@ public record MeshCommands(
     Rollout.Comparison comparison =
         new Rollout.Comparison(
             request.accept().orElse(List.of()), request.watch().orElse(DEFAULT_WATCH).toMillis());
-    boolean compares = mesh.scope().isService() && !rules.minHealthy().isZero();
+    boolean compares = scope().isService() && !rules.minHealthy().isZero();
     return new Rollout.Terms(
         id,
         request.reason(),
@@ -283,7 +288,7 @@ public record MeshCommands(
     if (rollout.terms().id() != id) {
       throw ErrorCode.CONFLICT.because(
           "the update of %s was superseded by another: %s"
-              .formatted(mesh.scope().mesh(), rollout.terms().reason()));
+              .formatted(scope().mesh(), rollout.terms().reason()));
     }
     if (rollout.failure().isEmpty()) {
       return !rollout.isRunning();
@@ -360,10 +365,10 @@ public record MeshCommands(
             .orElseGet(present.extent()::largest);
     boolean zero = size == 0 && dimension.equals("replicas");
     Extent extent = present.extent().resized(dimension, zero ? 1 : size);
-    new MemberLookup(mesh.scope()).requireAllowed(extent);
+    new MemberLookup(scope()).requireAllowed(extent);
     List<String> labels = extent.labels();
     boolean inner =
-        labels.indexOf(dimension) >= labels.size() - mesh.scope().spec().extent().labels().size();
+        labels.indexOf(dimension) >= labels.size() - scope().spec().extent().labels().size();
     return new Shape(
         extent,
         zero ? 0 : extent.ranks(),
@@ -375,8 +380,7 @@ public record MeshCommands(
 
   private Desired scale(Desired desired, Shape validated, Shape next) {
     if (!desired.shape().equals(validated)) {
-      throw ErrorCode.CONFLICT.because(
-          "'" + mesh.scope().mesh() + "' was scaled meanwhile: try again");
+      throw refusal(ErrorCode.CONFLICT, "was scaled meanwhile: try again");
     }
     return desired.scale(next);
   }
@@ -391,7 +395,7 @@ public record MeshCommands(
     boolean same = shape.size() == wanted.size() && shape.extent().equals(wanted.extent());
     if (!same && (reached || failures.isEmpty())) {
       requireNone(failures, Reason.SCALE, added);
-      throw ErrorCode.CONFLICT.because("'" + mesh.scope().mesh() + "' was scaled again meanwhile");
+      throw refusal(ErrorCode.CONFLICT, "was scaled again meanwhile");
     }
     return reached;
   }

@@ -192,20 +192,20 @@ public final class MeshRegistration {
     Future<Integer> done =
         lastWrite
             .compose(before -> meshes.get(scope.mesh()))
-            .compose(
-                found -> {
-                  if (removed || isWritten(found)) {
-                    return Future.succeededFuture(0);
-                  }
-                  if (found.filter(this::isLater).isPresent()) {
-                    onSuperseded.accept(
-                        "the registry has the controller of epoch " + found.get().epoch());
-                    return Future.succeededFuture(0);
-                  }
-                  return meshes.put(written).map(put -> put ? 1 : 0);
-                });
+            .compose(found -> correct(found, onSuperseded));
     lastWrite = done.<Void>mapEmpty().otherwiseEmpty();
     return done;
+  }
+
+  private Future<Integer> correct(Optional<MeshRecord> found, Consumer<String> onSuperseded) {
+    if (removed || found.filter(this::isWritten).isPresent()) {
+      return Future.succeededFuture(0);
+    }
+    if (found.filter(this::isLater).isPresent()) {
+      onSuperseded.accept("the registry has the controller of epoch " + found.get().epoch());
+      return Future.succeededFuture(0);
+    }
+    return meshes.put(written).map(put -> put ? 1 : 0);
   }
 
   /**
@@ -228,15 +228,13 @@ public final class MeshRegistration {
     return later > 0 || (later == 0 && !found.node().equals(written.node()));
   }
 
-  private boolean isWritten(Optional<MeshRecord> found) {
-    return found
-        .filter(record -> record.term().equals(written.term()))
-        .filter(record -> record.node().equals(written.node()))
-        .filter(record -> record.clusterId().equals(written.clusterId()))
-        .filter(record -> record.status().equals(written.status()))
-        .filter(record -> record.members().equals(written.members()))
-        .filter(record -> record.perMember() == written.perMember())
-        .isPresent();
+  private boolean isWritten(MeshRecord found) {
+    return found.term().equals(written.term())
+        && found.node().equals(written.node())
+        && found.clusterId().equals(written.clusterId())
+        && found.status().equals(written.status())
+        && found.members().equals(written.members())
+        && found.perMember() == written.perMember();
   }
 
   public Future<Void> write(Phase phase, Shape shape, List<String> members, SpawnMesh version) {

@@ -142,18 +142,16 @@ public final class StartupBarrier {
     String text =
         causes.stream()
             .limit(MOST_CAUSES)
-            .map(
-                cause -> {
-                  MeshEvent event = cause.event();
-                  boolean several = event.subject().name().equals(cause.mesh());
-                  return cause.ranks().named()
-                      + ": "
-                      + (several ? "" : event.subject() + ": ")
-                      + event.cause().message();
-                })
+            .map(StartupBarrier::describe)
             .collect(Collectors.joining("; "));
     int more = causes.size() - MOST_CAUSES;
     return more > 0 ? text + "; and " + more + " more causes" : text;
+  }
+
+  private static String describe(MeshEvent cause) {
+    MeshEvent event = cause.event();
+    String subject = event.subject().name().equals(cause.mesh()) ? "" : event.subject() + ": ";
+    return cause.ranks().named() + ": " + subject + event.cause().message();
   }
 
   public void close() {

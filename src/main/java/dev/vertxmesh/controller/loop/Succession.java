@@ -1,5 +1,6 @@
 package dev.vertxmesh.controller.loop;
 
+import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshLifecycle;
 import dev.vertxmesh.controller.stored.SavedMesh;
@@ -33,7 +34,6 @@ public final class Succession {
   private static final Duration FIRST_RETRY = Duration.ofMillis(500);
   private static final Duration LONGEST_RETRY = Duration.ofSeconds(8);
   private static final String UNCHANGED = ". Nothing has changed";
-  private static final long NONE = -1;
 
   /** Completes the state of the reconciler with that of the other parts. */
   public interface Snapshot {
@@ -45,8 +45,8 @@ public final class Succession {
   private final MeshRegistration registration;
   private final Snapshot snapshot;
   private final ControllerContext scope;
-  private long timer = NONE;
-  private long retryTimer = NONE;
+  private long timer = Scheduler.NO_TIMER;
+  private long retryTimer = Scheduler.NO_TIMER;
   private Duration retry = FIRST_RETRY;
   private Promise<Void> known = Promise.promise();
   private boolean closed;
@@ -96,14 +96,14 @@ public final class Succession {
     if (!isStored()) {
       return lastWrite;
     }
-    if (timer == NONE) {
+    if (timer == Scheduler.NO_TIMER) {
       Promise<Void> next = Promise.promise();
       known = next;
       timer =
           scope.after(
               TOGETHER,
               () -> {
-                timer = NONE;
+                timer = Scheduler.NO_TIMER;
                 inTurn(() -> withQuorum(() -> put(mesh.save(), Durability.MEMORY)))
                     .onFailure(this::warn)
                     .onComplete(done -> next.tryComplete());
@@ -206,14 +206,14 @@ public final class Succession {
   }
 
   private void settleLater() {
-    if (closed || retryTimer != NONE || !(unsettled || ended)) {
+    if (closed || retryTimer != Scheduler.NO_TIMER || !(unsettled || ended)) {
       return;
     }
     retryTimer =
         scope.after(
             retry,
             () -> {
-              retryTimer = NONE;
+              retryTimer = Scheduler.NO_TIMER;
               if (ended) {
                 inTurn(this::delete);
               } else if (unsettled) {
@@ -255,7 +255,7 @@ public final class Succession {
             ours -> {
               if (!ours) {
                 lifecycle.onSuperseded("other hosts have the state of a later controller");
-                throw ErrorCode.STALE_EPOCH.because("another host takes over mesh " + scope.mesh());
+                throw mesh.referral();
               }
               return scope.quorum().require();
             })
