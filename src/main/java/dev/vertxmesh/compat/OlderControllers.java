@@ -20,7 +20,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Answers, from the state of its mesh, what a controller of release 0.1 is asked and does not know.
@@ -64,9 +63,7 @@ final class OlderControllers {
               boolean known = !found.running().isEmpty() || !found.ended().isEmpty();
               return known || System.nanoTime() - deadline >= 0
                   ? Future.succeededFuture(found)
-                  : vertx
-                      .timer(PAUSE.toMillis(), TimeUnit.MILLISECONDS)
-                      .compose(later -> find(query, deadline));
+                  : vertx.timer(PAUSE.toMillis()).compose(later -> find(query, deadline));
             });
   }
 

@@ -206,22 +206,19 @@ public record ReleasedState(
         Stream.of(new Begun(waiting, starting, false, Duration.ZERO))
             .filter(any -> !waiting.union(starting).isEmpty())
             .toList();
-    List<RankReport> states =
-        RankReport.together(
-            assignments.slots().stream()
-                .map(
-                    one ->
-                        new RankReport(
-                            one.ranks(),
-                            ResourceState.of(
-                                one.slot().status(), one.slot().current().incarnation(), 0))));
+
     return new ReleasedState(
         order(specs, desired.rollout(), assignments),
         !desired.terminating() && !exhausted,
         where(specs.apply(desired.rollout().target()), desired.shape(), assignments, procEpoch),
-        states,
+        RankReport.together(assignments.slots().stream().map(ReleasedState::report)),
         new Restarts(List.of(), begun, desired.stopped(), givenUp),
         assignments.ranks(Slot::isResting));
+  }
+
+  private static RankReport report(Assignment one) {
+    long incarnation = one.slot().current().incarnation();
+    return new RankReport(one.ranks(), ResourceState.of(one.slot().status(), incarnation, 0));
   }
 
   private static Order order(

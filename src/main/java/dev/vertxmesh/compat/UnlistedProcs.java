@@ -52,14 +52,12 @@ public final class UnlistedProcs {
     long incarnation = next.incarnation();
     return procOf(next.rank(), known)
         .map(
-            before ->
-                new Target(
-                    new Member(
-                        next.proc(), request.host(), before.node(), next.rank(), incarnation),
-                    incarnation <= before.incarnation() ? State.READY : State.TRIAL,
-                    incarnation,
-                    request.reason(),
-                    0));
+            before -> {
+              Member proc =
+                  new Member(next.proc(), request.host(), before.node(), next.rank(), incarnation);
+              State state = incarnation <= before.incarnation() ? State.READY : State.TRIAL;
+              return new Target(proc, state, incarnation, request.reason(), 0);
+            });
   }
 
   private static Optional<Member> procOf(int rank, List<Target> targets) {

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Sends requests to the controller of a mesh, wherever it runs. */
 public final class ControllerClient {
@@ -40,12 +41,9 @@ public final class ControllerClient {
   /** Sends a request that the controller answers with the mesh's state. */
   public Future<MeshState> ask(String mesh, Action action, Object request, Duration deadline) {
     Duration timeout = deadline.plus(MARGIN);
-    return Registry.of(vertx)
-        .askController(
-            mesh,
-            FAILOVER,
-            () ->
-                client.ask(Addresses.controller(mesh), action, request, MeshState.class, timeout));
+    Supplier<Future<MeshState>> send =
+        () -> client.ask(Addresses.controller(mesh), action, request, MeshState.class, timeout);
+    return Registry.of(vertx).askController(mesh, FAILOVER, send);
   }
 
   /**

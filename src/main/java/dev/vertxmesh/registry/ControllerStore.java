@@ -66,16 +66,11 @@ public interface ControllerStore {
 
     @Override
     public Future<Fenced> fence(MeshRecord lost) {
+      String missing = "mesh '" + lost.name() + "' has no stored state";
       return get(lost.name())
-          .map(
-              found ->
-                  found
-                      .filter(record -> record.epoch() == lost.epoch())
-                      .map(record -> new Fenced(lost.term().takeovers() + 1, record))
-                      .orElseThrow(
-                          () ->
-                              ErrorCode.NOT_FOUND.because(
-                                  "mesh '" + lost.name() + "' has no stored state")));
+          .map(found -> found.filter(record -> record.epoch() == lost.epoch()))
+          .map(found -> found.orElseThrow(() -> ErrorCode.NOT_FOUND.because(missing)))
+          .map(record -> new Fenced(lost.term().takeovers() + 1, record));
     }
 
     @Override

@@ -7,6 +7,7 @@ import com.hazelcast.cluster.MembershipListener;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.core.LifecycleEvent;
+import com.hazelcast.core.LifecycleListener;
 import com.hazelcast.map.listener.EntryRemovedListener;
 import dev.vertxmesh.registry.Membership.MembershipChange.Kind;
 import io.vertx.core.Context;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -266,31 +268,27 @@ public final class Membership implements Members {
 
     @Override
     public Registration listen(Consumer<MembershipChange> listener) {
-      UUID members =
-          instance
-              .getCluster()
-              .addMembershipListener(
-                  new MembershipListener() {
-                    @Override
-                    public void memberAdded(MembershipEvent event) {
-                      listener.accept(change(Kind.JOINED, event));
-                    }
+      MembershipListener onMember =
+          new MembershipListener() {
+            @Override
+            public void memberAdded(MembershipEvent event) {
+              listener.accept(change(Kind.JOINED, event));
+            }
 
-                    @Override
-                    public void memberRemoved(MembershipEvent event) {
-                      listener.accept(change(Kind.LEFT, event));
-                    }
-                  });
-      UUID merges =
-          instance
-              .getLifecycleService()
-              .addLifecycleListener(
-                  event -> {
-                    if (event.getState() == LifecycleEvent.LifecycleState.MERGED) {
-                      boolean lite = instance.getCluster().getLocalMember().isLiteMember();
-                      listener.accept(change(Kind.MERGED, getNodeId(), !lite));
-                    }
-                  });
+            @Override
+            public void memberRemoved(MembershipEvent event) {
+              listener.accept(change(Kind.LEFT, event));
+            }
+          };
+      LifecycleListener onState =
+          event -> {
+            if (event.getState() == LifecycleEvent.LifecycleState.MERGED) {
+              boolean lite = instance.getCluster().getLocalMember().isLiteMember();
+              listener.accept(change(Kind.MERGED, getNodeId(), !lite));
+            }
+          };
+      UUID members = instance.getCluster().addMembershipListener(onMember);
+      UUID merges = instance.getLifecycleService().addLifecycleListener(onState);
       Registration departures = AttachedDepartures.of(this).add(listener);
       return () -> {
         departures.close();
@@ -341,15 +339,11 @@ public final class Membership implements Members {
               listeners.forEach(listener -> listener.accept(left));
             }
           };
+      Callable<UUID> listen =
+          () -> member.instance().<String, Object>getMap(PLACES).addEntryListener(onRemoved, false);
       member
           .vertx()
-          .executeBlocking(
-              () ->
-                  member
-                      .instance()
-                      .<String, Object>getMap(PLACES)
-                      .addEntryListener(onRemoved, false),
-              false)
+          .executeBlocking(listen, false)
           .onFailure(failure -> LOG.warn("proc exits may be reported late", failure));
       return this;
     }

@@ -216,7 +216,7 @@ public final class Registry implements MeshRegistry, Shareable {
             return Future.failedFuture(failure);
           }
           return vertx
-              .timer(TAKEOVER_LOOK.toMillis(), TimeUnit.MILLISECONDS)
+              .timer(TAKEOVER_LOOK.toMillis())
               .compose(later -> meshes.get(mesh.name()))
               .compose(
                   found ->
@@ -232,19 +232,12 @@ public final class Registry implements MeshRegistry, Shareable {
    */
   @Override
   public <T> Future<T> askController(String mesh, Duration patience, Supplier<Future<T>> ask) {
+    String ended = "mesh '" + mesh + "' has ended";
+    Function<MeshRecord, Future<T>> askNode = now -> whilePresent(now.node(), mesh, ask.get());
     return meshes
         .get(mesh)
-        .map(
-            found ->
-                found.orElseThrow(
-                    () -> ErrorCode.NOT_FOUND.because("mesh '" + mesh + "' has ended")))
-        .compose(
-            known ->
-                askController(
-                    known,
-                    patience,
-                    EventBusClient::isNobodyThere,
-                    now -> whilePresent(now.node(), mesh, ask.get())));
+        .map(found -> found.orElseThrow(() -> ErrorCode.NOT_FOUND.because(ended)))
+        .compose(known -> askController(known, patience, EventBusClient::isNobodyThere, askNode));
   }
 
   /** Fails as soon as {@code node}, which controls {@code mesh}, leaves the cluster. */

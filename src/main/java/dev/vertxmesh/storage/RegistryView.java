@@ -128,8 +128,7 @@ final class RegistryView {
         .get(name)
         .compose(
             shown ->
-                live(name)
-                    .filter(mesh -> isOutdated(shown, mesh))
+                newerThan(shown, name)
                     .flatMap(StoredMesh::controller)
                     .map(this::publish)
                     .orElseGet(Future::succeededFuture))
@@ -167,13 +166,11 @@ final class RegistryView {
   Future<Optional<ControllerRecord>> latest(String name) {
     return controllers
         .get(name)
-        .map(
-            shown ->
-                replica
-                    .get(name)
-                    .filter(mesh -> isOutdated(shown, mesh))
-                    .map(StoredMesh::controller)
-                    .orElse(shown));
+        .map(shown -> newerThan(shown, name).map(StoredMesh::controller).orElse(shown));
+  }
+
+  private Optional<StoredMesh> newerThan(Optional<ControllerRecord> shown, String name) {
+    return replica.get(name).filter(mesh -> isOutdated(shown, mesh));
   }
 
   /** Copies the record of one mesh to the replica, if it is newer. */

@@ -111,9 +111,9 @@ final class Replica {
    * it adds.
    */
   Future<Void> store(StoredMesh mesh, Durability durability) {
-    Optional<RuntimeException> refusal = refusal(mesh);
-    if (refusal.isPresent()) {
-      return Future.failedFuture(refusal.get());
+    Future<Void> admitted = admit(mesh);
+    if (admitted.failed()) {
+      return admitted;
     }
     Set<String> added = new HashSet<>(mesh.targetJars());
     added.removeAll(jarsOf.getOrDefault(mesh.name(), Set.of()));
@@ -129,19 +129,16 @@ final class Replica {
         .compose(
             saved -> {
               // A successor that was granted its claim meanwhile has not read this revision.
-              Optional<RuntimeException> late = refusal(mesh);
+              Future<Void> stillAdmitted = admit(mesh);
               remember(mesh);
-              return late.isPresent() ? Future.failedFuture(late.get()) : Future.succeededFuture();
+              return stillAdmitted;
             });
   }
 
-  private Optional<RuntimeException> refusal(StoredMesh mesh) {
-    if (mesh.isTombstone()) {
-      return Optional.empty();
-    }
-    return isSuperseded(mesh.controller().orElseThrow()) || hasRival(mesh)
-        ? Optional.of(outdated(mesh))
-        : Optional.empty();
+  private Future<Void> admit(StoredMesh mesh) {
+    boolean isLatest =
+        mesh.isTombstone() || !(isSuperseded(mesh.controller().orElseThrow()) || hasRival(mesh));
+    return isLatest ? Future.succeededFuture() : Future.failedFuture(outdated(mesh));
   }
 
   /** Hosts that have lost their memory can grant a term twice. The writer that lags gives up. */
@@ -294,14 +291,10 @@ final class Replica {
           try {
             return task.call();
           } catch (IOException failure) {
+            String cause = MeshFiles.describe(failure);
             throw ErrorCode.FAILED.because(
                 "host %s cannot %s %s (%s): repair that directory, or set %s"
-                    .formatted(
-                        host,
-                        verb,
-                        directory,
-                        MeshFiles.describe(failure),
-                        MeshSettings.HOST_STATE_DIRECTORY));
+                    .formatted(host, verb, directory, cause, MeshSettings.HOST_STATE_DIRECTORY));
           }
         });
   }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -119,16 +120,13 @@ final class Replication {
   /** Succeeds as soon as a majority has the mesh. */
   Future<?> write(StoredMesh mesh, Durability durability) {
     Write write = Write.of(mesh, durability);
-    return Round.run(
-        hosts,
-        new Round.Request(
-            "mesh '" + mesh.name() + "' was not stored",
-            WRITE_TIMEOUT,
-            Duration.ZERO,
-            node ->
-                node.equals(hosts.localNode())
-                    ? onWrite(write)
-                    : ask(node, Action.STORE_MESH, write, WRITE_TIMEOUT)));
+    Function<String, Future<Answer>> ask =
+        node ->
+            node.equals(hosts.localNode())
+                ? onWrite(write)
+                : ask(node, Action.STORE_MESH, write, WRITE_TIMEOUT);
+    String failure = "mesh '" + mesh.name() + "' was not stored";
+    return Round.run(hosts, new Round.Request(failure, WRITE_TIMEOUT, Duration.ZERO, ask));
   }
 
   /** Has a majority grant the claim of {@code mesh}, and learns what they had stored until then. */
@@ -162,17 +160,13 @@ final class Replication {
     Map<String, Revision> known =
         replica.all().stream().collect(Collectors.toMap(StoredMesh::name, StoredMesh::revision));
     Read read = new Read(known, fence, durability);
-    return Round.run(
-        hosts,
-        new Round.Request(
-            failure,
-            READ_TIMEOUT,
-            READ_GRACE,
-            node ->
-                node.equals(hosts.localNode())
-                    ? onRead(read)
-                    : ask(node, Action.SYNC_MESHES, read, READ_TIMEOUT)
-                        .onSuccess(answer -> answer.meshes().forEach(replica::learn))));
+    Function<String, Future<Answer>> ask =
+        node ->
+            node.equals(hosts.localNode())
+                ? onRead(read)
+                : ask(node, Action.SYNC_MESHES, read, READ_TIMEOUT)
+                    .onSuccess(answer -> answer.meshes().forEach(replica::learn));
+    return Round.run(hosts, new Round.Request(failure, READ_TIMEOUT, READ_GRACE, ask));
   }
 
   private Future<Answer> ask(String node, Action action, Record request, Duration timeout) {
