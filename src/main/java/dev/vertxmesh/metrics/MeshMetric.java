@@ -14,6 +14,7 @@ record MeshMetric(
     String id, Type type, Unit unit, List<Label> labels, String meaning, String whenHigh) {
 
   private static final List<MeshMetric> DECLARED = new ArrayList<>();
+  private static final Label[] OF_PROC = {Label.CLUSTER, Label.MESH, Label.RANK};
 
   static final MeshMetric RANKS =
       gauge(
@@ -165,36 +166,28 @@ record MeshMetric(
           "vertx.mesh.proc.waiting",
           "How many messages wait in a proc that no handler has begun.",
           "`mesh describe` names the slow actors.",
-          Label.CLUSTER,
-          Label.MESH,
-          Label.RANK);
+          OF_PROC);
 
   static final MeshMetric REFUSED =
       counter(
           "vertx.mesh.proc.refused",
           "How many casts and asks a proc has refused because their actors were busy.",
           "As for those that wait.",
-          Label.CLUSTER,
-          Label.MESH,
-          Label.RANK);
+          OF_PROC);
 
   static final MeshMetric REPLICA_REQUESTS =
       counter(
           "vertx.mesh.replica.requests",
           "How many HTTP requests and event-bus messages a standalone replica has received.",
           "Add replicas with `mesh scale`.",
-          Label.CLUSTER,
-          Label.MESH,
-          Label.RANK);
+          OF_PROC);
 
   static final MeshMetric REPLICA_FAILURES =
       counter(
           "vertx.mesh.replica.failures",
           "How many of them it has answered with a 5xx status or a failure.",
           "`mesh describe` shows the exceptions.",
-          Label.CLUSTER,
-          Label.MESH,
-          Label.RANK);
+          OF_PROC);
 
   static final MeshMetric LEFTOVERS =
       counter(

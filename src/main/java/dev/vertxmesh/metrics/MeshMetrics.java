@@ -8,7 +8,7 @@ import static io.vertx.micrometer.Label.POOL_TYPE;
 import dev.vertxmesh.agent.AgentMetrics;
 import dev.vertxmesh.agent.AgentMetrics.ProcSample;
 import dev.vertxmesh.metrics.MeshMetric.Label;
-import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.settings.UserText;
 import io.micrometer.core.instrument.Counter;
@@ -30,10 +30,11 @@ import io.vertx.micrometer.MicrometerMetricsFactory;
 import io.vertx.micrometer.MicrometerMetricsOptions;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -44,11 +45,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToIntFunction;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The metrics of one node, for Prometheus: those of docs/metrics.md, of Vert.x and of the JVM. */
 public final class MeshMetrics {
@@ -126,7 +126,7 @@ public final class MeshMetrics {
           mesh,
           (name, earlier) -> {
             if (earlier != null) {
-              earlier.removeMeters();
+              earlier.group.removeAll();
             }
             return new MeshMeters(registry, name, resident, over -> meshes.remove(name, over));
           });
@@ -160,10 +160,8 @@ public final class MeshMetrics {
       corrections.increment(corrected);
     }
 
-    Future<Void> sample() {
-      return Future.join(hosts.values().stream().map(HostMeters::sample).toList())
-          .<Void>mapEmpty()
-          .otherwiseEmpty();
+    Future<?> sample() {
+      return Future.join(hosts.values().stream().map(HostMeters::sample).toList()).otherwiseEmpty();
     }
   }
 
@@ -172,8 +170,8 @@ public final class MeshMetrics {
 
     private final Consumer<MeshMeters> onClose;
     private final MeterGroup group;
-    private final Map<Status, AtomicInteger> ranks;
-    private final Map<Cause.DetectedBy, Counter> failures;
+    private final Map<Status, AtomicInteger> ranks = new EnumMap<>(Status.class);
+    private final Map<DetectedBy, Counter> failures = new EnumMap<>(DetectedBy.class);
     private final Counter escapes;
     private final Timer restarts;
     private final Timer noticeLatency;
@@ -181,10 +179,10 @@ public final class MeshMetrics {
     private final Timer pollDuration;
     private final Counter pollMisses;
     private final Counter stalls;
-    private final AtomicInteger desired = new AtomicInteger();
-    private final AtomicInteger givenUp = new AtomicInteger();
-    private final AtomicInteger outOfReach = new AtomicInteger();
-    private final AtomicInteger subscribers = new AtomicInteger();
+    private final AtomicInteger desired;
+    private final AtomicInteger givenUp;
+    private final AtomicInteger outOfReach;
+    private final AtomicInteger subscribers;
 
     /** In seconds; it also grows while the controller hangs. */
     private final AtomicReference<DoubleSupplier> leaseAge = new AtomicReference<>(() -> 0);
@@ -193,11 +191,10 @@ public final class MeshMetrics {
         MeterRegistry registry, String mesh, boolean resident, Consumer<MeshMeters> onClose) {
       this.onClose = onClose;
       this.group = new MeterGroup(registry, Tags.of(Label.MESH.text(), mesh));
-      this.ranks = each(Status.class, status -> new AtomicInteger());
-      this.failures =
-          each(
-              Cause.DetectedBy.class,
-              cause -> group.counter(MeshMetric.FAILURES, Label.CAUSE.text(), UserText.of(cause)));
+      for (DetectedBy cause : DetectedBy.values()) {
+        failures.put(
+            cause, group.counter(MeshMetric.FAILURES, Label.CAUSE.text(), UserText.of(cause)));
+      }
       this.escapes = group.counter(MeshMetric.ESCAPES);
       this.restarts = group.timer(MeshMetric.RESTARTS);
       this.noticeLatency = group.timer(MeshMetric.NOTICE_LATENCY);
@@ -205,26 +202,15 @@ public final class MeshMetrics {
       this.pollDuration = group.timer(MeshMetric.POLL_DURATION);
       this.pollMisses = group.counter(MeshMetric.POLL_MISSES);
       this.stalls = group.counter(MeshMetric.STALLS);
-      ranks.forEach(
-          (status, count) ->
-              group.gauge(
-                  MeshMetric.RANKS, count, AtomicInteger::get, Label.STATUS.text(), status.text()));
-      group.gauge(
-          MeshMetric.RANKS_DESIRED,
-          desired,
-          AtomicInteger::get,
-          Label.RESIDENT.text(),
-          Boolean.toString(resident));
-      group.gauge(MeshMetric.RANKS_GIVEN_UP, givenUp, AtomicInteger::get);
-      group.gauge(MeshMetric.RANKS_OUT_OF_REACH, outOfReach, AtomicInteger::get);
-      group.gauge(MeshMetric.SUBSCRIBERS, subscribers, AtomicInteger::get);
+      for (Status status : Status.values()) {
+        ranks.put(status, group.level(MeshMetric.RANKS, Label.STATUS.text(), status.text()));
+      }
+      this.desired =
+          group.level(MeshMetric.RANKS_DESIRED, Label.RESIDENT.text(), Boolean.toString(resident));
+      this.givenUp = group.level(MeshMetric.RANKS_GIVEN_UP);
+      this.outOfReach = group.level(MeshMetric.RANKS_OUT_OF_REACH);
+      this.subscribers = group.level(MeshMetric.SUBSCRIBERS);
       group.gauge(MeshMetric.LEASE_AGE, leaseAge, age -> age.get().getAsDouble());
-    }
-
-    private static <E extends Enum<E>, V> Map<E, V> each(Class<E> type, Function<E, V> maker) {
-      Map<E, V> map = new EnumMap<>(type);
-      Arrays.stream(type.getEnumConstants()).forEach(key -> map.put(key, maker.apply(key)));
-      return map;
     }
 
     @Override
@@ -244,7 +230,7 @@ public final class MeshMetrics {
     }
 
     @Override
-    public void failed(Cause.DetectedBy cause, int count) {
+    public void failed(DetectedBy cause, int count) {
       failures.get(cause).increment(count);
     }
 
@@ -292,12 +278,8 @@ public final class MeshMetrics {
 
     @Override
     public void close() {
-      removeMeters();
-      onClose.accept(this);
-    }
-
-    void removeMeters() {
       group.removeAll();
+      onClose.accept(this);
     }
   }
 
@@ -332,29 +314,22 @@ public final class MeshMetrics {
     }
 
     private void show(List<ProcSample> samples) {
-      Map<Status, Long> byStatus =
-          samples.stream()
-              .collect(Collectors.groupingBy(ProcSample::status, Collectors.counting()));
+      List<Status> statuses = samples.stream().map(ProcSample::status).toList();
       List<Row<?>> countRows = new ArrayList<>();
       for (Status status : Status.values()) {
-        countRows.add(
-            Row.of(Tags.of(Label.STATUS.text(), status.text()), byStatus.getOrDefault(status, 0L)));
+        Tags tags = Tags.of(Label.STATUS.text(), status.text());
+        countRows.add(Row.of(tags, Collections.frequency(statuses, status)));
       }
-      Map<Tags, Long> bytes =
-          samples.stream()
-              .filter(proc -> proc.residentBytes().isPresent())
-              .collect(
-                  Collectors.toMap(
-                      HostMeters::tags, proc -> proc.residentBytes().getAsLong(), Math::max));
+      Map<Tags, Long> bytes = new HashMap<>();
+      for (ProcSample proc : samples) {
+        String rank = Integer.toString(proc.rank());
+        Tags tags = Tags.of(Label.MESH.text(), proc.mesh(), Label.RANK.text(), rank);
+        proc.residentBytes().ifPresent(resident -> bytes.merge(tags, resident, Math::max));
+      }
       List<Row<?>> memoryRows = new ArrayList<>();
       bytes.forEach((tags, resident) -> memoryRows.add(Row.of(tags, resident)));
       counts.register(countRows, true);
       memory.register(memoryRows, true);
-    }
-
-    private static Tags tags(ProcSample proc) {
-      String rank = Integer.toString(proc.rank());
-      return Tags.of(Label.MESH.text(), proc.mesh(), Label.RANK.text(), rank);
     }
 
     void removeMeters() {
@@ -372,7 +347,7 @@ public final class MeshMetrics {
   private static final class MeterGroup {
 
     private static final Duration[] BUCKETS =
-        List.of(1, 5, 25, 100, 500, 1_000, 5_000, 30_000).stream()
+        Stream.of(1, 5, 25, 100, 500, 1_000, 5_000, 30_000)
             .map(Duration::ofMillis)
             .toArray(Duration[]::new);
 
@@ -403,6 +378,13 @@ public final class MeshMetrics {
               .tags(tags.and(more))
               .strongReference(true)
               .register(registry));
+    }
+
+    /** A gauge that shows the number that is returned. */
+    AtomicInteger level(MeshMetric metric, String... more) {
+      AtomicInteger level = new AtomicInteger();
+      gauge(metric, level, AtomicInteger::get, more);
+      return level;
     }
 
     Timer timer(MeshMetric metric) {
