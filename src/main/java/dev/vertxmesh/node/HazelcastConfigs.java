@@ -225,11 +225,7 @@ final class HazelcastConfigs {
   }
 
   /** A time that should not be longer, and what it costs if it is. */
-  private record Timing(HazelcastProperty property, int longestSeconds, String cost) {
-    String warning(int seconds) {
-      return cost.formatted(seconds) + " (" + property.getName() + ").";
-    }
-  }
+  private record Timing(HazelcastProperty property, int longestSeconds, String cost) {}
 
   private static final List<Timing> TIMINGS =
       List.of(
@@ -286,10 +282,12 @@ final class HazelcastConfigs {
     if (properties.getBoolean(ClusterProperty.SOCKET_BIND_ANY)) {
       warnings.add("Hazelcast listens on every interface (hazelcast.socket.bind.any).");
     }
-    TIMINGS.stream()
-        .filter(timing -> properties.getInteger(timing.property()) > timing.longestSeconds())
-        .map(timing -> timing.warning(properties.getInteger(timing.property())))
-        .forEach(warnings::add);
+    for (Timing timing : TIMINGS) {
+      int seconds = properties.getInteger(timing.property());
+      if (seconds > timing.longestSeconds()) {
+        warnings.add(timing.cost().formatted(seconds) + " (" + timing.property().getName() + ").");
+      }
+    }
     if (config.getSerializationConfig().getJavaSerializationFilterConfig() == null) {
       warnings.add(
           "Hazelcast reads serialized objects of any class (java-serialization-filter is off).");

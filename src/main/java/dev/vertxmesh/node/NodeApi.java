@@ -24,7 +24,6 @@ import dev.vertxmesh.settings.AdminSettings;
 import dev.vertxmesh.settings.DurationText;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
-import io.vertx.core.CompositeFuture;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
@@ -35,7 +34,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,19 +82,18 @@ final class NodeApi {
       LOG.info("This node serves no HTTP API: vertx-web is not on the class path");
       return Future.succeededFuture();
     }
-    List<Consumer<Router>> more = new ArrayList<>();
-    more.add(router -> health(router, vertx, agent));
-    metrics.ifPresent(
-        counting ->
-            more.add(
-                router ->
-                    MonitoringRoutes.mountMetrics(
-                        router, () -> scrape(counting, vertx, agent.name()))));
+    List<Consumer<Router>> more = List.of(router -> mount(router, vertx, agent));
     ApiServer deployed = new ApiServer(settings, Optional.of(agent.name()), more, agent::addJar);
     return vertx
         .deployVerticle(deployed)
         .onSuccess(id -> server = Optional.of(deployed))
         .mapEmpty();
+  }
+
+  private void mount(Router router, Vertx vertx, HostAgent agent) {
+    health(router, vertx, agent);
+    metrics.ifPresent(
+        own -> MonitoringRoutes.mountMetrics(router, () -> scrape(own, vertx, agent.name())));
   }
 
   /** The metrics of this node and its procs. Of two procs with one rank, the newer one wins. */
@@ -106,36 +103,26 @@ final class NodeApi {
       return own;
     }
     EventBusClient client = new EventBusClient(vertx);
-    DescribeProc question = new DescribeProc(true);
     return Registry.of(vertx)
         .procs()
         .list()
-        .compose(
-            procs ->
-                Future.join(
-                        procs.stream()
-                            .filter(proc -> proc.host().equals(host))
-                            .sorted(Comparator.comparingLong(ProcRecord::incarnation).reversed())
-                            .map(
-                                proc ->
-                                    client.ask(
-                                        Addresses.proc(proc.id()),
-                                        Action.DESCRIBE_PROC,
-                                        question,
-                                        ProcState.class,
-                                        SCRAPE_LIMIT))
-                            .map(asked -> asked.map(ProcState::metrics).otherwise(Optional.empty()))
-                            .toList())
-                    .<List<Optional<String>>>map(CompositeFuture::list))
         .otherwise(List.of())
         .compose(
-            texts ->
-                own.map(
-                    first ->
-                        JoinedScrapes.join(
-                            Stream.concat(
-                                    Stream.of(first), texts.stream().flatMap(Optional::stream))
-                                .toList())));
+            procs -> {
+              List<Future<String>> texts = new ArrayList<>(List.of(own));
+              procs.stream()
+                  .filter(proc -> proc.host().equals(host))
+                  .sorted(Comparator.comparingLong(ProcRecord::incarnation).reversed())
+                  .forEach(proc -> texts.add(scrape(client, Addresses.proc(proc.id()))));
+              return Future.join(texts).map(all -> JoinedScrapes.join(all.list()));
+            });
+  }
+
+  private static Future<String> scrape(EventBusClient client, String proc) {
+    return client
+        .ask(proc, Action.DESCRIBE_PROC, new DescribeProc(true), ProcState.class, SCRAPE_LIMIT)
+        .map(state -> state.metrics().orElse(""))
+        .otherwise("");
   }
 
   private static boolean isOnClassPath(String type) {
@@ -157,15 +144,11 @@ final class NodeApi {
    * composed with it goes on when the event loops have ended.
    */
   Future<Void> stop(Vertx vertx) {
-    return server
-        .map(
-            running ->
-                Deadlines.within(
-                    vertx,
-                    STOP_LIMIT,
-                    "stopping the HTTP API",
-                    vertx.undeploy(running.deploymentID())))
-        .orElseGet(Future::succeededFuture);
+    if (server.isEmpty()) {
+      return Future.succeededFuture();
+    }
+    Future<Void> stopped = vertx.undeploy(server.get().deploymentID());
+    return Deadlines.within(vertx, STOP_LIMIT, "stopping the HTTP API", stopped);
   }
 
   private static void health(Router router, Vertx vertx, HostAgent agent) {
