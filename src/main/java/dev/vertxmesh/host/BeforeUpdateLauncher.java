@@ -43,18 +43,12 @@ record BeforeUpdateLauncher(
   }
 
   private static Future<End> ended(LaunchedProcess process) {
-    return process
-        .ended()
-        .compose(
-            exit ->
-                process
-                    .kill()
-                    .compose(gone -> process.tail(SEARCHED_LINES))
-                    .map(
-                        lines ->
-                            new End(
-                                Optional.of(exit.toString()).filter(any -> !exit.isClean()),
-                                last(lines))));
+    Future<Optional<String>> failure =
+        process.ended().map(exit -> Optional.of(exit.toString()).filter(any -> !exit.isClean()));
+    return failure
+        .compose(known -> process.kill())
+        .compose(gone -> process.tail(SEARCHED_LINES))
+        .map(lines -> new End(failure.result(), last(lines)));
   }
 
   /** The frames of a stack trace would push its exception out of the last lines. */

@@ -213,27 +213,24 @@ final class ClassArchives {
   }
 
   private void makeNext() {
-    missing.keySet().stream()
-        .findAny()
-        .filter(key -> !givenUp && starting == 0)
-        .ifPresent(
-            key -> {
-              LaunchPlan plan = missing.remove(key);
-              Path part = directory.resolve(key + ".part");
-              vertx
-                  .executeBlocking(() -> maker(plan, part), false)
-                  .compose(
-                      maker ->
-                          launcher
-                              .launch(maker)
-                              .compose(this::run)
-                              .compose(
-                                  exit -> vertx.executeBlocking(() -> keep(part, key, exit), false))
-                              .onFailure(failed -> giveUp(part)))
-                  .onSuccess(file -> LOG.info("procs now start from the class archive {}", file))
-                  .onFailure(why -> LOG.info("procs start without an archive: {}", why.toString()))
-                  .onComplete(done -> makeNext());
-            });
+    if (missing.isEmpty() || givenUp || starting != 0) {
+      return;
+    }
+    String key = missing.keySet().iterator().next();
+    LaunchPlan plan = missing.remove(key);
+    Path part = directory.resolve(key + ".part");
+    vertx
+        .executeBlocking(() -> maker(plan, part), false)
+        .compose(
+            maker ->
+                launcher
+                    .launch(maker)
+                    .compose(this::run)
+                    .compose(exit -> vertx.executeBlocking(() -> keep(part, key, exit), false))
+                    .onFailure(failed -> giveUp(part)))
+        .onSuccess(file -> LOG.info("procs now start from the class archive {}", file))
+        .onFailure(why -> LOG.info("procs start without an archive: {}", why.toString()))
+        .onComplete(done -> makeNext());
   }
 
   /** A proc of no mesh. Fails if another host makes the archive. */

@@ -86,7 +86,10 @@ record ClassPathVersion(String entry, List<String> elements) {
       hash = new Hash(stamps, ApplicationArchive.hash(contents));
       hashes.put(entry, hash);
     }
-    return entry + Collections.max(all, Newest.ORDER) + ", sha256 " + hash.digits();
+    Newest newest =
+        Collections.max(all, Comparator.comparing(Newest::modified).thenComparing(Newest::name));
+    Instant modified = newest.modified().truncatedTo(ChronoUnit.SECONDS);
+    return entry + ": " + newest.name() + " of " + modified + ", sha256 " + hash.digits();
   }
 
   /** A hash, valid while the files have these attributes; no copy preserves their change time. */
@@ -99,14 +102,5 @@ record ClassPathVersion(String entry, List<String> elements) {
     return (above == null ? file : above.relativize(file)).toString();
   }
 
-  private record Newest(String name, Instant modified) {
-
-    private static final Comparator<Newest> ORDER =
-        Comparator.comparing(Newest::modified).thenComparing(Newest::name);
-
-    @Override
-    public String toString() {
-      return ": " + name + " of " + modified.truncatedTo(ChronoUnit.SECONDS);
-    }
-  }
+  private record Newest(String name, Instant modified) {}
 }

@@ -39,22 +39,13 @@ final class ExitHistory {
   private static final String ENDING = ".json";
 
   private final Path folder;
-  private final Logs logs;
+  private final ProcLogs.Folder logs;
   private final Map<String, ReplicaExit> exits = new HashMap<>();
-
-  /** The logs that replicas have written. */
-  interface Logs {
-    /** At most {@link #TAIL_BYTES}; empty if there is no such log. */
-    String tail(String proc, LogStream stream) throws IOException;
-
-    /** Milliseconds since the epoch; 0 if there is no log. */
-    long lastWrite(String proc);
-  }
 
   /** The content of a file; while the replica is {@code running}, only its start is known. */
   record Stored(int format, ReplicaExit exit, boolean running, String out, String err) {}
 
-  ExitHistory(Path folder, Logs logs) {
+  ExitHistory(Path folder, ProcLogs.Folder logs) {
     this.folder = folder;
     this.logs = logs;
   }

@@ -98,7 +98,7 @@ final class HeartbeatMonitor {
               .findFirst()
               .orElseGet(() -> Cause.of(DetectedBy.PING, hang.message()));
       String how = "; the process is terminated, because mesh.hang-action = end-proc";
-      giveUp(proc, cause.says(hang.message() + how));
+      terminate(proc, cause.says(hang.message() + how));
     }
   }
 
@@ -134,7 +134,7 @@ final class HeartbeatMonitor {
             ("the process has not answered for %s ms, more than the %s ms allowed; no thread dump:"
                     + " the process does not answer")
                 .formatted(silence(proc, now).toMillis(), timeout.toMillis());
-        giveUp(proc, Cause.of(DetectedBy.PING, message));
+        terminate(proc, Cause.of(DetectedBy.PING, message));
       }
     }
   }
@@ -184,12 +184,9 @@ final class HeartbeatMonitor {
 
   /** Kills a proc and reports it as timed out, unless it has exited or is being killed. */
   void terminate(LaunchedProc proc, Cause cause) {
-    if (!proc.isGivenUp() && !proc.hasExited()) {
-      giveUp(proc, cause);
+    if (proc.isGivenUp() || proc.hasExited()) {
+      return;
     }
-  }
-
-  private void giveUp(LaunchedProc proc, Cause cause) {
     LaunchedProcess process = proc.process().orElseThrow();
     proc.giveUp();
     procs.timedOut(proc, cause.found(proc.alive(procs.host())));

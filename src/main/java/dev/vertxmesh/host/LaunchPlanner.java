@@ -110,7 +110,6 @@ final class LaunchPlanner {
     }
     List<String> described = new ArrayList<>();
     for (Path jar : uploaded) {
-
       described.add(UploadedJars.describe(jar));
     }
     for (ClassPathVersion version : versions) {
@@ -131,12 +130,12 @@ final class LaunchPlanner {
           StandaloneLaunch.prepare(
               options, here.clusterName(), request, upload, flags, expectsPort);
       Optional<Path> directory = workdir.or(() -> Optional.of(launch.directory()));
+      Map<String, String> agent = Map.of(AgentOptions.VARIABLE, launch.agent().encode());
       return plans(
           request,
           version,
           (id, rank) ->
-              launch(request, id, launch.command(), AgentOptions.VARIABLE, launch.agent().encode())
-                  .with(launch.arguments(), directory));
+              launch(request, id, launch.command(), agent).with(launch.arguments(), directory));
     }
     List<String> command = command(request, versions, uploaded, flags);
     if (workdir.isPresent()) {
@@ -148,12 +147,7 @@ final class LaunchPlanner {
         request,
         version,
         (id, rank) ->
-            launch(
-                    request,
-                    id,
-                    command,
-                    ProcBootstrap.VARIABLE,
-                    bootstrap(request, id, rank, settings))
+            launch(request, id, command, bootstrap(request, id, rank, settings))
                 .with(List.of(), workdir));
   }
 
@@ -365,7 +359,8 @@ final class LaunchPlanner {
     return plans;
   }
 
-  private String bootstrap(SpawnProcs request, String id, int rank, Map<String, String> settings) {
+  private Map<String, String> bootstrap(
+      SpawnProcs request, String id, int rank, Map<String, String> settings) {
     ProcBootstrap bootstrap =
         new ProcBootstrap(
             id,
@@ -380,14 +375,14 @@ final class LaunchPlanner {
             settings,
             request.service().map(ServiceDefinition::withoutEnv),
             request.fastFailover());
-    return Json.toJson(bootstrap).encode();
+    return Map.of(ProcBootstrap.VARIABLE, Json.toJson(bootstrap).encode());
   }
 
   private LaunchPlan launch(
-      SpawnProcs request, String id, List<String> command, String variable, String value) {
+      SpawnProcs request, String id, List<String> command, Map<String, String> variables) {
     Map<String, String> environment =
         new HashMap<>(request.service().map(ServiceDefinition::env).orElse(Map.of()));
-    environment.put(variable, value);
+    environment.putAll(variables);
     // A replica enforces the start timeout of its service itself.
     boolean limited =
         request.isStandalone() && request.service().orElseThrow().startTimeout().isPresent();

@@ -135,9 +135,8 @@ final class ProcDiagnostics {
   }
 
   /** Resumes all frozen procs, so that they can stop in order. */
-  Future<Void> close() {
+  Future<?> close() {
     return Future.join(List.copyOf(frozen.keySet()).stream().map(this::thaw).toList())
-        .<Void>mapEmpty()
         .otherwiseEmpty();
   }
 }

@@ -209,7 +209,7 @@ final class ProcLogs {
    * each with {@code .1}, and what a crashing JVM leaves in {@code <proc>.hs_err.log}. No other
    * host writes to this folder. Every call blocks.
    */
-  static final class Folder implements ExitHistory.Logs {
+  static final class Folder {
 
     /** What the names of a proc's files end in, copies before what they are copies of. */
     private static final List<String> ENDINGS =
@@ -263,15 +263,15 @@ final class ProcLogs {
           .forEach(this::delete);
     }
 
-    @Override
-    public String tail(String proc, LogStream stream) throws IOException {
+    /** At most {@link ExitHistory#TAIL_BYTES}; empty if there is no such log. */
+    String tail(String proc, LogStream stream) throws IOException {
       return read(new ReadLog(proc, stream, false, ReadLog.TAIL, ExitHistory.TAIL_BYTES), false)
           .map(LogPart::text)
           .orElse("");
     }
 
-    @Override
-    public long lastWrite(String proc) {
+    /** Milliseconds since the epoch; 0 if there is no log. */
+    long lastWrite(String proc) {
       return ENDINGS.stream()
           .mapToLong(ending -> folder.resolve(proc + ending).toFile().lastModified())
           .max()

@@ -301,15 +301,10 @@ final class ProcRunner implements ProcLauncher {
       LaunchedProc proc, LaunchedProcess process, String reason, Duration grace) {
     // The stop timeout of a service is all for its requests, so its stop() needs more time.
     boolean extended = proc.plan().stopTimeout().isPresent();
+    Duration deadline = extended ? grace : Deadlines.forThoseBelow(grace);
+    StopAll request = new StopAll(reason, deadline, Optional.of(proc.isMoving()));
     client
-        .tell(
-            Addresses.proc(proc.id()),
-            Action.STOP_ALL,
-            new StopAll(
-                reason,
-                extended ? grace : Deadlines.forThoseBelow(grace),
-                Optional.of(proc.isMoving())),
-            grace)
+        .tell(Addresses.proc(proc.id()), Action.STOP_ALL, request, grace)
         .recover(
             failure ->
                 EventBusClient.isNobodyThere(failure)

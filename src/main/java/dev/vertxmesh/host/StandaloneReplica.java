@@ -159,18 +159,12 @@ final class StandaloneReplica {
   }
 
   private Future<String> late(Optional<Duration> limit) {
+    String message = "it was not ready %s%s. Raise --start-timeout if it needs longer";
+    String when = limit.map(time -> "within " + DurationText.spoken(time)).orElse("in time");
     return ask()
         .map(state -> state.unhealthy().map(why -> ": " + why).orElse(""))
         .otherwise("")
-        .compose(
-            why ->
-                Future.failedFuture(
-                    "it was not ready %s%s. Raise --start-timeout if it needs longer"
-                        .formatted(
-                            limit
-                                .map(time -> "within " + DurationText.spoken(time))
-                                .orElse("in time"),
-                            why)));
+        .compose(why -> Future.failedFuture(message.formatted(when, why)));
   }
 
   /** Asks the application to finish its requests within {@code drain}, and then to exit. */

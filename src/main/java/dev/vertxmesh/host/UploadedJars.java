@@ -197,25 +197,7 @@ final class UploadedJars implements JarCache {
   /** Fetches a jar from a node of the cluster. */
   Future<Uploaded> onUpload(UploadJar request) {
     requirePermission();
-    LongFunction<Future<JarPart>> parts =
-        from ->
-            client
-                .ask(
-                    request.source(),
-                    Action.READ_JAR,
-                    new JarOffset(from),
-                    JarPart.class,
-                    PART_TIMEOUT)
-                .map(
-                    part -> {
-                      int length = part.bytes().map(bytes -> bytes.length).orElse(0);
-                      if (length == 0) {
-                        throw ErrorCode.BAD_REQUEST.because(
-                            request.file() + " is empty or truncated: build it again");
-                      }
-                      requireRoom(request.file(), Math.max(part.size(), from + length));
-                      return part;
-                    });
+    LongFunction<Future<JarPart>> parts = from -> read(request, from);
     return parts
         .apply(0)
         .compose(
@@ -358,6 +340,21 @@ final class UploadedJars implements JarCache {
             });
   }
 
+  private Future<JarPart> read(UploadJar upload, long from) {
+    return client
+        .ask(upload.source(), Action.READ_JAR, new JarOffset(from), JarPart.class, PART_TIMEOUT)
+        .map(
+            part -> {
+              int length = part.bytes().map(bytes -> bytes.length).orElse(0);
+              if (length == 0) {
+                throw ErrorCode.BAD_REQUEST.because(
+                    upload.file() + " is empty or truncated: build it again");
+              }
+              requireRoom(upload.file(), Math.max(part.size(), from + length));
+              return part;
+            });
+  }
+
   private Future<Void> write(
       Path jar, long from, JarPart part, LongFunction<Future<JarPart>> more) {
     byte[] bytes = part.bytes().orElseThrow();
@@ -388,21 +385,16 @@ final class UploadedJars implements JarCache {
         procs.live().stream()
             .map(proc -> proc.plan().launch().command().toString())
             .collect(Collectors.joining());
+    Predicate<Path> isUsed =
+        folder ->
+            commands.contains(folder + File.separator)
+                || retained.contains(folder.getFileName().toString());
     vertx
-        .executeBlocking(
-            () -> {
-              tidy(
-                  options.jars(),
-                  folder ->
-                      commands.contains(folder + File.separator)
-                          || retained.contains(folder.getFileName().toString()));
-              return null;
-            },
-            false)
+        .executeBlocking(() -> tidy(options.jars(), isUsed), false)
         .onFailure(failure -> LOG.warn("old jars were not removed", failure));
   }
 
-  static void tidy(Path jars, Predicate<Path> isUsed) throws IOException {
+  static Void tidy(Path jars, Predicate<Path> isUsed) throws IOException {
     for (Path folder : UserDirectory.latestFirst(jars)) {
       if (isUsed.test(folder)) {
         touch(folder);
@@ -414,6 +406,7 @@ final class UploadedJars implements JarCache {
         UserDirectory.delete(folder);
       }
     }
+    return null;
   }
 
   /** Its date is when it was of use last. */
