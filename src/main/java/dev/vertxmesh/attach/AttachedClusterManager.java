@@ -26,6 +26,7 @@ import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.Membership.View;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -136,21 +137,17 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
   /** Begins on an event loop, whose thread keeps the JVM alive. */
   @Override
   public void join(Completable<Void> promise) {
-    vertx
-        .getOrCreateContext()
-        .runOnContext(
-            begin ->
-                ask(Want.JOIN, "", 0)
-                    .<Void>map(
-                        answer -> {
-                          joined = Json.readNews(Joined.class, answer);
-                          sharedData = new SharedDataClient(vertx, Addresses.registry(hostNode()));
-                          // A change may have been told before.
-                          view.compareAndSet(null, joined.view());
-                          active = true;
-                          return null;
-                        })
-                    .onComplete(promise));
+    Context context = vertx.getOrCreateContext();
+    context.runOnContext(begin -> ask(Want.JOIN, "", 0).map(this::onJoined).onComplete(promise));
+  }
+
+  private Void onJoined(JsonObject answer) {
+    joined = Json.readNews(Joined.class, answer);
+    sharedData = new SharedDataClient(vertx, Addresses.registry(hostNode()));
+    // A change may have been told before.
+    view.compareAndSet(null, joined.view());
+    active = true;
+    return null;
   }
 
   @Override

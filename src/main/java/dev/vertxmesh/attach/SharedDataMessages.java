@@ -65,10 +65,6 @@ final class SharedDataMessages {
       return new Payload(Arrays.stream(numbers).boxed().toList(), List.of());
     }
 
-    static Payload ofObjects(List<byte[]> objects) {
-      return new Payload(List.of(), objects);
-    }
-
     static Payload ofBoolean(boolean value) {
       return ofNumbers(value ? 1 : 0);
     }

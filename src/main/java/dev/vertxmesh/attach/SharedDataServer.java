@@ -221,7 +221,7 @@ final class SharedDataServer {
   }
 
   private static Payload serialized(Stream<Data> objects) {
-    return Payload.ofObjects(objects.filter(Objects::nonNull).map(Data::toByteArray).toList());
+    return new Payload(List.of(), objects.filter(Objects::nonNull).map(Data::toByteArray).toList());
   }
 
   private Payload clear(String name) {

@@ -11,6 +11,7 @@ import io.vertx.core.Vertx;
 import java.io.File;
 import java.io.IOException;
 import java.io.Writer;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -143,12 +144,9 @@ public final class ProcessLauncher {
                 return Future.succeededFuture();
               }
               working = FAILED;
-              return Future.failedFuture(
-                  String.join(" ", trial.command())
-                      + " "
-                      + left.exit()
-                      + ": "
-                      + String.join(" | ", left.output()));
+              String command = String.join(" ", trial.command());
+              String output = String.join(" | ", left.output());
+              return Future.failedFuture(command + " " + left.exit() + ": " + output);
             });
   }
 
@@ -167,8 +165,7 @@ public final class ProcessLauncher {
 
   /** What a command prints that shares this JVM's stdin and ends at once; blocks until then. */
   public static String output(String... command) throws IOException {
-    Process process =
-        new ProcessBuilder(command).redirectInput(ProcessBuilder.Redirect.INHERIT).start();
+    Process process = new ProcessBuilder(command).redirectInput(Redirect.INHERIT).start();
     return new String(process.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
   }
 
@@ -202,12 +199,9 @@ public final class ProcessLauncher {
       ProcessBuilder builder =
           new ProcessBuilder(words)
               .directory(plan.directory().map(Path::toFile).orElse(null))
-              .redirectInput(
-                  input.isEmpty()
-                      ? ProcessBuilder.Redirect.from(new File("/dev/null"))
-                      : ProcessBuilder.Redirect.PIPE)
-              .redirectOutput(ProcessBuilder.Redirect.appendTo(out.file().toFile()))
-              .redirectError(ProcessBuilder.Redirect.appendTo(err.file().toFile()));
+              .redirectInput(input.isEmpty() ? Redirect.from(new File("/dev/null")) : Redirect.PIPE)
+              .redirectOutput(Redirect.appendTo(out.file().toFile()))
+              .redirectError(Redirect.appendTo(err.file().toFile()));
       removeSecrets(builder.environment());
       builder.environment().putAll(plan.environment());
       builder.environment().put(ControlSocket.SOCKET_VARIABLE, socket.toString());

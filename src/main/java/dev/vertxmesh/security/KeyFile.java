@@ -103,15 +103,11 @@ public final class KeyFile {
 
   /** Refuses a file with a secret that other users can read. */
   public static void requirePrivate(Path file) throws IOException {
-    if (isPosix()
+    if (FileSystems.getDefault().supportedFileAttributeViews().contains("posix")
         && Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)
         && !Files.exists(file.resolveSibling(MOUNTED))) {
       throw new IOException("every user of this machine can read it: chmod o= " + file);
     }
-  }
-
-  private static boolean isPosix() {
-    return FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
   }
 
   /**
