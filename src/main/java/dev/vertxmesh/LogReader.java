@@ -1,5 +1,6 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.MeshClient.Request;
 import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ErrorCode;
@@ -164,7 +165,7 @@ public final class LogReader {
         .compose(
             found -> {
               if (found.isEmpty()) {
-                return readAnywhere(request);
+                return client.registry().hosts().list().compose(all -> readAnywhere(all, request));
               }
               if (found.get().host().isEmpty()) {
                 throw new MeshException(
@@ -179,27 +180,19 @@ public final class LogReader {
   private Future<LogPart> read(String name, ReadLog request) {
     String what = "the log of proc '" + proc + "', host " + name;
     return client
-        .askHost(what, name, Action.READ_LOG, request, LogPart.class, READ_TIMEOUT)
+        .askHost(name, new Request<>(what, Action.READ_LOG, request, LogPart.class, READ_TIMEOUT))
         .onSuccess(part -> host = Optional.of(name));
   }
 
-  private Future<LogPart> readAnywhere(ReadLog request) {
-    return client
-        .registry()
-        .hosts()
-        .list()
-        .compose(
-            hosts -> {
-              List<Future<LogPart>> asked =
-                  hosts.stream().map(HostRecord::name).map(name -> read(name, request)).toList();
-              return Future.join(asked)
-                  .transform(
-                      done ->
-                          asked.stream()
-                              .filter(Future::succeeded)
-                              .findFirst()
-                              .orElseGet(() -> Future.failedFuture(notFound(asked))));
-            });
+  private Future<LogPart> readAnywhere(List<HostRecord> hosts, ReadLog request) {
+    List<Future<LogPart>> asked = hosts.stream().map(one -> read(one.name(), request)).toList();
+    return Future.join(asked)
+        .transform(
+            done ->
+                asked.stream()
+                    .filter(Future::succeeded)
+                    .findFirst()
+                    .orElseGet(() -> Future.failedFuture(notFound(asked))));
   }
 
   private MeshException notFound(List<Future<LogPart>> asked) {

@@ -1,5 +1,6 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.MeshClient.Request;
 import dev.vertxmesh.agent.VertxVersion;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.NameRules;
@@ -20,6 +21,7 @@ import dev.vertxmesh.protocol.ServiceMessages.Deployed;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
+import dev.vertxmesh.registry.RecordMap;
 import dev.vertxmesh.service.Service;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Deployable;
@@ -31,6 +33,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -227,19 +230,15 @@ public final class Mesh implements Shareable {
    */
   public Future<HostStopped> drain(String host, String reason, Duration deadline) {
     Duration terminate = client.settings().get(MeshSettings.PROCESS_TERMINATE_TIMEOUT);
+    String what = "host '" + host + "' was not drained";
     return client.call(
-        () ->
-            client.askHost(
-                "host '" + host + "' was not drained",
-                host,
-                Action.STOP_HOST,
-                new StopAll(reason, deadline),
-                HostStopped.class,
-                deadline
-                    .multipliedBy(2)
-                    .plus(LeaveHost.START_ALLOWANCE)
-                    .plus(terminate)
-                    .plus(DRAIN_GRACE)));
+        () -> {
+          StopAll stop = new StopAll(reason, deadline);
+          Duration stops = deadline.multipliedBy(2).plus(LeaveHost.START_ALLOWANCE);
+          Duration timeout = stops.plus(terminate).plus(DRAIN_GRACE);
+          return client.askHost(
+              host, new Request<>(what, Action.STOP_HOST, stop, HostStopped.class, timeout));
+        });
   }
 
   /**
@@ -334,27 +333,21 @@ public final class Mesh implements Shareable {
   }
 
   private Future<MeshRecord> record(String name) {
-    return client
-        .registry()
-        .meshes()
+    RecordMap<MeshRecord> meshes = client.registry().meshes();
+    return meshes
         .get(Set.of(name, ServiceMessages.procMesh(name)))
-        .map(meshes -> Service.resolve(name, meshes))
-        .compose(found -> found.map(Future::succeededFuture).orElseGet(() -> noSuchMesh(name)));
+        .map(named -> Service.resolve(name, named))
+        .compose(
+            found ->
+                found.isPresent()
+                    ? Future.succeededFuture(found.get())
+                    : meshes.list().compose(all -> Future.failedFuture(noSuchMesh(name, all))));
   }
 
-  private Future<MeshRecord> noSuchMesh(String name) {
-    return client
-        .registry()
-        .meshes()
-        .list()
-        .map(
-            all -> {
-              String names = all.stream().map(MeshRecord::name).collect(Collectors.joining(", "));
-              throw new MeshException(
-                  "no mesh is called '"
-                      + name
-                      + (names.isEmpty() ? "'; there is none at all" : "'; there are: " + names));
-            });
+  private static MeshException noSuchMesh(String name, List<MeshRecord> all) {
+    String names = all.stream().map(MeshRecord::name).collect(Collectors.joining(", "));
+    String others = names.isEmpty() ? "there is none at all" : "there are: " + names;
+    return new MeshException("no mesh is called '" + name + "'; " + others);
   }
 
   /** Lists all meshes, sorted by name, including recently stopped ones. */
@@ -402,30 +395,19 @@ public final class Mesh implements Shareable {
   public Future<List<String>> threads(String procId) {
     NameRules.require("proc id", procId);
     String what = "the threads of proc '" + procId + "'";
-    DumpThreads request = new DumpThreads(procId);
+    DumpThreads dump = new DumpThreads(procId);
+    Request<ThreadDump> request =
+        new Request<>(what, Action.DUMP_THREADS, dump, ThreadDump.class, THREADS_TIMEOUT);
     return client
-        .call(
-            () ->
-                proc(procId, what)
-                    .compose(
-                        proc ->
-                            proc.host().isEmpty()
-                                ? client.ask(
-                                    what,
-                                    Addresses.proc(procId),
-                                    Future.succeededFuture(proc.node()),
-                                    Action.DUMP_THREADS,
-                                    request,
-                                    ThreadDump.class,
-                                    THREADS_TIMEOUT)
-                                : client.askHost(
-                                    what,
-                                    proc.host(),
-                                    Action.DUMP_THREADS,
-                                    request,
-                                    ThreadDump.class,
-                                    THREADS_TIMEOUT)))
+        .call(() -> proc(procId, what).compose(proc -> askAbout(proc, request)))
         .map(ThreadDump::lines);
+  }
+
+  /** Asks the host of a proc, or an external proc itself. */
+  private <T> Future<T> askAbout(ProcRecord proc, Request<T> request) {
+    return proc.host().isEmpty()
+        ? client.ask(Addresses.proc(proc.id()), Future.succeededFuture(proc.node()), request)
+        : client.askHost(proc.host(), request);
   }
 
   /**
@@ -438,33 +420,19 @@ public final class Mesh implements Shareable {
    */
   public Future<Drill.Started> drill(String mesh, int rank, Drill.Fault fault, Duration duration) {
     return find(mesh)
-        .compose(
-            found -> {
-              String id = found.agent(rank);
-              return proc(id, "drill")
-                  .compose(
-                      proc ->
-                          client.askHost(
-                              "drill",
-                              proc.host(),
-                              Action.DRILL,
-                              new Drill(id, fault, duration),
-                              Drill.Started.class,
-                              DRILL_TIMEOUT));
-            });
+        .compose(found -> proc(found.agent(rank), "drill"))
+        .compose(proc -> drill(proc.host(), new Drill(proc.id(), fault, duration)));
+  }
+
+  private Future<Drill.Started> drill(String host, Drill drill) {
+    return client.askHost(
+        host, new Request<>("drill", Action.DRILL, drill, Drill.Started.class, DRILL_TIMEOUT));
   }
 
   private Future<ProcRecord> proc(String id, String what) {
-    return client
-        .registry()
-        .procs()
-        .get(id)
-        .map(
-            found ->
-                found.orElseThrow(
-                    () -> {
-                      String message = what + ": no proc '" + id + "' runs";
-                      return new MeshException(message, ErrorCode.NOT_FOUND.because(message));
-                    }));
+    String message = what + ": no proc '" + id + "' runs";
+    Supplier<MeshException> missing =
+        () -> new MeshException(message, ErrorCode.NOT_FOUND.because(message));
+    return client.registry().procs().get(id).map(found -> found.orElseThrow(missing));
   }
 }

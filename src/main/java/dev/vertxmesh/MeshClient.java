@@ -77,6 +77,17 @@ final class MeshClient {
     Future<MeshRecord> spawn(SpawnMesh request, Handler<MeshEvent> owner);
   }
 
+  /**
+   * A request to an agent or a controller.
+   *
+   * @param what begins the message of a failure
+   */
+  record Request<T>(String what, Action action, Object message, Class<T> reply, Duration timeout) {
+    MeshException failed(Throwable cause) {
+      return new MeshException(what + ": " + EventBusClient.describe(cause), cause);
+    }
+  }
+
   MeshClient(Vertx vertx, Settings settings) {
     this(
         vertx,
@@ -137,7 +148,7 @@ final class MeshClient {
 
   /** Does {@code work} on the caller's context, and completes there. */
   <T> Future<T> call(Supplier<Future<T>> work) {
-    Promise<T> promise = promise();
+    Promise<T> promise = Contexts.promise(vertx);
     pending.run(
         promise,
         change -> {
@@ -158,11 +169,6 @@ final class MeshClient {
     return promise.future();
   }
 
-  /** A promise that completes on the caller's context. */
-  <T> Promise<T> promise() {
-    return Contexts.promise(vertx);
-  }
-
   private static MeshException clusterLost() {
     return new MeshException(
         "no host is left in the cluster; start one, then spawn again what depended on it");
@@ -171,23 +177,15 @@ final class MeshClient {
   /**
    * Asks an agent or a controller.
    *
-   * @param what begins the message of a failure
    * @param node of the receiver; "" if that is not known. The request does not wait for it
    */
-  <T> Future<T> ask(
-      String what,
-      String address,
-      Future<String> node,
-      Action action,
-      Object message,
-      Class<T> reply,
-      Duration timeout) {
+  <T> Future<T> ask(String address, Future<String> node, Request<T> request) {
     Promise<T> promise = Promise.promise();
     Set<String> left = ConcurrentHashMap.newKeySet();
     Runnable check =
         () -> {
           if (node.succeeded() && left.contains(node.result())) {
-            promise.tryFail(new MeshException(what + ": its node left the cluster"));
+            promise.tryFail(new MeshException(request.what() + ": its node left the cluster"));
           }
         };
     node.onSuccess(known -> check.run());
@@ -199,41 +197,26 @@ final class MeshClient {
             check.run();
           }
         },
-        () ->
-            eventBus
-                .ask(address, action, message, reply, timeout)
-                .recover(
-                    failure ->
-                        Future.failedFuture(
-                            new MeshException(
-                                what + ": " + EventBusClient.describe(failure), failure))));
+        () -> send(address, request));
     return promise.future();
   }
 
+  private <T> Future<T> send(String address, Request<T> request) {
+    return eventBus
+        .ask(address, request.action(), request.message(), request.reply(), request.timeout())
+        .recover(failure -> Future.failedFuture(request.failed(failure)));
+  }
+
   /** Asks the controller of a mesh, as {@link #ask}, also while another host takes it over. */
-  <T> Future<T> askController(
-      String what,
-      MeshRecord mesh,
-      Action action,
-      Object message,
-      Class<T> reply,
-      Duration timeout) {
+  <T> Future<T> askController(MeshRecord mesh, Request<T> request) {
     String address = Addresses.controller(mesh.name());
     return registry.askController(
         mesh,
-        timeout,
+        request.timeout(),
         failure ->
             EventBusClient.isNobodyThere(failure.getCause())
-                || (isRepeatable(message) && hasLeft(failure)),
-        now ->
-            ask(
-                what,
-                address,
-                Future.succeededFuture(now.node()),
-                action,
-                message,
-                reply,
-                timeout));
+                || (isRepeatable(request.message()) && hasLeft(failure)),
+        now -> ask(address, Future.succeededFuture(now.node()), request));
   }
 
   private static boolean hasLeft(Throwable failure) {
@@ -246,11 +229,10 @@ final class MeshClient {
   }
 
   /** Asks the agent of a host, as {@link #ask}. */
-  <T> Future<T> askHost(
-      String what, String host, Action action, Object message, Class<T> reply, Duration timeout) {
+  <T> Future<T> askHost(String host, Request<T> request) {
     Future<String> node =
         registry.hosts().get(host).map(found -> found.map(HostRecord::node).orElse(""));
-    return ask(what, Addresses.host(host), node, action, message, reply, timeout);
+    return ask(Addresses.host(host), node, request);
   }
 
   /** The request for {@code spec}; a node without hosts, as in tests, may have an adapter. */
@@ -399,15 +381,14 @@ final class MeshClient {
     static PendingCalls of(Vertx vertx) {
       LocalMap<String, PendingCalls> all =
           vertx.sharedData().getLocalMap(PendingCalls.class.getName());
-      return all.computeIfAbsent(
-          "", absent -> new PendingCalls().watching(vertx, Registry.of(vertx).membership()));
+      return all.computeIfAbsent("", absent -> new PendingCalls(vertx));
     }
 
-    private PendingCalls watching(Vertx vertx, Membership membership) {
+    private PendingCalls(Vertx vertx) {
+      Membership membership = Registry.of(vertx).membership();
       Context own = Contexts.detached(vertx);
       own.runOnContext(
           turn -> membership.watch(change -> calls.forEach(call -> call.accept(change))));
-      return this;
     }
 
     /** Does {@code work}, which completes {@code promise} unless {@code onChange} has done so. */

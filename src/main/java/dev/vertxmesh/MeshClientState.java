@@ -1,5 +1,6 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.MeshClient.Request;
 import dev.vertxmesh.messaging.ActorMessenger;
 import dev.vertxmesh.messaging.Destination;
 import dev.vertxmesh.model.Extent;
@@ -110,10 +111,18 @@ final class MeshClientState implements Destination {
         .onSuccess(found -> found.filter(this::isStill).ifPresent(this::update));
   }
 
-  /** The mesh had ended, and was spawned again, with another controller. */
-  synchronized void replace(MeshRecord successor) {
-    update(successor);
-    if (messenger != null) {
+  /** As {@link #refresh}, and also if the mesh was spawned again. */
+  Future<?> reload() {
+    return client.registry().meshes().get(name()).onSuccess(found -> found.ifPresent(this::take));
+  }
+
+  /**
+   * Takes a later record: of this mesh, or of one that was spawned again with another controller.
+   */
+  synchronized void take(MeshRecord found) {
+    boolean successor = !isStill(found);
+    update(found);
+    if (successor && messenger != null) {
       messenger.reset();
     }
   }
@@ -177,9 +186,10 @@ final class MeshClientState implements Destination {
   public Future<FoundRanks> find(FindRanks query, Duration timeout) {
     Context caller = client.vertx().getOrCreateContext();
     Promise<FoundRanks> answer = Promise.promise();
+    String what = "mesh '" + name() + "'";
     client
         .askController(
-            "mesh '" + name() + "'", record, Action.FIND_RANKS, query, FoundRanks.class, timeout)
+            record, new Request<>(what, Action.FIND_RANKS, query, FoundRanks.class, timeout))
         .onSuccess(found -> found.running().forEach(this::onRunning))
         .onComplete(found -> caller.runOnContext(turn -> answer.handle(found)));
     return answer.future();

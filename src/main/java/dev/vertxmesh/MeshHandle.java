@@ -1,5 +1,6 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.MeshClient.Request;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Kind;
@@ -262,7 +263,7 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
                         state ->
                             state.epoch() == mesh.epoch()
                                 ? Future.succeededFuture(state)
-                                : again(state)));
+                                : mesh.reload().map(state)));
   }
 
   /**
@@ -314,7 +315,7 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
                         Action.SCALE,
                         new ScaleMesh(name(), label, size, reason, defaultDeadline().orElse(null)),
                         defaultDeadline().orElse(Services.LONGEST).plus(STOP_GRACE))
-                    .compose(this::again));
+                    .compose(state -> mesh.reload().map(state)));
   }
 
   /** A service has timeouts of its own. */
@@ -324,24 +325,6 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
 
   private boolean isOfService() {
     return mesh.record().serviceName().isPresent();
-  }
-
-  private Future<MeshState> again(MeshState state) {
-    return client()
-        .registry()
-        .meshes()
-        .get(name())
-        .onSuccess(
-            found ->
-                found.ifPresent(
-                    record -> {
-                      if (mesh.isStill(record)) {
-                        mesh.update(record);
-                      } else {
-                        mesh.replace(record);
-                      }
-                    }))
-        .map(state);
   }
 
   /** The kind, the name and the view: {@code ActorMesh scores 4+hosts=1/4,procs=4/1}. */
@@ -400,17 +383,13 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
 
   /** Asks the controller of the mesh. */
   private Future<MeshState> request(Action action, Object message, Duration timeout) {
+    String what = "mesh '" + name() + "', " + action.text();
+    Request<MeshState> request = new Request<>(what, action, message, MeshState.class, timeout);
     return client()
         .call(
             () ->
                 client()
-                    .askController(
-                        "mesh '" + name() + "', " + action.text(),
-                        mesh.record(),
-                        action,
-                        message,
-                        MeshState.class,
-                        timeout)
+                    .askController(mesh.record(), request)
                     .recover(failure -> Future.failedFuture(explained(failure))));
   }
 

@@ -1,5 +1,6 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.MeshClient.Request;
 import dev.vertxmesh.process.ApplicationArchive;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer;
@@ -17,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -27,43 +29,31 @@ record ServiceClient(MeshClient client) {
 
   Future<Deployed> deploy(ServiceSpec spec) {
     String what = "service '" + spec.request(Optional.empty()).service() + "' was not deployed";
-    return host(what)
-        .compose(
-            host ->
-                spec.jar
-                    .map(jar -> upload(what, host, jar))
-                    .orElseGet(() -> Future.succeededFuture(Optional.empty()))
-                    .compose(
-                        jar ->
-                            client.askHost(
-                                what,
-                                host,
-                                Action.DEPLOY,
-                                spec.request(jar),
-                                Deployed.class,
-                                DeployService.TIMEOUT)));
+    Future<String> chosen = client.registry().hosts().list().map(all -> host(what, all));
+    return chosen.compose(
+        host -> upload(what, host, spec).compose(jar -> deploy(what, host, spec.request(jar))));
+  }
+
+  private Future<Deployed> deploy(String what, String host, DeployService service) {
+    return client.askHost(
+        host, new Request<>(what, Action.DEPLOY, service, Deployed.class, DeployService.TIMEOUT));
   }
 
   /** Only a host of the latest release can say what the others do not support. */
-  private Future<String> host(String what) {
-    return client
-        .registry()
-        .hosts()
-        .list()
-        .map(
-            hosts ->
-                hosts.stream()
-                    .filter(host -> !host.version().isEmpty())
-                    .min(Comparator.comparing(HostRecord::isOlder).thenComparing(HostRecord::name))
-                    .map(HostRecord::name)
-                    .orElseThrow(
-                        () ->
-                            new MeshException(
-                                what + ": no host supports services; start or upgrade one")));
+  private static String host(String what, List<HostRecord> hosts) {
+    return hosts.stream()
+        .filter(host -> !host.version().isEmpty())
+        .min(Comparator.comparing(HostRecord::isOlder).thenComparing(HostRecord::name))
+        .map(HostRecord::name)
+        .orElseThrow(
+            () -> new MeshException(what + ": no host supports services; start or upgrade one"));
   }
 
   /** A directory or a tar archive is packed into a temporary file first. */
-  private Future<Optional<String>> upload(String what, String host, Path application) {
+  private Future<Optional<String>> upload(String what, String host, ServiceSpec spec) {
+    if (spec.jar.isEmpty()) {
+      return Future.succeededFuture(Optional.empty());
+    }
     Vertx vertx = client.vertx();
     return vertx
         .fileSystem()
@@ -72,31 +62,27 @@ record ServiceClient(MeshClient client) {
             scratch ->
                 vertx
                     .executeBlocking(
-                        () -> ApplicationArchive.pack(application, Path.of(scratch)), false)
+                        () -> ApplicationArchive.pack(spec.jar.get(), Path.of(scratch)), false)
                     .compose(file -> send(what, host, file))
                     .eventually(() -> vertx.fileSystem().deleteRecursive(scratch)));
   }
 
   private Future<Optional<String>> send(String what, String host, Path jar) {
     Vertx vertx = client.vertx();
+    String node = client.registry().membership().localNode();
+    long id = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE);
     ActionConsumer source =
-        ActionConsumer.at(
-                vertx,
-                "mesh.upload."
-                    + client.registry().membership().localNode()
-                    + "."
-                    + ThreadLocalRandom.current().nextLong(Long.MAX_VALUE))
+        ActionConsumer.at(vertx, "mesh.upload." + node + "." + id)
             .on(
                 Action.READ_JAR,
                 JarOffset.class,
                 offset -> vertx.executeBlocking(() -> read(jar, offset.from()), false));
-    UploadJar request = new UploadJar(String.valueOf(jar.getFileName()), source.address());
+    UploadJar upload = new UploadJar(String.valueOf(jar.getFileName()), source.address());
+    Request<Uploaded> request =
+        new Request<>(what, Action.UPLOAD_JAR, upload, Uploaded.class, UPLOAD_TIMEOUT);
     return source
         .open()
-        .compose(
-            open ->
-                client.askHost(
-                    what, host, Action.UPLOAD_JAR, request, Uploaded.class, UPLOAD_TIMEOUT))
+        .compose(open -> client.askHost(host, request))
         .map(uploaded -> Optional.of(uploaded.jar()))
         .eventually(source::close);
   }

@@ -2,6 +2,7 @@ package dev.vertxmesh;
 
 import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.model.Restart;
+import dev.vertxmesh.registry.MeshRecord;
 import io.vertx.core.Future;
 import java.util.Optional;
 
@@ -26,18 +27,8 @@ record Singleton(MeshClient client, ActorSpec actor, ProcSpec proc) {
   }
 
   Future<MeshClientState> spawnOrFind() {
-    return client
-        .registry()
-        .meshes()
-        .get(proc.name)
-        .compose(
-            before ->
-                spawnOrFindProc()
-                    .compose(
-                        state ->
-                            spawnOn(
-                                new ProcMesh(state, state.whole(), false),
-                                before.filter(state::isStill).isEmpty())));
+    Future<Optional<MeshRecord>> listed = client.registry().meshes().get(proc.name);
+    return listed.compose(before -> spawnOrFindProc().compose(state -> spawnOn(state, before)));
   }
 
   /** A host of an earlier release refuses fast failover, and then the lease has to do. */
@@ -54,7 +45,9 @@ record Singleton(MeshClient client, ActorSpec actor, ProcSpec proc) {
             });
   }
 
-  private Future<MeshClientState> spawnOn(ProcMesh procs, boolean isNew) {
+  private Future<MeshClientState> spawnOn(MeshClientState state, Optional<MeshRecord> before) {
+    ProcMesh procs = new ProcMesh(state, state.whole(), false);
+    boolean isNew = before.filter(state::isStill).isEmpty();
     return client
         .call(() -> client.spawnOrFind(actor, Optional.of(procs)))
         .recover(

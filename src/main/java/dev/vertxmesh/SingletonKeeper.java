@@ -174,7 +174,7 @@ final class SingletonKeeper {
       return Future.succeededFuture();
     }
     lastSeen = Optional.of(running);
-    handle.replace(running);
+    handle.take(running);
     return watch.isEmpty() ? Future.succeededFuture() : subscribe().mapEmpty();
   }
 

@@ -115,13 +115,14 @@ class MeshTest extends MeshFixture {
     Future<HostStopped> stopped =
         mesh.client()
             .ask(
-                "drain",
                 Addresses.host("alpha"),
                 Promise.<String>promise().future(),
-                Action.STOP_HOST,
-                new StopAll("repairs", Duration.ofSeconds(1)),
-                HostStopped.class,
-                Duration.ofSeconds(30));
+                new MeshClient.Request<>(
+                    "drain",
+                    Action.STOP_HOST,
+                    new StopAll("repairs", Duration.ofSeconds(1)),
+                    HostStopped.class,
+                    Duration.ofSeconds(30)));
     assertThat(await(stopped).attempted()).isEqualTo(1);
     await(host.close());
   }
