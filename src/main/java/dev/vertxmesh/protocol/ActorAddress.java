@@ -48,16 +48,7 @@ public record ActorAddress(String mesh, int rank, long incarnation, Extent exten
 
   /** The address as text: {@code mesh.inbox/scores/3/1/hosts=2,procs=2}. */
   public String address() {
-    return beforeRank() + rank + afterRank();
-  }
-
-  /** The part of the address before the rank, which all ranks of this incarnation share. */
-  String beforeRank() {
-    return PREFIX + SEPARATOR + mesh + SEPARATOR;
-  }
-
-  String afterRank() {
-    return SEPARATOR + incarnation + SEPARATOR + extent;
+    return new ActorAddresses(mesh, incarnation, extent).address(rank);
   }
 
   /**
@@ -94,9 +85,8 @@ public record ActorAddress(String mesh, int rank, long incarnation, Extent exten
     private final String after;
 
     public ActorAddresses(String mesh, long incarnation, Extent extent) {
-      ActorAddress any = new ActorAddress(mesh, 0, incarnation, extent);
-      before = any.beforeRank();
-      after = any.afterRank();
+      before = PREFIX + SEPARATOR + NameRules.require("mesh", mesh) + SEPARATOR;
+      after = SEPARATOR + incarnation + SEPARATOR + extent;
     }
 
     public String address(int rank) {

@@ -385,8 +385,13 @@ public final class ControllerMessages {
       classPath = List.copyOf(Checks.orElse(classPath, List.of()));
       jvmOptions = Checks.line("jvm-options", Checks.orElse(jvmOptions, ""));
       settings = Map.copyOf(Checks.orElse(settings, Map.of()));
-      requireWhatTheKindNeeds(kind, on, type);
       boolean actors = kind == MeshKind.ACTORS;
+      if (actors && on.isEmpty()) {
+        throw new IllegalArgumentException("field 'on' is missing: the proc mesh for the actors");
+      }
+      if (actors && type.isEmpty()) {
+        throw new IllegalArgumentException("field 'type' is missing: the class of the verticle");
+      }
       boolean starts = actors || (kind == MeshKind.PROCS && members.isEmpty());
       requireUse(
           actors,
@@ -445,12 +450,12 @@ public final class ControllerMessages {
         throw new IllegalArgumentException(
             "field 'restart': this mesh did not start its ranks, and so cannot restart them");
       }
-      if (onEscape.isPresent() && kind != MeshKind.ACTORS) {
+      if (onEscape.isPresent() && !actors) {
         throw new IllegalArgumentException(
             "field 'on-escape' is only for actors; procs have the setting "
                 + MeshSettings.ON_ESCAPE);
       }
-      if (inbox.isPresent() && (kind != MeshKind.ACTORS || inbox.get() < 1)) {
+      if (inbox.isPresent() && (!actors || inbox.get() < 1)) {
         throw new IllegalArgumentException(
             "field 'inbox' is how many messages may wait for an actor: 1 or more, for actors only");
       }
@@ -575,15 +580,6 @@ public final class ControllerMessages {
               .collect(Collectors.joining(", "));
       if (!used && !idle.isEmpty()) {
         throw new IllegalArgumentException(idle + " would have no effect: only for " + user);
-      }
-    }
-
-    private static void requireWhatTheKindNeeds(MeshKind kind, Optional<String> on, String type) {
-      if (kind == MeshKind.ACTORS && on.isEmpty()) {
-        throw new IllegalArgumentException("field 'on' is missing: the proc mesh for the actors");
-      }
-      if (kind == MeshKind.ACTORS && type.isEmpty()) {
-        throw new IllegalArgumentException("field 'type' is missing: the class of the verticle");
       }
     }
   }

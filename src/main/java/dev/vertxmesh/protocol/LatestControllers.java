@@ -7,7 +7,6 @@ import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * The controllers that an agent has heard of after a takeover: it obeys none before them, which may
@@ -37,8 +36,7 @@ public final class LatestControllers {
 
   private void require(String mesh, long epoch, String takeovers) {
     Term sender = new Term(epoch, takeovers == null ? 0 : Long.parseLong(takeovers));
-    Optional<Term> known = Optional.ofNullable(terms.get(mesh));
-    if (known.filter(latest -> latest.compareTo(sender) > 0).isPresent()) {
+    if (terms.getOrDefault(mesh, sender).compareTo(sender) > 0) {
       throw ErrorCode.STALE_EPOCH.because(
           "another host has taken over the controller of mesh '" + mesh + "'");
     }

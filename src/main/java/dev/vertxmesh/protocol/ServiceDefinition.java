@@ -56,7 +56,7 @@ public record ServiceDefinition(
 
     public Standalone {
       main = main.map(name -> Checks.line("main", name));
-      arguments = checkArguments(Checks.orElse(arguments, List.of()));
+      arguments = checkWords("arguments", Checks.orElse(arguments, List.of()));
     }
   }
 
@@ -96,7 +96,7 @@ public record ServiceDefinition(
     startTimeout.ifPresent(time -> checkTimeout("start-timeout-ms", time));
     stopTimeout.ifPresent(time -> checkTimeout("stop-timeout-ms", time));
     beforeUpdate =
-        beforeUpdate.map(ServiceDefinition::checkBeforeUpdate).filter(all -> !all.isEmpty());
+        beforeUpdate.map(all -> checkWords("before-update", all)).filter(all -> !all.isEmpty());
     beforeUpdateTimeout.ifPresent(time -> checkTimeout("before-update-timeout-ms", time));
     requireFits("field 'config'", config.encode());
   }
@@ -124,14 +124,6 @@ public record ServiceDefinition(
     return beforeUpdateTimeout.orElse(BEFORE_UPDATE_TIMEOUT);
   }
 
-  static List<String> checkBeforeUpdate(List<String> arguments) {
-    return checkWords("before-update", arguments);
-  }
-
-  static List<String> checkArguments(List<String> arguments) {
-    return checkWords("arguments", arguments);
-  }
-
   /** An invalid option is not quoted, because it may hold a secret. */
   static List<String> checkJvmOptions(List<String> options) {
     for (String option : checkWords("jvm-options", options)) {
@@ -147,7 +139,7 @@ public record ServiceDefinition(
     return List.copyOf(options);
   }
 
-  private static List<String> checkWords(String field, List<String> words) {
+  static List<String> checkWords(String field, List<String> words) {
     if (words.stream().anyMatch(word -> word == null || word.indexOf(0) >= 0)) {
       throw new IllegalArgumentException(
           "field '" + field + "' must be a list of texts without NUL characters");

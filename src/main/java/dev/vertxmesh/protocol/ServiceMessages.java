@@ -134,12 +134,12 @@ public final class ServiceMessages {
       unsetEnv = List.copyOf(Checks.orElse(unsetEnv, List.of()));
       unlessNone(memory).ifPresent(ServiceDefinition::checkMemory);
       unlessNone(health).ifPresent(ServiceDefinition::checkHealth);
-      beforeUpdate = beforeUpdate.map(ServiceDefinition::checkBeforeUpdate);
+      beforeUpdate = beforeUpdate.map(all -> ServiceDefinition.checkWords("before-update", all));
       unlessZero(beforeUpdateTimeout)
           .ifPresent(time -> ServiceDefinition.checkTimeout("before-update-timeout-ms", time));
       accept = Checks.accepted(accept);
       main = main.map(name -> Checks.line("main", name));
-      arguments = arguments.map(ServiceDefinition::checkArguments);
+      arguments = arguments.map(all -> ServiceDefinition.checkWords("arguments", all));
       jvmOptions = jvmOptions.map(ServiceDefinition::checkJvmOptions);
       unlessNone(workdir).ifPresent(ServiceDefinition::checkWorkdir);
       unlessZero(startTimeout)
