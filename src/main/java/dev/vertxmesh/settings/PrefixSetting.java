@@ -35,15 +35,11 @@ public record PrefixSetting(
   static String jvmOptions(String text) {
     String options = APART.matcher(UserText.value(text)).replaceAll("$1=");
     if (!options.isEmpty()
-        && !Arrays.stream(options.split("\\s+")).allMatch(PrefixSetting::isOption)) {
+        && !Arrays.stream(options.split("\\s+")).allMatch(word -> word.startsWith("-"))) {
       throw new IllegalArgumentException(
           "each JVM option begins with -, and blanks separate them: their values can have none");
     }
     return options;
-  }
-
-  private static boolean isOption(String word) {
-    return word.startsWith("-");
   }
 
   /** The key of one entry, as {@code mesh.host.classpath.default}. */

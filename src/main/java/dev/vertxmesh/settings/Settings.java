@@ -185,9 +185,9 @@ public final class Settings {
                   written(MeshSettings.QUORUM_TIMEOUT),
                   DurationText.spoken(SHORTEST_QUORUM_TIMEOUT)));
     }
-    Duration polls = get(MeshSettings.SUPERVISION_POLL_FREQUENCY).multipliedBy(POLLS_PER_LEASE);
+    Duration poll = get(MeshSettings.SUPERVISION_POLL_FREQUENCY);
     Duration lease = get(MeshSettings.ORPHAN_TIMEOUT);
-    if (!lease.isZero() && lease.compareTo(polls) < 0) {
+    if (!lease.isZero() && lease.compareTo(poll.multipliedBy(POLLS_PER_LEASE)) < 0) {
       throw new IllegalArgumentException(
           ("%s is less than %s times %s: leases would expire between two renewals, and healthy"
                   + " actors stop. Raise the first, lower the second, or turn the first off with 0.")
@@ -196,9 +196,7 @@ public final class Settings {
                   POLLS_PER_LEASE,
                   written(MeshSettings.SUPERVISION_POLL_FREQUENCY)));
     }
-    if (get(MeshSettings.SUPERVISION_WATCHDOG_TIMEOUT)
-            .compareTo(get(MeshSettings.SUPERVISION_POLL_FREQUENCY))
-        <= 0) {
+    if (get(MeshSettings.SUPERVISION_WATCHDOG_TIMEOUT).compareTo(poll) <= 0) {
       throw new IllegalArgumentException(
           "%s is not longer than %s: every controller would be taken for dead between two of its heartbeats. Raise the first or lower the second."
               .formatted(

@@ -108,20 +108,13 @@ public final class SettingsLayer {
 
   /** Other formats can be read as keys and texts too, which nobody would understand. */
   private static void requireProperties(String text) {
-    String other =
-        OTHER_FORMATS.entrySet().stream()
-            .filter(format -> format.getKey().matcher(text).find())
-            .map(Map.Entry::getValue)
-            .findFirst()
-            .orElse("");
-    if (!other.isEmpty()) {
-      throw new IllegalArgumentException(
-          "this is %s; settings are .properties, a line for each, as mesh.cluster.name=production%s"
-              .formatted(
-                  other,
-                  text.contains("hazelcast")
-                      ? ". A configuration of Hazelcast is named by " + MeshSettings.CLUSTER_CONFIG
-                      : ""));
+    for (Map.Entry<Pattern, String> format : OTHER_FORMATS.entrySet()) {
+      if (format.getKey().matcher(text).find()) {
+        String hint = ". A configuration of Hazelcast is named by " + MeshSettings.CLUSTER_CONFIG;
+        throw new IllegalArgumentException(
+            "this is %s; settings are .properties, a line for each, as mesh.cluster.name=production%s"
+                .formatted(format.getValue(), text.contains("hazelcast") ? hint : ""));
+      }
     }
   }
 
@@ -192,14 +185,10 @@ public final class SettingsLayer {
     }
     Map<String, String> now = new TreeMap<>(texts);
     now.keySet().removeIf(key -> family(key).isPresent());
-    file(origin.get())
-        .texts
-        .forEach(
-            (key, text) -> {
-              if (family(key).isPresent()) {
-                now.put(key, text);
-              }
-            });
+    Map<String, String> read = file(origin.get()).texts;
+    read.keySet().stream()
+        .filter(key -> family(key).isPresent())
+        .forEach(key -> now.put(key, read.get(key)));
     SettingsLayer renewed = new SettingsLayer(source, name, now, warnings);
     renewed.origin = origin;
     return renewed;
