@@ -28,9 +28,9 @@ final class EventSequencer {
   private final TreeMap<Long, Notice> early = new TreeMap<>();
 
   /** What was returned, and what of it is of the present epoch. */
-  private final RankHistory told;
+  private final RankHistory told = new RankHistory();
 
-  private final RankHistory present;
+  private final RankHistory present = new RankHistory();
   private long epoch;
   private long last;
   private long highest;
@@ -39,8 +39,6 @@ final class EventSequencer {
 
   EventSequencer(String mesh) {
     this.mesh = mesh;
-    this.told = new RankHistory();
-    this.present = new RankHistory();
   }
 
   /** Takes a notice, and returns the events that handlers are to receive now, in order. */

@@ -22,6 +22,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.LocalMap;
@@ -32,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -277,21 +277,13 @@ public final class SubscriptionHub implements Shareable {
             missing ->
                 looks == 0
                     ? Future.failedFuture(missing)
-                    : vertx
-                        .timer(LOOK.toMillis(), TimeUnit.MILLISECONDS)
-                        .compose(later -> awaitAnswer(hosts, looks - 1)));
+                    : vertx.timer(LOOK.toMillis()).compose(later -> awaitAnswer(hosts, looks - 1)));
   }
 
   private Future<Void> lookUpAgain(String address) {
-    MessageConsumer<Object> passing =
-        vertx
-            .eventBus()
-            .localConsumer(
-                address,
-                message ->
-                    message.fail(
-                        ErrorCode.UNAVAILABLE.code(),
-                        "the hosts have just come back; send it again"));
+    String why = "the hosts have just come back; send it again";
+    Handler<Message<Object>> refuse = message -> message.fail(ErrorCode.UNAVAILABLE.code(), why);
+    MessageConsumer<Object> passing = vertx.eventBus().localConsumer(address, refuse);
     return passing.completion().transform(known -> passing.unregister());
   }
 

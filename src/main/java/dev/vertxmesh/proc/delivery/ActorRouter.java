@@ -240,11 +240,9 @@ public final class ActorRouter {
     Map<Delivery, Ranks.Builder> lost = new LinkedHashMap<>();
     for (OpenAsks open : askedOf(end.mesh())) {
       if (end.ranks().intersects(open.actor().rank())) {
-        open.asks()
-            .forEach(
-                ask ->
-                    lost.computeIfAbsent(ask, first -> Ranks.builder())
-                        .addAll(open.actor().rank()));
+        for (Delivery ask : open.asks()) {
+          lost.computeIfAbsent(ask, first -> Ranks.builder()).addAll(open.actor().rank());
+        }
         open.asks().clear();
         asked.remove(open.actor().address());
       }

@@ -161,17 +161,13 @@ public final class Inboxes implements VertxMetricsFactory, Shareable {
                 }
                 if (method.getName().equals("createEventBusMetrics")) {
                   EventBusMetrics<?> theirs = (EventBusMetrics<?>) made;
-                  return theirs == null ? counting(NO_OTHERS) : counting(theirs);
+                  return theirs == null ? new Counting<>(NO_OTHERS) : new Counting<>(theirs);
                 }
                 return made;
               } catch (InvocationTargetException thrown) {
                 throw thrown.getCause();
               }
             });
-  }
-
-  private <H> EventBusMetrics<Inbox<H>> counting(EventBusMetrics<H> more) {
-    return new Counting<>(more);
   }
 
   /**
