@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Several whole runs, as their reports have them: each metric with its median over the runs. */
+/** Several runs, as their reports have them: each metric with its median over the runs. */
 final class MeasuredRuns {
 
   private final List<List<JsonObject>> runs;
@@ -39,7 +39,7 @@ final class MeasuredRuns {
     return array.stream().map(JsonObject.class::cast);
   }
 
-  /** What every run that has this job has measured, in the order of the first of them. */
+  /** What the first run of this job has measured, each metric with all runs that have it. */
   List<Measured> of(String job) {
     List<List<JsonObject>> those =
         runs.stream()
@@ -50,7 +50,6 @@ final class MeasuredRuns {
         .limit(1)
         .flatMap(List::stream)
         .map(figure -> new Measured(metric(figure), each(metric(figure), those)))
-        .filter(measured -> measured.each().size() == those.size())
         .toList();
   }
 
