@@ -231,15 +231,22 @@ final class RegistryView {
         && replica.isDeleted(listing.name(), listing.epoch());
   }
 
+  /**
+   * A controller that answers keeps its entry, by which the next mesh of that name finds and
+   * retires it. It may just have ended: its tombstone can arrive before the registry says so.
+   */
   private void stopAgain(MeshRecord listing) {
     String reason = "it was stopped while some hosts were unreachable";
-    LOG.info("mesh {} is removed: {}", listing.name(), reason);
     StopMesh stop = new StopMesh(listing.name(), Ranks.none(), reason, STOP_DEADLINE, false);
     String controller = Addresses.controller(listing.name());
     Future<Void> stopped =
         ports.members().isPresent(listing.node())
             ? ports.transport().tell(controller, Action.STOP, stop, STOP_DEADLINE)
-            : Future.succeededFuture();
-    stopped.onComplete(done -> listings.remove(listing));
+            : Future.failedFuture("its node has left");
+    stopped.onFailure(
+        unanswered -> {
+          LOG.info("mesh {} is removed: {}", listing.name(), reason);
+          listings.remove(listing);
+        });
   }
 }

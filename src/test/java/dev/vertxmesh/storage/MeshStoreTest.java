@@ -10,7 +10,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.vertxmesh.node.TestCluster;
 import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.ControllerRecord;
@@ -35,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -193,6 +196,33 @@ class MeshStoreTest {
     assertThat(await(registry(1).controllers().get(name))).isEmpty();
     Awaitility.await().until(() -> await(registry(1).meshes().get(name)).isEmpty());
     Awaitility.await().until(() -> await(registry(1).controllerMap().get(name)).isEmpty());
+  }
+
+  /** A spawn under that name retires the controller only if it finds the entry. */
+  @Test
+  void deletedMeshStaysListedWhileItsControllerAnswers() {
+    put(1);
+    await(registry(0).controllers().remove(controller(name, true, 1)));
+    Awaitility.await().until(() -> await(registry(1).meshes().get(name)).isEmpty());
+    AtomicInteger stops = new AtomicInteger();
+    ActionConsumer ended =
+        ActionConsumer.at(cluster.node(0), Addresses.controller(name))
+            .on(
+                Action.STOP,
+                StopMesh.class,
+                stop -> {
+                  stops.incrementAndGet();
+                  return Future.succeededFuture();
+                });
+    await(ended.open());
+
+    await(registry(0).meshes().put(listing(name, node(0))));
+
+    // Each host stops it when it is listed, and again in each repair that finds it.
+    Awaitility.await().until(() -> stops.get() > 12);
+    assertThat(await(registry(1).meshes().get(name))).isPresent();
+    await(ended.close());
+    Awaitility.await().until(() -> await(registry(1).meshes().get(name)).isEmpty());
   }
 
   @Test

@@ -26,11 +26,15 @@ final class Samples {
   }
 
   static MeshRecord listing(String name) {
+    return listing(name, "lost-node");
+  }
+
+  static MeshRecord listing(String name, String node) {
     return new MeshRecord(
         name,
         MeshKind.PROCS,
         EPOCH,
-        "lost-node",
+        node,
         "",
         Extent.of("hosts", 1),
         "",
