@@ -74,7 +74,7 @@ enum Goal {
   J11_THROW(Target.valueAtMost(2)),
 
   /** Asks of 100 B per second, 256 in flight: over bare requests. */
-  J12_PIPELINED(Target.ratioAtLeast(1.5)),
+  J12_PIPELINED(Target.ratioAtLeast(2)),
   /** Asks of 100 B per second, one at a time: over bare requests. */
   J12_SERIAL(Target.ratioAtLeast(0.8)),
   /** Asks of 64 KiB per second, 16 in flight: over bare requests. */
