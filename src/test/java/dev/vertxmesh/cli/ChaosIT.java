@@ -2,11 +2,10 @@ package dev.vertxmesh.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.FreePorts;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -79,9 +78,9 @@ final class ChaosIT {
   @BeforeEach
   void startCluster() throws IOException {
     for (String name : NAMES) {
-      ports.put(name, freePort());
+      ports.put(name, FreePorts.one());
     }
-    shopPort = freePort();
+    shopPort = FreePorts.one();
     NAMES.forEach(this::startHost);
     String policy = " --restart=on-failure --restarts=100/1m --persistent";
     mesh("spawn procs pool --replicas=3" + policy);
@@ -89,12 +88,6 @@ final class ChaosIT {
     Path classes = UserJar.compile(folder.resolve("Shop.java"), SHOP, folder.resolve("classes"));
     jar = UserJar.pack(classes, folder.resolve("shop.jar"));
     mesh(deployment(0) + " --verticle=Shop --clustered --replicas=2 --env=SECRET=kept");
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 
   private String deployment(int version) {

@@ -3,12 +3,11 @@ package dev.vertxmesh.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.vertxmesh.FreePorts;
 import dev.vertxmesh.process.UserDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -82,7 +81,7 @@ final class DailyUseIT {
     startHost();
     String jar = jar();
     for (String service : SERVICES) {
-      int port = freePort();
+      int port = FreePorts.one();
       String deploy = "deploy %s --name=%s --%2$s --env=PORT=%s".formatted(jar, service, port);
       assertFailedStart(mesh(1, deploy + " --env=DATABASE=missing"));
       assertInTermsOfReplicas(mesh(0, deploy + " --env=DATABASE=orders"));
@@ -128,7 +127,7 @@ final class DailyUseIT {
   }
 
   private void startHost() throws IOException {
-    int port = freePort();
+    int port = FreePorts.one();
     host =
         MeshProcess.start(
             folder,
@@ -148,12 +147,6 @@ final class DailyUseIT {
         Files.createDirectory(classes.resolve("META-INF")).resolve("MANIFEST.MF"),
         "Manifest-Version: 1.0\nMain-Verticle: com.acme.Shop\nMain-Class: com.acme.Program\n");
     return UserJar.pack(classes, folder.resolve("shop-1.0.jar")).toString();
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 
   /** Returns both streams of a command that exits with {@code code}. */

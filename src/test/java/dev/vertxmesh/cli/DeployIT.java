@@ -2,9 +2,8 @@ package dev.vertxmesh.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,11 +58,8 @@ final class DeployIT {
 
   @BeforeEach
   void startCluster() throws IOException {
-    try (ServerSocket first = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        ServerSocket second = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      clusterPort = first.getLocalPort();
-      port = second.getLocalPort();
-    }
+    clusterPort = FreePorts.one();
+    port = FreePorts.one();
     startHost();
   }
 

@@ -2,11 +2,10 @@ package dev.vertxmesh.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.FreePorts;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,7 +43,7 @@ final class MeshCommandIT {
   @BeforeAll
   void up(@TempDir Path temporary) throws IOException {
     folder = temporary;
-    String port = Integer.toString(freePort());
+    String port = Integer.toString(FreePorts.one());
     Path link = folder.resolve("linked mesh");
     Files.createSymbolicLink(link, Path.of("launcher/mesh").toAbsolutePath());
     host =
@@ -61,12 +60,6 @@ final class MeshCommandIT {
                 "--set=mesh.admin.enabled=false",
                 "--set=mesh.host.directory=" + folder.resolve("host")));
     host.awaitAnswer("Ctrl-C");
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 
   @AfterAll
@@ -203,7 +196,7 @@ final class MeshCommandIT {
             "XDG_CACHE_HOME=" + own,
             "PATH=" + MeshProcess.pathWithoutNice(own),
             link.toString());
-    String port = Integer.toString(freePort());
+    String port = Integer.toString(FreePorts.one());
     String[] up = {
       "up",
       "--cluster=archives-" + UUID.randomUUID(),

@@ -88,8 +88,8 @@ final class MeshProcess implements AutoCloseable {
   MeshProcess awaitAnswer(String text) {
     Awaitility.await(text)
         .atMost(GENEROUS)
-        .failFast("it ended too early", () -> !process.isAlive())
-        .until(() -> answers().contains(text));
+        .until(() -> !process.isAlive() || answers().contains(text));
+    assertThat(answers()).as(() -> process + ", on stderr:\n" + remarks()).contains(text);
     return this;
   }
 

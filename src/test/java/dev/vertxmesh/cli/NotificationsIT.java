@@ -2,6 +2,7 @@ package dev.vertxmesh.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.FreePorts;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.node.ClientNode;
 import dev.vertxmesh.notification.MockEndpoint;
@@ -10,8 +11,6 @@ import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,10 +92,7 @@ final class NotificationsIT {
   }
 
   private void startHost(String name) throws IOException {
-    int port;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    int port = FreePorts.one();
     members.add("127.0.0.1:" + port);
     List<String> command =
         List.of(

@@ -2,9 +2,8 @@ package dev.vertxmesh.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,12 +54,8 @@ final class ReleaseIT {
 
   @BeforeEach
   void deployShop() throws IOException {
-    int clusterPort;
-    try (ServerSocket first = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        ServerSocket second = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      clusterPort = first.getLocalPort();
-      port = second.getLocalPort();
-    }
+    int clusterPort = FreePorts.one();
+    port = FreePorts.one();
     host =
         start(
             "up",

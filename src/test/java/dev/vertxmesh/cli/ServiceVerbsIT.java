@@ -3,6 +3,7 @@ package dev.vertxmesh.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.vertxmesh.FreePorts;
 import dev.vertxmesh.LogStream;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshHandle;
@@ -23,8 +24,6 @@ import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -131,7 +130,7 @@ final class ServiceVerbsIT {
   void startCluster(@TempDir Path temporary) throws Exception {
     folder = temporary;
     for (String host : List.of("alpha", "beta", "gamma")) {
-      ports.put(host, freePort());
+      ports.put(host, FreePorts.one());
     }
     for (String version : List.of("v1", "v2", "bad")) {
       jars.put(version, pack(version));
@@ -156,7 +155,7 @@ final class ServiceVerbsIT {
   @EnumSource(ServiceRuntime.class)
   void everyVerbWorksThroughEveryInterface(ServiceRuntime runtime) throws Exception {
     String how = UserText.of(runtime);
-    int port = freePort();
+    int port = FreePorts.one();
     mesh(0, "deploy", jar("v1"), "--" + how, "--env=PORT=" + port, "--min-healthy=100ms");
     assertThat(get(library.list()).stream().filter(MeshRecord::isRunning).map(MeshRecord::name))
         .containsExactlyElementsOf(
@@ -210,7 +209,7 @@ final class ServiceVerbsIT {
   @Order(2)
   @Test
   void deploymentsThroughTwoHostsTakeTurnsAndReportTheTruth() throws Exception {
-    int port = freePort();
+    int port = FreePorts.one();
     String bad = upload("bad");
     String good = upload("v2");
     get(library.deploy(spec("v1", "till", port).clustered()));
@@ -223,7 +222,7 @@ final class ServiceVerbsIT {
     assertReplicas("till", 2);
     assertServes(port, "v2 clustered");
 
-    assertThat(get(library.deploy(spec("v1", "staging", freePort()).clustered())).warnings())
+    assertThat(get(library.deploy(spec("v1", "staging", FreePorts.one()).clustered())).warnings())
         .anyMatch(warning -> warning.contains("service till also consumes orders"));
     get(handle("till").stop("a test"));
     assertRemoved("till");
@@ -236,7 +235,7 @@ final class ServiceVerbsIT {
   @EnumSource(ServiceRuntime.class)
   void aServiceWithAFileLockIsUpdatedStopFirst(ServiceRuntime runtime) throws Exception {
     String how = UserText.of(runtime);
-    int port = freePort();
+    int port = FreePorts.one();
     mesh(
         0,
         "deploy",
@@ -258,7 +257,7 @@ final class ServiceVerbsIT {
   @Order(4)
   @Test
   void aChangeOfRuntimeIsARollingUpdate() throws Exception {
-    int port = freePort();
+    int port = FreePorts.one();
     get(library.deploy(spec("v1", "desk", port).clustered().replicas(2)));
     try (HttpLoad load = new HttpLoad(port)) {
       get(library.deploy(ServiceSpec.named("desk").standalone()));
@@ -281,8 +280,8 @@ final class ServiceVerbsIT {
   @Order(5)
   @Test
   void aSuccessorCompletesADeploymentAndServicesSurviveAReboot() throws Exception {
-    int port = freePort();
-    int otherPort = freePort();
+    int port = FreePorts.one();
+    int otherPort = FreePorts.one();
     get(library.deploy(spec("v1", "bank", port).clustered()));
     get(library.deploy(spec("v2", "safe", otherPort).standalone()));
     String node = get(record("bank-procs")).node();
@@ -493,11 +492,5 @@ final class ServiceVerbsIT {
         Files.createDirectory(classes.resolve("META-INF")).resolve("MANIFEST.MF"),
         "Manifest-Version: 1.0\nMain-Verticle: com.acme.Shop\nMain-Class: com.acme.Program\n");
     return UserJar.pack(classes, folder.resolve("shop-1-" + version + ".jar"));
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 }

@@ -3,9 +3,8 @@ package dev.vertxmesh.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.vertxmesh.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -73,7 +72,7 @@ final class StandaloneHostIT {
 
   @BeforeEach
   void start() throws IOException {
-    int port = freePort();
+    int port = FreePorts.one();
     host =
         launch(
             "up",
@@ -139,7 +138,7 @@ final class StandaloneHostIT {
 
   @Test
   void renewsItsLeaseDuringALongStartButNotWhileFrozen() throws IOException, InterruptedException {
-    String port = String.valueOf(freePort());
+    String port = String.valueOf(FreePorts.one());
     assertThat(
             mesh(1, "deploy", application, "--health=/", "--start-timeout=2s", "--", "late", port))
         .contains("not ready within 2", "--start-timeout");
@@ -163,12 +162,6 @@ final class StandaloneHostIT {
     started.addAll(replicas);
     assertThat(replicas).hasSize(1);
     return replicas.get(0);
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 
   private MeshProcess launch(String command, String... arguments) {

@@ -16,7 +16,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -95,12 +94,6 @@ final class FakeHost implements AutoCloseable {
 
   static <T> T eventually(Callable<T> value, Predicate<T> wanted) {
     return await().atMost(PATIENCE).pollInterval(Duration.ofMillis(25)).until(value, wanted);
-  }
-
-  static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 
   static Socket connect(int port) throws IOException {

@@ -7,6 +7,7 @@ import static dev.vertxmesh.javaagent.FakeHost.get;
 import static dev.vertxmesh.javaagent.FakeHost.isRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.FreePorts;
 import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.javaagent.FakeHost.Jvm;
 import dev.vertxmesh.model.Exit;
@@ -49,7 +50,7 @@ class PlainApplicationTest {
   @BeforeEach
   void open() throws IOException {
     host = new FakeHost(directory);
-    port = FakeHost.freePort();
+    port = FreePorts.one();
   }
 
   @AfterEach

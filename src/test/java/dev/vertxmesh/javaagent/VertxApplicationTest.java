@@ -10,6 +10,7 @@ import static dev.vertxmesh.javaagent.FakeHost.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.vertxmesh.FreePorts;
 import dev.vertxmesh.javaagent.FakeHost.Jvm;
 import dev.vertxmesh.protocol.ReplicaMessages.Blocked;
 import dev.vertxmesh.protocol.ReplicaMessages.Interrupted;
@@ -59,10 +60,8 @@ class VertxApplicationTest {
   @BeforeEach
   void open() throws IOException {
     host = new FakeHost(directory);
-    try (ServerSocket first = new ServerSocket(0)) {
-      port = first.getLocalPort();
-      tcpPort = FakeHost.freePort();
-    }
+    port = FreePorts.one();
+    tcpPort = FreePorts.one();
   }
 
   @AfterEach

@@ -1,5 +1,6 @@
 package dev.vertxmesh.real;
 
+import dev.vertxmesh.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -64,7 +65,7 @@ public final class ClassArchive implements BeforeAllCallback {
 
   private static void write(Path archive, String jars, Path output) {
     Path unfinished = archive.resolveSibling(archive.getFileName() + ".part");
-    String port = Integer.toString(RealCluster.freePorts(1));
+    String port = Integer.toString(FreePorts.one());
     ProcessBuilder command =
         new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),

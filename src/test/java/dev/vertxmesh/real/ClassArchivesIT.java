@@ -3,6 +3,7 @@ package dev.vertxmesh.real;
 import static dev.vertxmesh.real.RealCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -43,7 +44,7 @@ class ClassArchivesIT {
   @MethodSource("javas")
   @DisplayName("an idle host makes one, the next procs use it, and a damaged one harms none")
   void archive(String java, String heap) throws IOException {
-    String port = Integer.toString(RealCluster.freePorts(1));
+    String port = Integer.toString(FreePorts.one());
     Map<String, String> settings =
         Map.of(
             "mesh.cluster.name",

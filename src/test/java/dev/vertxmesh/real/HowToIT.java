@@ -2,6 +2,7 @@ package dev.vertxmesh.real;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.FreePorts;
 import dev.vertxmesh.docs.MarkdownPage;
 import dev.vertxmesh.docs.MarkdownPage.Block;
 import java.io.IOException;
@@ -93,7 +94,7 @@ class HowToIT {
     Terminal(Path folder) {
       this.folder = folder;
       this.session = folder.resolve("session.sh");
-      String clusterPort = Integer.toString(RealCluster.freePorts(1));
+      String clusterPort = Integer.toString(FreePorts.one());
       this.environment =
           Map.of(
               "MESH_CLUSTER_NAME",
@@ -109,9 +110,9 @@ class HowToIT {
               "MESH_PROC_SPAWN_MAX_IDLE",
               "100s",
               SAMPLE_PORT,
-              Integer.toString(RealCluster.freePorts(1)),
+              Integer.toString(FreePorts.one()),
               ADMIN_PORT,
-              Integer.toString(RealCluster.freePorts(1)));
+              Integer.toString(FreePorts.one()));
     }
 
     /** Runs all blocks, in order. */

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.Answer;
+import dev.vertxmesh.FreePorts;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.model.ValueMesh;
@@ -142,7 +143,7 @@ class LauncherIT {
           replaced(
               replaced(text, ">vertx-mesh-${user.name}<", ">mesh-" + UUID.randomUUID() + "<"),
               ">5701<",
-              ">" + RealCluster.freePorts(PORTS) + "<"));
+              ">" + FreePorts.firstOf(PORTS) + "<"));
     }
 
     private static String replaced(String text, String old, String fresh) {

@@ -20,7 +20,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,10 +27,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
@@ -124,26 +121,6 @@ public final class RealCluster implements AutoCloseable {
   /** Until {@code check} succeeds, within a generous time. */
   public static void eventually(ThrowingRunnable check) {
     Awaitility.await().atMost(GENEROUS).pollInterval(GLANCE).untilAsserted(check);
-  }
-
-  /**
-   * The first of so many ports in a row that are free. They are below those that the kernel gives
-   * away: an event bus that happened to listen among them would hold up each join.
-   */
-  static int freePorts(int count) {
-    return ThreadLocalRandom.current()
-        .ints(10_000, 30_000)
-        .filter(port -> IntStream.range(port, port + count).allMatch(RealCluster::isFree))
-        .findFirst()
-        .orElseThrow();
-  }
-
-  private static boolean isFree(int port) {
-    try (ServerSocket socket = new ServerSocket(port)) {
-      return socket.isBound();
-    } catch (IOException taken) {
-      return false;
-    }
   }
 
   /** What {@code future} becomes, within a generous time. */

@@ -3,6 +3,7 @@ package dev.vertxmesh.registry;
 import static dev.vertxmesh.node.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.FreePorts;
 import dev.vertxmesh.node.ClusterOptions;
 import dev.vertxmesh.node.ClusteredVertx;
 import dev.vertxmesh.node.TestCluster;
@@ -10,8 +11,6 @@ import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.MembershipChange.Kind;
 import io.vertx.core.Vertx;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,12 +27,6 @@ class MergeTest {
 
   private static final String MERGE_DELAY = "delay.seconds\">";
 
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
-  }
-
   private static Path mergingSoon(Path folder) throws IOException {
     String shipped = Files.readString(Path.of("cluster-config", "loopback.xml"));
     assertThat(shipped).contains(MERGE_DELAY + "10<");
@@ -46,7 +39,7 @@ class MergeTest {
       "Two halves of a cluster find each other: one hears MERGED, and the higher epoch is kept")
   void merged(@TempDir Path folder) throws IOException, InterruptedException {
     Path file = mergingSoon(folder);
-    int port = freePort();
+    int port = FreePorts.one();
     try (TestCluster cluster = TestCluster.of(0)) {
       ClusterOptions half = cluster.options(false).configFile(file);
       // Nobody listens yet where the large half looks, and the small one looks nowhere.

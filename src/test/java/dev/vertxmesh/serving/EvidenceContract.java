@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
+import dev.vertxmesh.FreePorts;
 import dev.vertxmesh.protocol.ProcMessages.Examination;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.verdict.Evidence;
@@ -65,11 +66,8 @@ public abstract class EvidenceContract {
 
   @BeforeEach
   void startShop() throws Exception {
-    try (ServerSocket first = new ServerSocket(0, 1, LOOPBACK);
-        ServerSocket second = new ServerSocket(0, 1, LOOPBACK)) {
-      port = first.getLocalPort();
-      plainPort = second.getLocalPort();
-    }
+    port = FreePorts.one();
+    plainPort = FreePorts.one();
     start();
   }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.vertxmesh.FreePorts;
 import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
@@ -30,8 +31,6 @@ import io.vertx.core.http.WebSocket;
 import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -79,9 +78,7 @@ class HandoverTest {
   }
 
   private void handOver(Vertx client, ProcBench first, ProcBench second) throws IOException {
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    port = FreePorts.one();
     first.running(shop(MESH, 1));
     assertThatThrownBy(() -> second.replace(shop("unrelated", 9)))
         .hasMessageContainingAll("BindException", LOOPBACK + ":" + port);

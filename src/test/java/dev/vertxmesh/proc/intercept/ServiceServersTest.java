@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.vertxmesh.FreePorts;
 import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
@@ -70,9 +71,7 @@ class ServiceServersTest {
   void reset() throws IOException {
     SEEN.clear();
     status = 200;
-    try (ServerSocket free = new ServerSocket(0, 1, LOOPBACK)) {
-      port = free.getLocalPort();
-    }
+    port = FreePorts.one();
   }
 
   @AfterEach
