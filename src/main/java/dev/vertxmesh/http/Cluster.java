@@ -40,10 +40,12 @@ import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
+import dev.vertxmesh.registry.RecordMap;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.service.BeforeUpdateLog;
 import dev.vertxmesh.service.Service;
 import dev.vertxmesh.service.Services;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
@@ -216,9 +218,16 @@ class Cluster {
             });
   }
 
-  /** Calls {@code listener} when a mesh's record is written, until the result is run. */
+  /**
+   * Calls {@code listener} once this node has cached all meshes, and at each write of one until the
+   * result is run.
+   */
   Runnable watchMeshes(Runnable listener) {
-    return Registry.of(vertx).meshes().watch(written -> listener.run(), removed -> {})::close;
+    RecordMap<MeshRecord> meshes = Registry.of(vertx).meshes();
+    Context context = vertx.getOrCreateContext();
+    Runnable unwatch = meshes.watch(written -> listener.run(), removed -> {})::close;
+    meshes.listen().onSuccess(cached -> context.runOnContext(turn -> listener.run()));
+    return unwatch;
   }
 
   /** The services whose procs this node controls; costs no request. */

@@ -200,7 +200,7 @@ public final class RecordMap<R> implements Records<R> {
   }
 
   /** Completes when this node knows all records, and hears of each change. */
-  synchronized Future<?> listen() {
+  public synchronized Future<?> listen() {
     if (listening.filter(begun -> !begun.failed()).isEmpty()) {
       EntryAdapter<String, Object> changes =
           new EntryAdapter<>() {

@@ -30,6 +30,7 @@ import dev.vertxmesh.verdict.Evidence.Route;
 import dev.vertxmesh.verdict.Latencies;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -134,6 +135,24 @@ class ClusterTest {
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
           .until(() -> Collections.indexOfSubList(List.copyOf(wanted), List.of(false, false)) > 0);
+    }
+  }
+
+  @Test
+  @DisplayName("a watcher learns of a service that was listed before this node had read the list")
+  void watchesEarlierServices() {
+    try (TestCluster nodes = TestCluster.of(1)) {
+      Vertx vertx = nodes.node(0);
+      Registry registry = Registry.of(vertx);
+      JsonObject procs =
+          Json.toJson(FakeCluster.STANDALONE_SHOP).put("node", registry.membership().localNode());
+      await(registry.meshes().put(Json.readNews(MeshRecord.class, procs)));
+      Cluster cluster = new Cluster(vertx, null);
+      Promise<List<String>> own = Promise.promise();
+
+      cluster.watchMeshes(() -> own.tryComplete(cluster.ownServices()));
+
+      assertThat(await(own.future())).containsExactly("shop");
     }
   }
 
