@@ -8,7 +8,8 @@ import java.util.stream.IntStream;
 
 /**
  * Ports for servers that a test starts later. They are below the ephemeral range, where the kernel
- * may give a free port to another socket at any moment.
+ * may give a free port to another socket at any moment. A foreign server among the ports of a
+ * cluster would also delay each join.
  */
 public final class FreePorts {
 
