@@ -48,8 +48,10 @@ public final class Call {
     if (exact) {
       template = full;
     } else if (full.indexOf(':') >= 0) {
-      // Without a parameter, the path of the request says more.
       subtree = full;
+      template = full + '*';
+    } else if (full.length() > 1 && (template == null || template.endsWith("*"))) {
+      // Frameworks with their own routing take /*, which would make one route of all requests.
       template = full + '*';
     }
   }

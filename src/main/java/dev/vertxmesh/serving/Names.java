@@ -43,7 +43,7 @@ public final class Names {
   }
 
   private static boolean endsPath(char next) {
-    return next == '?' || next == '#' || next == ';';
+    return next == '?' || next == '#' || next == ';' || next == ' ';
   }
 
   /** An event-bus address with {@code :id} for its generated parts. */

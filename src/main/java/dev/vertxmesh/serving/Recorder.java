@@ -104,13 +104,15 @@ public final class Recorder {
     boolean matched = template != null && !(notFound && template.endsWith("*"));
     String path = matched ? template : Names.path(call.target);
     Tally tally = routes.find(prefix, path);
-    if (tally != null) {
-      return tally;
-    }
-    if (notFound && !matched) {
+    if (tally == null && notFound && !matched) {
       return routes.fixed("", Evidence.NOT_FOUND);
     }
-    tally = prefix.equals(OTHER_METHOD) ? null : routes.admit(prefix, path, matched);
+    if (tally == null && !prefix.equals(OTHER_METHOD)) {
+      tally = routes.admit(prefix, path, matched);
+    }
+    if (tally != null && matched) {
+      tally.declare();
+    }
     return tally == null ? routes.fixed("", OTHER) : tally;
   }
 

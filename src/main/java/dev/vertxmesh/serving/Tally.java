@@ -4,6 +4,7 @@ import dev.vertxmesh.verdict.Evidence.Route;
 import dev.vertxmesh.verdict.Latencies;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramIterationValue;
 
@@ -31,10 +32,18 @@ final class Tally {
   private long unanswered;
   private long overdue;
   private Route reported;
+  private volatile boolean declared;
 
   Tally(String name) {
     this.name = name;
     this.reported = Route.idle(name);
+  }
+
+  /** Notes that the name is a route template of the application. */
+  void declare() {
+    if (!declared) {
+      declared = true;
+    }
   }
 
   synchronized void count(Outcome outcome, long nanos) {
@@ -70,7 +79,16 @@ final class Tally {
       }
       Latencies latencies = new Latencies(bounds, counts);
       reported =
-          new Route(name, requests(), failed, rejected, dropped, unanswered, latencies, overdue);
+          new Route(
+              name,
+              requests(),
+              failed,
+              rejected,
+              dropped,
+              unanswered,
+              latencies,
+              overdue,
+              Optional.of(true).filter(any -> declared));
     }
     return reported;
   }

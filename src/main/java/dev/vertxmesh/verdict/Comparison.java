@@ -212,7 +212,7 @@ final class Comparison {
         unserved.stream()
             .filter(route -> scale * route.requests() >= leastExpected)
             .filter(route -> scale * route.requests() <= 2 * more)
-            .map(route -> new Finding(route.name(), route.requests() + " were served", after))
+            .map(route -> new Finding(route, route.requests() + " were served", after))
             .toList();
     boolean servesNothing = all.newBad() == all.newAll() && all.newAll() >= 2L * leastExpected;
     return missing.isEmpty() && servesNothing && unserved.size() > 1

@@ -3,8 +3,10 @@ package dev.vertxmesh.verdict;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -39,6 +41,7 @@ public record Evidence(long millis, List<Route> routes, List<Thrown> exceptions,
    * @param unanswered no response had begun after 10 seconds
    * @param latency until the response began; for those without one, until they were counted
    * @param overdue how many were seen waiting for a second; they are not in {@code requests} yet
+   * @param declared true if the name is a template of the application, and no path of a client
    */
   public record Route(
       String name,
@@ -48,7 +51,30 @@ public record Evidence(long millis, List<Route> routes, List<Thrown> exceptions,
       long dropped,
       long unanswered,
       Latencies latency,
-      long overdue) {
+      long overdue,
+      Optional<Boolean> declared) {
+
+    /** A route that is not known to be declared. */
+    public Route(
+        String name,
+        long requests,
+        long failed,
+        long rejected,
+        long dropped,
+        long unanswered,
+        Latencies latency,
+        long overdue) {
+      this(
+          name,
+          requests,
+          failed,
+          rejected,
+          dropped,
+          unanswered,
+          latency,
+          overdue,
+          Optional.empty());
+    }
 
     /** A route without requests. */
     public static Route idle(String name) {
@@ -73,7 +99,13 @@ public record Evidence(long millis, List<Route> routes, List<Thrown> exceptions,
           dropped + sign * other.dropped,
           unanswered + sign * other.unanswered,
           latency.plus(other.latency, sign),
-          overdue + sign * other.overdue);
+          overdue + sign * other.overdue,
+          declared.or(other::declared));
+    }
+
+    private Route named(String other) {
+      return new Route(
+          other, requests, failed, rejected, dropped, unanswered, latency, overdue, declared);
     }
   }
 
@@ -123,6 +155,26 @@ public record Evidence(long millis, List<Route> routes, List<Thrown> exceptions,
 
   long httpRequests() {
     return routes.stream().filter(route -> !route.isAddress()).mapToLong(Route::requests).sum();
+  }
+
+  /** Applies one mask to the names of HTTP routes, and another to the messages of exceptions. */
+  public Evidence masked(UnaryOperator<String> names, UnaryOperator<String> messages) {
+    UnaryOperator<String> rename = name -> name.startsWith(ADDRESS) ? name : names.apply(name);
+    List<Route> renamed = routes.stream().map(one -> one.named(rename.apply(one.name))).toList();
+    return new Evidence(
+        millis,
+        merge(List.of(), renamed, 1, Route::name, (a, b) -> a.plus(b, 1)).toList(),
+        exceptions.stream()
+            .map(
+                one ->
+                    new Thrown(
+                        one.type,
+                        one.frame,
+                        messages.apply(one.message),
+                        rename.apply(one.route),
+                        one.count))
+            .toList(),
+        holds);
   }
 
   /** The evidence of both together. */

@@ -85,7 +85,7 @@ final class RouteComparison {
       return Optional.of(failing(old, fresh, exception));
     }
     if (isWorse.test(rejections)) {
-      return Optional.of(new Finding(old.name(), rejected(old), rejected(fresh)));
+      return Optional.of(new Finding(old.plus(fresh, 1), rejected(old), rejected(fresh)));
     }
     return isWorse.test(slow) ? Optional.of(slower(old, fresh)) : Optional.empty();
   }
@@ -98,7 +98,7 @@ final class RouteComparison {
                 ? "were dropped without a response"
                 : "were not answered";
     return new Finding(
-        old.name(),
+        old.plus(fresh, 1),
         "%s of %s failed".formatted(old.errors(), old.requests()),
         "%s of %s %s%s"
             .formatted(
@@ -110,7 +110,7 @@ final class RouteComparison {
 
   static Finding slower(Route old, Route fresh) {
     return new Finding(
-        old.name(),
+        old.plus(fresh, 1),
         p90(old),
         fresh.overdue() > 2 * fresh.latency().above(Evidence.OVERDUE_MICROS)
             ? fresh.overdue() + " had no response after 1 s"

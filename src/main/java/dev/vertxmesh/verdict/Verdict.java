@@ -1,7 +1,9 @@
 package dev.vertxmesh.verdict;
 
+import dev.vertxmesh.verdict.Evidence.Route;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * How a version compares with the one before it, while both served.
@@ -12,6 +14,10 @@ import java.util.Optional;
 public record Verdict(Result result, long requests, List<Finding> findings) {
 
   static final String HEALTH_PATH = "health path";
+
+  /** The two places where {@link #cause()} names a route. Its text is stored, and has no fields. */
+  private static final Pattern ROUTE_IN_CAUSE =
+      Pattern.compile("(?<=is worse: |--accept ')(([A-Z]+) /\\S*?)(?=[:']?(\\s|$))");
 
   public enum Result {
     WORSE,
@@ -25,8 +31,17 @@ public record Verdict(Result result, long requests, List<Finding> findings) {
    * @param subject a route, an address, a port, or the event loop
    * @param before what the old version did, as in {@code 0 of 41 failed}
    * @param after what the new version did
+   * @param declared true if the subject is a route template of the application
    */
-  public record Finding(String subject, String before, String after) {
+  public record Finding(String subject, String before, String after, Optional<Boolean> declared) {
+
+    public Finding(String subject, String before, String after) {
+      this(subject, before, after, Optional.empty());
+    }
+
+    Finding(Route route, String before, String after) {
+      this(route.name(), before, after, route.declared());
+    }
 
     /** As in {@code GET /items: p90 610 ms (old version: p90 14 ms)}. */
     public String summary() {
@@ -42,6 +57,22 @@ public record Verdict(Result result, long requests, List<Finding> findings) {
 
   public Verdict {
     findings = List.copyOf(findings);
+  }
+
+  /**
+   * Removes the paths that clients chose from a text that may quote a {@link #cause()}. A route
+   * stays only if one of {@code verdicts} shows that the application has declared it.
+   */
+  public static String withoutRawPaths(String text, List<Verdict> verdicts) {
+    List<String> templates =
+        verdicts.stream()
+            .flatMap(verdict -> verdict.findings.stream())
+            .filter(finding -> finding.declared.orElse(false))
+            .map(Finding::subject)
+            .toList();
+    return ROUTE_IN_CAUSE
+        .matcher(text)
+        .replaceAll(route -> templates.contains(route.group(1)) ? "$1" : "$2 /* (path not shown)");
   }
 
   /** One line that says why the version is worse, and how one that is meant to be can pass. */

@@ -48,6 +48,22 @@ class RecorderTest {
     assertThat(routes()).extracting(Route::name).containsExactly(name);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "/feeds/, false, GET /feeds/*, true",
+    "/feeds/:name, true, GET /feeds/:name, true",
+    "/, false, GET /feeds/a@example.com, false"
+  })
+  void aRouteGivesItsPatternUnlessItTakesAllPaths(
+      String path, boolean exact, String name, boolean declared) {
+    Call call = recorder.request("GET", "/feeds/a@example.com");
+    call.routed(null, path, exact);
+    call.responded(200);
+    assertThat(routes())
+        .extracting(Route::name, route -> route.declared().orElse(false))
+        .containsExactly(tuple(name, declared));
+  }
+
   @Test
   void countsEachCallOnceWithItsLatency() {
     Call quick = recorder.request("GET", "/quick");
