@@ -23,6 +23,14 @@
       <fileMode>0644</fileMode>
     </fileSet>
     <fileSet>
+      <directory>${project.basedir}/src/dist</directory>
+      <outputDirectory>bin</outputDirectory>
+      <includes>
+        <include>mesh-service</include>
+      </includes>
+      <fileMode>0755</fileMode>
+    </fileSet>
+    <fileSet>
       <directory>${project.build.directory}</directory>
       <outputDirectory></outputDirectory>
       <includes>

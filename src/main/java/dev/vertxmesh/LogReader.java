@@ -40,16 +40,18 @@ public final class LogReader {
   private final MeshClient client;
   private final String proc;
   private final Optional<Duration> since;
+  private final boolean masked;
   private volatile Optional<String> host = Optional.empty();
 
   LogReader(MeshClient client, String proc) {
-    this(client, proc, Optional.empty());
+    this(client, proc, Optional.empty(), false);
   }
 
-  private LogReader(MeshClient client, String proc, Optional<Duration> since) {
+  private LogReader(MeshClient client, String proc, Optional<Duration> since, boolean masked) {
     this.client = client;
     this.proc = proc;
     this.since = since;
+    this.masked = masked;
   }
 
   /**
@@ -57,7 +59,15 @@ public final class LogReader {
    * only roughly, so some older ones may remain.
    */
   public LogReader since(Duration age) {
-    return new LogReader(client, proc, Optional.of(age));
+    return new LogReader(client, proc, Optional.of(age), masked);
+  }
+
+  /**
+   * Returns a reader that masks the secrets of the proc's service. Its calls fail once the host has
+   * forgotten the proc. A host of an earlier release masks nothing.
+   */
+  public LogReader masked() {
+    return new LogReader(client, proc, since, true);
   }
 
   /** The id of the proc. */
@@ -128,7 +138,9 @@ public final class LogReader {
   }
 
   private ReadLog request(LogStream stream, boolean previous, long from) {
-    return new ReadLog(proc, stream.inMessages(), previous, from, ReadLog.MOST_BYTES, since);
+    ReadLog request =
+        new ReadLog(proc, stream.inMessages(), previous, from, ReadLog.MOST_BYTES, since);
+    return masked ? request.withMasking() : request;
   }
 
   private Future<List<String>> last(LogStream stream, boolean previous, int lines) {

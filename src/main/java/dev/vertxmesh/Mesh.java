@@ -23,6 +23,7 @@ import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.RecordMap;
 import dev.vertxmesh.service.Service;
+import dev.vertxmesh.service.Services;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
@@ -238,6 +239,22 @@ public final class Mesh implements Shareable {
           Duration timeout = stops.plus(terminate).plus(DRAIN_GRACE);
           return client.askHost(
               host, new Request<>(what, Action.STOP_HOST, stop, HostStopped.class, timeout));
+        });
+  }
+
+  /**
+   * Drains a host, as {@link #drain(String, String, Duration)}. The replicas of services get their
+   * own stop timeouts, and other procs {@code mesh.process.exit-timeout}.
+   */
+  public Future<HostStopped> drain(String host, String reason) {
+    Duration deadline = client.settings().get(MeshSettings.PROCESS_EXIT_TIMEOUT);
+    String what = "host '" + host + "' was not drained";
+    return client.call(
+        () -> {
+          StopAll stop = new StopAll(reason, deadline, Optional.empty(), Optional.of(true));
+          return client.askHost(
+              host,
+              new Request<>(what, Action.STOP_HOST, stop, HostStopped.class, Services.LONGEST));
         });
   }
 

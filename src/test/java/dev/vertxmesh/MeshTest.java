@@ -4,6 +4,7 @@ import static dev.vertxmesh.node.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Kind;
@@ -99,6 +100,23 @@ class MeshTest extends MeshFixture {
     assertFails(
         mesh.drain("gamma", "repairs", Duration.ofSeconds(1)),
         "host 'gamma' was not drained: it is not there");
+    await(host.close());
+  }
+
+  /** The body of stop-host, as earlier releases read it. */
+  record ReleasedStopAll(String reason, @JsonProperty("deadline-ms") Duration deadline) {}
+
+  @Test
+  @DisplayName("a host of an earlier release is drained without the timeouts of services")
+  void drainOlderHost() {
+    ActionConsumer host =
+        ActionConsumer.at(vertx, Addresses.host("p0"))
+            .on(
+                Action.STOP_HOST,
+                ReleasedStopAll.class,
+                stop -> Future.succeededFuture(new HostStopped(1, 1, 0)));
+    await(host.open());
+    assertThat(await(mesh.drain("p0", "repairs"))).isEqualTo(new HostStopped(1, 1, 0));
     await(host.close());
   }
 

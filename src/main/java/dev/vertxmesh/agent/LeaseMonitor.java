@@ -6,6 +6,8 @@ import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.ReplicaReview;
+import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import java.time.Duration;
@@ -61,15 +63,30 @@ public final class LeaseMonitor {
     }
     if (outcome == Outcome.GRANTED) {
       LOG.info(
-          "lease of {} on proc {}: {} → held by epoch {}: granted by {} for {} ms",
+          "lease of {} on proc {}: {} → held by epoch {}: granted by {} {}",
           mesh,
           proc,
           before.map(held -> "held by epoch " + held).orElse("none"),
           epoch,
           holder,
-          length.toMillis());
+          length.equals(ReplicaReview.KEPT_LEASE)
+              ? "without expiry"
+              : "for " + length.toMillis() + " ms");
     }
     checkSooner(length);
+  }
+
+  /**
+   * Grants or renews the lease of the actors of {@code mesh}. The actor of a service is kept for as
+   * long as its proc is.
+   */
+  public void grantToActors(String mesh, String holder, long epoch, Duration length) {
+    boolean kept =
+        leases
+            .find(ServiceMessages.procMesh(mesh))
+            .filter(own -> own.length().equals(ReplicaReview.KEPT_LEASE))
+            .isPresent();
+    grant(mesh, holder, epoch, kept ? ReplicaReview.KEPT_LEASE : length);
   }
 
   public void renew(String mesh) {

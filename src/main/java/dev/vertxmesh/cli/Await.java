@@ -2,13 +2,16 @@ package dev.vertxmesh.cli;
 
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /**
  * Waits on the thread of a command. Ctrl-C and TERM end the wait: the command ends what it started,
@@ -19,6 +22,7 @@ final class Await {
   private static final int MAX_SECONDS = 3600;
 
   private static final int SECONDS_BETWEEN_REMARKS = 10;
+  private static final int SECONDS_AFTER_CLEAN_UP = 5;
 
   private final Console console;
 
@@ -27,20 +31,48 @@ final class Await {
 
   private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
 
+  /** The limits of the clean-ups that have begun. */
+  private final List<Supplier<Duration>> cleanUps = new CopyOnWriteArrayList<>();
+
+  private int ownCode = ExitCode.OK.number();
+
   Await(Console console) {
     this.console = console;
   }
 
-  /** Lets the end of this JVM wait for the command, but no longer than this. */
+  /**
+   * Lets the end of this JVM wait for the command, but no longer than this, or than its clean-ups
+   * may take.
+   */
   void delayShutdown(Duration limit) {
     Runnable hook =
         () -> {
           stopping.complete(null);
-          int failed = ExitCode.FAILED.number();
-          exitCode.completeOnTimeout(failed, limit.toMillis(), TimeUnit.MILLISECONDS);
-          Runtime.getRuntime().halt(exitCode.join());
+          Runtime.getRuntime().halt(awaitExitCode(limit));
         };
     Runtime.getRuntime().addShutdownHook(new Thread(hook, "mesh-stop"));
+  }
+
+  int awaitExitCode(Duration limit) {
+    long seconds = 1;
+    while (!endsWithinSecond(exitCode) && seconds < Math.max(limit.toSeconds(), cleanUpSeconds())) {
+      seconds++;
+    }
+    return exitCode.getNow(ExitCode.FAILED.number());
+  }
+
+  private long cleanUpSeconds() {
+    return cleanUps.stream().mapToLong(one -> one.get().toSeconds() + SECONDS_AFTER_CLEAN_UP).sum();
+  }
+
+  /** Has this JVM exit with a code that is none of {@link ExitCode}, unless the command fails. */
+  void exitWith(int code) {
+    ownCode = code;
+  }
+
+  /** The code with which this JVM exits after the command has returned {@code code}. */
+  int exitCodeAfter(int code) {
+    return code == ExitCode.OK.number() ? ownCode : code;
   }
 
   void finished(int code) {
@@ -59,7 +91,7 @@ final class Await {
    */
   <T> T get(String what, Duration limit, CompletionStage<T> stage) {
     CompletableFuture<T> wanted = stage.toCompletableFuture();
-    poll(what, limit, CompletableFuture.anyOf(wanted, stopping));
+    poll(what, () -> limit, CompletableFuture.anyOf(wanted, stopping));
     if (!wanted.isDone()) {
       throw new CliException(ExitCode.INTERRUPTED, "interrupted while " + what + ".");
     }
@@ -68,9 +100,21 @@ final class Await {
 
   /** As {@link #get}, also while this JVM is to end: for cleaning up. */
   void finish(String what, Duration limit, Future<Void> future) {
+    finish(what, () -> limit, future);
+  }
+
+  /** Waits for a clean-up whose limit may grow meanwhile. */
+  void finish(String what, Supplier<Duration> limit, Future<Void> future) {
+    cleanUps.add(limit);
     CompletableFuture<Void> wanted = future.toCompletionStage().toCompletableFuture();
     poll(what, limit, wanted);
     result(wanted);
+  }
+
+  /** Waits silently for work that ends by itself within {@code limit} once this JVM is to end. */
+  <T> T outlast(Duration limit, CompletableFuture<T> work) {
+    cleanUps.add(() -> limit);
+    return result(work);
   }
 
   /** Does what may block for ever, and would hold up Ctrl-C. */
@@ -104,9 +148,9 @@ final class Await {
     return endsWithinSecond(CompletableFuture.anyOf(stage, stopping));
   }
 
-  private void poll(String what, Duration limit, CompletableFuture<?> future) {
+  private void poll(String what, Supplier<Duration> limit, CompletableFuture<?> future) {
     for (int seconds = 1; !endsWithinSecond(future); seconds++) {
-      if (seconds >= limit.toSeconds()) {
+      if (seconds >= limit.get().toSeconds()) {
         throw new CliException(
             ExitCode.UNAVAILABLE, what + " takes longer than " + seconds + " s: gave up.");
       }

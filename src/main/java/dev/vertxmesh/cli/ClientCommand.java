@@ -77,6 +77,16 @@ abstract class ClientCommand extends MeshCommand {
     return ExitCode.OK;
   }
 
+  /** Names the hosts that have not confirmed the stop of some members of {@code what}. */
+  void warnOfUnconfirmed(Target what, JsonObject result) {
+    for (JsonObject host : Json.rows(result, "unconfirmed")) {
+      console.remark(
+          "Warning: host %s has not confirmed the stop, and may still run %s."
+              .formatted(
+                  host.getString("host"), what.members(Ranks.parse(host.getString("ranks")))));
+    }
+  }
+
   /** Another command for the same cluster, to be pasted. */
   String hint(String command) {
     return console.program() + command + (namedFile().isPresent() ? address() : given()).options();

@@ -4,6 +4,7 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import dev.vertxmesh.cli.Console.Colour;
 import dev.vertxmesh.node.HostNode;
 import dev.vertxmesh.node.UnresponsivePorts;
+import dev.vertxmesh.quorum.InitialHosts;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.json.JsonObject;
@@ -14,6 +15,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -50,6 +52,8 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
             check("files", () -> files(mostFiles(), settings.get(MeshSettings.HOST_MAX_PROCS))),
             check("directory", () -> directory(settings)),
             state(settings),
+            replicas(settings),
+            quorum(settings),
             sysctl(MIGRATE_REQUESTS));
     if (json) {
       console.json(findings);
@@ -124,6 +128,35 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
     return finding.getBoolean("ok") && !finding.getString("found").equals(none)
         ? finding.put("warning", true)
         : finding;
+  }
+
+  /** They keep serving, and the next host adopts them, so they are only a warning. */
+  private static JsonObject replicas(Settings settings) {
+    String none = "no replica runs without a host";
+    JsonObject finding =
+        check(
+            "replicas",
+            () -> {
+              List<String> detached = HostNode.detachedReplicas(settings);
+              return detached.isEmpty()
+                  ? none
+                  : "running without a host: %s. Start that host, which adopts them."
+                      .formatted(String.join(", ", detached));
+            });
+    return finding.getBoolean("ok") && !finding.getString("found").equals(none)
+        ? finding.put("warning", true)
+        : finding;
+  }
+
+  /** The default suits a cluster that starts with one host, so it is only a warning. */
+  static JsonObject quorum(Settings settings) {
+    Optional<String> advice = InitialHosts.advice(settings);
+    String value =
+        MeshSettings.QUORUM_INITIAL_HOSTS
+            + " is "
+            + settings.get(MeshSettings.QUORUM_INITIAL_HOSTS);
+    JsonObject finding = check("quorum", () -> advice.orElse(value));
+    return advice.isPresent() ? finding.put("warning", true) : finding;
   }
 
   /** A host works without this kernel setting, so its absence is only a warning. */

@@ -62,6 +62,7 @@ final class EndCommands {
           ownTimeouts && operation.equals("restart")
               ? new Rollout(console, await, session).follow(what.mesh(), session.post(path, body))
               : session.post(doing + what, ownTimeouts ? Services.LONGEST : deadline, path, body);
+      warnOfUnconfirmed(what, result);
       String ranks = result.getString(late);
       if (!ranks.isEmpty()) {
         Target those = what.with(Ranks.parse(ranks));
@@ -269,7 +270,11 @@ final class EndCommands {
       List<CompletableFuture<JsonObject>> requests = new ArrayList<>();
       for (String host : hosts) {
         String path = ClusterSession.path("hosts", host, "drain");
-        requests.add(session.post(path, withTerms(new JsonObject())));
+        JsonObject body = withTerms(new JsonObject());
+        if (!isGiven("--deadline")) {
+          body.remove("deadline");
+        }
+        requests.add(session.post(path, body));
       }
       JsonArray drained = new JsonArray();
       int left = 0;
@@ -295,7 +300,8 @@ final class EndCommands {
 
     private JsonObject awaitDrain(CompletableFuture<JsonObject> request) {
       try {
-        return await.get("draining", deadline.plusMinutes(1), request);
+        Duration limit = isGiven("--deadline") ? deadline.plusMinutes(1) : Services.LONGEST;
+        return await.get("draining", limit, request);
       } catch (CliException failure) {
         throw failure.exitCode() == ExitCode.CONFLICT
             ? new CliException(ExitCode.FAILED, failure.getMessage(), failure)

@@ -46,7 +46,7 @@ public final class Main {
       List.of(
           new Group(
               "Services", "deploy services describe logs events top scale restart roll stop run"),
-          new Group("Hosts", "up hosts drain rebalance keys doctor config explain"),
+          new Group("Hosts", "up hosts reload drain rebalance keys doctor config explain"),
           new Group("Meshes of verticles", "demo spawn meshes procs ask cast kill drill"),
           new Group("Other", "completion version"));
 
@@ -71,6 +71,7 @@ public final class Main {
       case "run" -> RunCommand.class;
       case "deploy" -> DeployCommand.class;
       case "rebalance" -> RebalanceCommand.class;
+      case "reload" -> ReloadCommand.class;
       case "keys" -> KeysCommand.class;
       case "services" -> ListCommands.ServicesCommand.class;
       case "hosts" -> ListCommands.HostsCommand.class;
@@ -103,7 +104,7 @@ public final class Main {
     Console console = Console.ofProcess();
     Await await = new Await(console);
     await.delayShutdown(STOP_LIMIT);
-    int exitCode = run(console, await, arguments);
+    int exitCode = await.exitCodeAfter(run(console, await, arguments));
     await.finished(exitCode);
     System.exit(exitCode);
   }

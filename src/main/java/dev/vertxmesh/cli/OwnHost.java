@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
@@ -26,8 +25,6 @@ import java.util.UUID;
  * name members to join. What runs on it ends with the command, and its logs are deleted.
  */
 final class OwnHost implements AutoCloseable {
-
-  private static final Duration END_LIMIT = Duration.ofSeconds(95);
 
   private final MeshCommand command;
   private final HostNode node;
@@ -101,7 +98,7 @@ final class OwnHost implements AutoCloseable {
     ending = true;
     try {
       command.await.finish(
-          "stopping the procs of this host", END_LIMIT, node.stop("its command exits"));
+          "stopping the procs of this host", node::stopLimit, node.stop("its command exits"));
     } finally {
       delete(directory);
     }

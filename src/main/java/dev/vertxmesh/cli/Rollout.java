@@ -153,7 +153,10 @@ record Rollout(Console console, Await await, ClusterSession session) {
     if (!proc.find()) {
       return failure;
     }
-    printLog(proc.group(), proc.group(1) == null ? proc.group() : "replica " + proc.group(2));
+    if (!printLog(
+        proc.group(), proc.group(1) == null ? proc.group() : "replica " + proc.group(2))) {
+      return failure;
+    }
     String shown = message.replace(ServiceText.SEE_LOG + proc.group() + "`", "");
     return new CliException(failure.exitCode(), shown, failure);
   }
@@ -178,10 +181,14 @@ record Rollout(Console console, Await await, ClusterSession session) {
     return String.join("; ", parts);
   }
 
-  private void printLog(String proc, String name) {
+  /** Returns whether the log could be read. Build servers keep this output, so it is masked. */
+  private boolean printLog(String proc, String name) {
+    boolean readable = false;
     for (String stream : List.of("out", "err")) {
-      read(ClusterSession.path("logs", proc) + "?stream=" + stream + "&lines=" + SEARCHED_LINES)
-          .map(Rollout::ofApplication)
+      String query = "?stream=" + stream + "&lines=" + SEARCHED_LINES + "&masked=true";
+      Optional<JsonObject> log = read(ClusterSession.path("logs", proc) + query);
+      readable |= log.isPresent();
+      log.map(Rollout::ofApplication)
           .filter(lines -> !lines.isEmpty())
           .ifPresent(
               lines -> {
@@ -189,6 +196,7 @@ record Rollout(Console console, Await await, ClusterSession session) {
                 lines.forEach(line -> console.remark("  " + line));
               });
     }
+    return readable;
   }
 
   private static List<String> ofApplication(JsonObject log) {

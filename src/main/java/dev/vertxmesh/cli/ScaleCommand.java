@@ -59,6 +59,7 @@ final class ScaleCommand extends ClientCommand {
         what.isService()
             ? new Rollout(console, await, session).follow(name, session.post(path, order))
             : session.post("scaling " + what, LIMIT, path, order);
+    warnOfUnconfirmed(what, mesh);
     long ranks = mesh.getLong("ranks");
     if (mesh.containsKey("service-name")) {
       String noun = ranks == 1 ? "replica" : "replicas";

@@ -2,11 +2,16 @@ package dev.vertxmesh.cli;
 
 import dev.vertxmesh.node.ClusteredVertx;
 import dev.vertxmesh.node.HostNode;
+import dev.vertxmesh.process.Successor;
+import dev.vertxmesh.service.Services;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.SettingsLayer;
-import java.time.Duration;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -20,10 +25,15 @@ import picocli.CommandLine.Option;
     },
     footer = "  ${COMMAND-FULL-NAME} --host alpha --set mesh.host.max-procs=8")
 final class UpCommand extends MeshCommand.NodeCommand {
-  private static final Duration STOP_LIMIT = Duration.ofSeconds(95);
+
+  /** A running host calls the installed version with this option, so every version must keep it. */
+  private static final String CHECK_TAKEOVER = "--check-takeover";
 
   @Option(names = "--host", description = "Short for --set mesh.host.name=.")
   private String host;
+
+  @Option(names = CHECK_TAKEOVER, hidden = true)
+  private Integer replicaFormat;
 
   @Override
   boolean isService() {
@@ -37,14 +47,66 @@ final class UpCommand extends MeshCommand.NodeCommand {
       settings =
           settings.with(SettingsLayer.commandLine(Map.of(MeshSettings.HOST_NAME.name(), host)));
     }
+    if (replicaFormat != null) {
+      HostNode.requireSuccession(settings, replicaFormat);
+      return ExitCode.OK;
+    }
+    Successor.supervisor().ifPresent(UpCommand::exitWith);
     HostNode node = await.get("starting the host", HostNode.start(settings));
+    Optional<Successor> successor = successor(node, settings);
+    CompletableFuture<Void> reload =
+        successor.map(next -> enableReload(node, next)).orElseGet(CompletableFuture::new);
     introduce(node);
     CompletableFuture<Void> lost = node.lost().toCompletionStage().toCompletableFuture();
-    await.untilEnd(lost);
+    await.untilEnd(CompletableFuture.anyOf(lost, reload));
+    if (reload.isDone()) {
+      return reload(node, successor.orElseThrow());
+    }
     console.remark("Stopping: procs shut down first.");
-    await.finish("stopping host " + node.name(), STOP_LIMIT, node.stop("its host was stopped"));
+    await.finish(
+        "stopping host " + node.name(), node::stopLimit, node.stop("its host was stopped"));
     console.line("Host " + node.name() + " has stopped.");
     return lost.isDone() ? ExitCode.FAILED : ExitCode.OK;
+  }
+
+  /** Whoever kills the process that they have started expects the host to be gone. */
+  private static void exitWith(ProcessHandle supervisor) {
+    Future.fromCompletionStage(supervisor.onExit())
+        .onSuccess(gone -> Runtime.getRuntime().halt(ExitCode.FAILED.number()));
+  }
+
+  /** The same command again; absent if no launcher has started this JVM. */
+  private Optional<Successor> successor(HostNode node, Settings settings) {
+    List<String> arguments =
+        new ArrayList<>(spec.root().commandLine().getParseResult().originalArgs());
+    // A host without a name takes the first free one, but must return with the one that it has.
+    if (host == null && settings.get(MeshSettings.HOST_NAME).isEmpty()) {
+      arguments.add("--host=" + node.name());
+    }
+    return Optional.ofNullable(System.getProperty("launcher.path"))
+        .map(launcher -> new Successor(launcher, arguments));
+  }
+
+  private static CompletableFuture<Void> enableReload(HostNode node, Successor successor) {
+    return node.enableReload(
+            () -> {
+              successor.check(CHECK_TAKEOVER + "=" + HostNode.replicaFormat());
+              return null;
+            })
+        .toCompletionStage()
+        .toCompletableFuture();
+  }
+
+  private ExitCode reload(HostNode node, Successor successor) {
+    console.remark("Reloading: standalone replicas keep serving, and other procs shut down first.");
+    await.finish("stopping host " + node.name(), node::stopLimit, node.stop("its host reloads"));
+    if (Successor.supervisor().isPresent()) {
+      await.exitWith(Successor.RELOAD);
+    } else {
+      CompletableFuture<Integer> last = Await.start(() -> successor.supervise(await.stopping));
+      await.exitWith(await.outlast(Services.LONGEST, last));
+    }
+    return ExitCode.OK;
   }
 
   private void introduce(HostNode node) {

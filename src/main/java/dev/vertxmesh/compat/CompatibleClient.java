@@ -1,12 +1,14 @@
 package dev.vertxmesh.compat;
 
 import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.AgentMessages.StopAll;
 import dev.vertxmesh.protocol.AgentMessages.StopRanks;
 import dev.vertxmesh.protocol.ControllerMessages.EventsQuery;
 import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.Exits;
+import dev.vertxmesh.protocol.HostMessages.HostStopped;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import io.vertx.core.Future;
@@ -46,6 +48,10 @@ public final class CompatibleClient extends EventBusClient {
       String address, Action action, Object message, Duration timeout, Throwable refusal) {
     if (message instanceof DescribeProc query && (query.evidence() || query.shed() > 0)) {
       return ask(address, action, new DescribeProc(query.metrics()), ProcState.class, timeout);
+    }
+    if (message instanceof StopAll stop && stop.serviceTimeouts().isPresent()) {
+      StopAll plain = new StopAll(stop.reason(), stop.deadline());
+      return ask(address, action, plain, HostStopped.class, timeout);
     }
     if (message instanceof FindRanks query) {
       return new OlderControllers(vertx, this, address).find(query);

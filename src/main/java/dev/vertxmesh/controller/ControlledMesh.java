@@ -15,6 +15,7 @@ import dev.vertxmesh.controller.loop.MeshCommands;
 import dev.vertxmesh.controller.loop.MeshRegistration;
 import dev.vertxmesh.controller.loop.PlanInput;
 import dev.vertxmesh.controller.loop.PlanRunner;
+import dev.vertxmesh.controller.loop.RemnantWait;
 import dev.vertxmesh.controller.loop.ServiceFollower;
 import dev.vertxmesh.controller.loop.StartupBarrier;
 import dev.vertxmesh.controller.loop.StepSender;
@@ -50,6 +51,7 @@ import dev.vertxmesh.reconciler.Rollout;
 import dev.vertxmesh.reconciler.Shape;
 import dev.vertxmesh.reconciler.Slot.Outcome;
 import dev.vertxmesh.reconciler.Stop;
+import dev.vertxmesh.registry.Lineage;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -85,6 +87,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
   private final MeshWatch watch;
   private final RankFinder finder;
   private final StartupBarrier barrier;
+  private final RemnantWait remnants;
   private final PlanRunner runner;
   private final MeshRequests requests;
   private final Optional<BeforeUpdateRunner> beforeUpdate;
@@ -121,6 +124,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
     watch = new MeshWatch(parts, members, health);
     finder = new RankFinder(mesh, members.shape(), publisher.log());
     barrier = new StartupBarrier(mesh, members.steps());
+    remnants = new RemnantWait(mesh, loop);
     StepSender steps = new StepSender(parts, members.steps(), watch.poller(), barrier);
     runner = new PlanRunner(mesh, loop, succession, members.observer(), watch.lost(), steps, this);
 
@@ -214,13 +218,27 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
     publisher.logPhase("none", Phase.STARTING.text(), "it starts its ranks, " + ranks);
     watch.start();
     watch.poller().start();
-    members.observer().prepare().onSuccess(ready -> barrier.prepared()).onFailure(barrier::fail);
+    mesh.holdBack(Optional.of("it is being stored").filter(any -> scope.resident()));
     runner.start();
+    remnants
+        .start()
+        .compose(
+            free -> mesh.phase() == Phase.STARTING ? succession.create() : Future.succeededFuture())
+        .onSuccess(stored -> release())
+        .onFailure(barrier::fail);
     return barrier
         .passed()
         .onComplete(done -> barrier.close())
         .compose(all -> onUp())
         .recover(this::onSpawnFailed);
+  }
+
+  private void release() {
+    if (mesh.phase() == Phase.STARTING) {
+      mesh.holdBack(Optional.empty());
+      members.observer().prepare().onSuccess(ready -> barrier.prepared()).onFailure(barrier::fail);
+      loop.run();
+    }
   }
 
   private Future<Void> onUp() {
@@ -237,7 +255,8 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
   }
 
   /** Adopts what a predecessor has saved, and stores it again: it may not have been confirmed. */
-  Future<Void> restore(SavedMesh saved) {
+  Future<Void> restore(SavedMesh saved, Lineage lineage) {
+    succession.inherit(lineage);
     runner.takeOver(members.steps());
     publisher.restore(saved.subscribers(), saved.events(), UNSAVED_NOTICES);
     return succession.write().onFailure(failure -> close());
@@ -342,12 +361,14 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
       return scope.scheduler().within(deadline, "the stop", ended()).otherwiseEmpty();
     }
     watch.poller().discardPending();
+    remnants.close();
     announceStop(stop.reason(), byOwner);
     giveUpAfter(deadline);
     register();
     barrier.fail(
         ErrorCode.CONFLICT.because("'" + scope.mesh() + "' was stopped: " + stop.reason()));
     loop.terminate(stop, byOwner);
+    mesh.holdBack(Optional.empty());
     events.meters().measure();
     return ended();
   }
@@ -373,7 +394,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
                 return;
               }
               String left = mesh.alive().named() + " did not end in time";
-              publisher.logLater(Level.WARN, left + "; their lease stops them");
+              publisher.logLater(Level.WARN, left + "; their lease or their host stops them");
               end(left);
             });
   }
@@ -428,6 +449,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
   private void stopParts() {
     scope.scheduler().cancel(stopTimer);
     watch.stop();
+    remnants.close();
     members.observer().close();
     beforeUpdate.ifPresent(BeforeUpdateRunner::close);
     runner.close();

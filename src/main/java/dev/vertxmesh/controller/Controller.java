@@ -22,6 +22,7 @@ import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.registry.ControllerStore.Fenced;
+import dev.vertxmesh.registry.Lineage;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.settings.MeshSettings;
@@ -73,7 +74,8 @@ final class Controller {
     SavedMesh saved = SavedMesh.of(fenced.record());
     this.node = node;
     this.order = new ControllerContext.Order(saved.spec(), settings, Optional.empty(), true);
-    this.predecessor = Optional.of(new Predecessor(mesh, saved, fenced.takeovers()));
+    this.predecessor =
+        Optional.of(new Predecessor(mesh, saved, fenced.record().lineage(), fenced.takeovers()));
   }
 
   /** Spawns a mesh, and completes once every rank runs. */
@@ -85,7 +87,7 @@ final class Controller {
     return node.deploy(controller).map(deployed -> controller.spawned);
   }
 
-  private record Predecessor(MeshRecord mesh, SavedMesh saved, long takeovers) {}
+  private record Predecessor(MeshRecord mesh, SavedMesh saved, Lineage lineage, long takeovers) {}
 
   // Spawning
 
@@ -173,7 +175,8 @@ final class Controller {
     SavedMesh.State state = before.saved().state();
     HostSurvey survey = new HostSurvey(scope, state.members().hosts());
     return MeshRegistration.takeOver(scope, before.mesh())
-        .compose(entry -> begin(scope, entry, state, survey).restore(before.saved()))
+        .compose(
+            entry -> begin(scope, entry, state, survey).restore(before.saved(), before.lineage()))
         .compose(ours -> consumer.open().recover(this::onNotFound))
         .compose(open -> resume(before.mesh().node()));
   }

@@ -11,19 +11,25 @@ import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.stored.Versions;
 import dev.vertxmesh.controller.watch.Poller;
 import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.reconciler.Assignments;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Plan;
+import dev.vertxmesh.reconciler.Policy;
 import dev.vertxmesh.reconciler.Rollout;
 import dev.vertxmesh.reconciler.Slot;
 import dev.vertxmesh.service.ServiceText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** Describes a mesh: what should run, what does, and why ranks wait. */
@@ -94,7 +100,25 @@ record MeshStatus(
             .map(waiting -> new MeshState.Waiting(waiting.ranks(), reason(waiting)))
             .toList(),
         mesh.versions().all().stream().map(this::summary).toList(),
-        members.health().map(ServiceHealth::unhealthy).filter(all -> !all.isEmpty()));
+        members.health().map(ServiceHealth::unhealthy).filter(all -> !all.isEmpty()),
+        Optional.of(unconfirmed()).filter(all -> !all.isEmpty()));
+  }
+
+  /** The instances that are to stop, on hosts that are lost or have missed the end of the mesh. */
+  private List<MeshState.Unconfirmed> unconfirmed() {
+    Map<String, Ranks> byHost = new TreeMap<>();
+    for (Placed placed : mesh.assignments().instances()) {
+      Member member = placed.instance().member();
+      if (placed.instance().stop().isPresent()
+          && !member.host().isEmpty()
+          && mesh.scope().kind() != Policy.Kind.EXTERNAL
+          && (mesh.isLost(member) || mesh.phase() == Phase.ENDED)) {
+        byHost.merge(member.host(), placed.ranks(), Ranks::union);
+      }
+    }
+    return byHost.entrySet().stream()
+        .map(one -> new MeshState.Unconfirmed(one.getKey(), one.getValue()))
+        .toList();
   }
 
   private String reason(Plan.Waiting waiting) {
@@ -115,7 +139,7 @@ record MeshStatus(
         version.describe(),
         version.createdAt(),
         outcome(version),
-        restated(version.failure()),
+        restated(isUnstored(version) ? mesh.notStored(version.failure()) : version.failure()),
         mesh.ranks(slot -> slot.current().isAlive() && slot.current().version() == number),
         version.verdict(),
         members
@@ -124,7 +148,17 @@ record MeshStatus(
             .filter(any -> number == mesh.rollout().target()));
   }
 
+  /** A rollback is not reported while a restart of all hosts could undo it. */
+  private boolean isUnstored(Versions.Version version) {
+    return version.number() == mesh.versions().latest()
+        && !version.failure().isEmpty()
+        && mesh.hasUnstoredFailure();
+  }
+
   private String outcome(Versions.Version version) {
+    if (isUnstored(version)) {
+      return "rolling";
+    }
     Rollout rollout = mesh.rollout();
     if (version.number() == rollout.target()) {
       return switch (rollout.state()) {

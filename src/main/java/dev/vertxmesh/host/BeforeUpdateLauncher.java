@@ -4,9 +4,11 @@ import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.host.BeforeUpdateRuns.End;
 import dev.vertxmesh.host.BeforeUpdateRuns.Task;
+import dev.vertxmesh.model.Secrets;
 import dev.vertxmesh.process.LaunchedProcess;
 import dev.vertxmesh.process.ProcessLauncher;
 import dev.vertxmesh.protocol.BeforeUpdateMessages.Start;
+import dev.vertxmesh.protocol.ServiceSecrets;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
@@ -39,16 +41,18 @@ record BeforeUpdateLauncher(
                 vertx.executeBlocking(
                     () -> planner.beforeUpdate(mesh, run, start, deadline), false))
         .compose(launcher::launch)
-        .map(process -> new Task(ended(process), process::kill));
+        .map(
+            process ->
+                new Task(ended(process, ServiceSecrets.of(mesh, start.service())), process::kill));
   }
 
-  private static Future<End> ended(LaunchedProcess process) {
+  private static Future<End> ended(LaunchedProcess process, Secrets secrets) {
     Future<Optional<String>> failure =
         process.ended().map(exit -> Optional.of(exit.toString()).filter(any -> !exit.isClean()));
     return failure
         .compose(known -> process.kill())
         .compose(gone -> process.tail(SEARCHED_LINES))
-        .map(lines -> new End(failure.result(), last(lines)));
+        .map(lines -> new End(failure.result(), last(lines).stream().map(secrets::mask).toList()));
   }
 
   /** The frames of a stack trace would push its exception out of the last lines. */

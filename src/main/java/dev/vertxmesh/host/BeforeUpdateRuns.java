@@ -1,11 +1,13 @@
 package dev.vertxmesh.host;
 
 import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.model.Secrets;
 import dev.vertxmesh.protocol.BeforeUpdateMessages.RunQuery;
 import dev.vertxmesh.protocol.BeforeUpdateMessages.RunState;
 import dev.vertxmesh.protocol.BeforeUpdateMessages.RunStatus;
 import dev.vertxmesh.protocol.BeforeUpdateMessages.Start;
 import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.ServiceSecrets;
 import dev.vertxmesh.settings.DurationText;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -36,6 +38,7 @@ public final class BeforeUpdateRuns {
     final String mesh;
     final Promise<Optional<String>> failure = Promise.promise();
     final Promise<String> abort = Promise.promise();
+    Secrets secrets = Secrets.NONE;
 
     Run(String mesh) {
       this.mesh = mesh;
@@ -83,6 +86,15 @@ public final class BeforeUpdateRuns {
     return over.otherwiseEmpty().map(any -> state(run));
   }
 
+  /** Empty if this host does not remember that run. */
+  Optional<Secrets> secrets(String run) {
+    return Optional.ofNullable(runs.get(run)).map(known -> known.secrets);
+  }
+
+  boolean isRunning(String run) {
+    return runs.containsKey(run) && !runs.get(run).isOver();
+  }
+
   private RunState state(Run run) {
     if (!run.isOver()) {
       return state(RunStatus.RUNNING, "");
@@ -109,6 +121,7 @@ public final class BeforeUpdateRuns {
         runs.values().stream()
             .anyMatch(other -> !other.isOver() && other.mesh.equals(query.mesh()));
     Run run = add(query);
+    run.secrets = ServiceSecrets.of(query.mesh(), start.service());
     Duration left = Duration.ofMillis(start.deadline()).minus(scheduler.now());
     String late =
         "it did not exit within %s: raise --before-update-timeout, or make it exit when it is done"

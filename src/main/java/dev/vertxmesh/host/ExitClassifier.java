@@ -4,6 +4,7 @@ import dev.vertxmesh.model.Exit;
 import dev.vertxmesh.model.Exit.ExitEvidence;
 import dev.vertxmesh.model.Exit.ExitEvidence.Memory;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.process.LaunchedProcess.ProcessExit;
 import java.util.List;
 
 /**
@@ -15,14 +16,6 @@ import java.util.List;
 record ExitClassifier(Status status, String message) {
 
   private static final int KILL = 9;
-
-  /**
-   * With this code a JVM exits that runs with {@code -XX:+ExitOnOutOfMemoryError}, as others may.
-   */
-  private static final int OUT_OF_MEMORY = 3;
-
-  /** What it writes before. */
-  private static final String TERMINATING = "Terminating due to java.lang.OutOfMemoryError";
 
   /** The end of a process that was {@code asked} to end is no failure, whatever the code. */
   static ExitClassifier of(Exit exit, ExitEvidence found, boolean asked) {
@@ -42,8 +35,7 @@ record ExitClassifier(Status status, String message) {
    * @param lacked whether the kernel killed a process of its control group for lack of memory
    */
   static Memory memory(Exit exit, List<String> output, boolean signalled, boolean lacked) {
-    if (exit.code() == OUT_OF_MEMORY
-        && output.stream().anyMatch(line -> line.startsWith(TERMINATING))) {
+    if (exit.code() == ProcessExit.OUT_OF_MEMORY && ProcessExit.saysOutOfMemory(output)) {
       return Memory.RAN_OUT;
     }
     boolean killed = exit.signal().orElse(0) == KILL && !signalled;

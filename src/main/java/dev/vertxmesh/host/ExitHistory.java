@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,12 +51,13 @@ final class ExitHistory {
     this.logs = logs;
   }
 
-  /** Reads the files. A replica that they list as running has died with its host. */
-  void open() throws IOException {
+  /** Reads the files. A replica that they list as running has died with its host, or is adopted. */
+  void open(Set<String> adopted) throws IOException {
     List<Stored> all =
         UserDirectory.list(folder).stream()
             .filter(file -> file.toString().endsWith(ENDING))
             .flatMap(file -> read(file).stream())
+            .filter(one -> !(one.running() && adopted.contains(one.exit().proc())))
             .toList();
     all.stream()
         .filter(one -> !one.running())

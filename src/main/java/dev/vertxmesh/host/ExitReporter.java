@@ -109,6 +109,9 @@ final class ExitReporter {
     Memory memory =
         ExitClassifier.memory(remains.exit(), remains.output(), signalled, remains.lackedMemory());
     ExitEvidence found = proc.postMortem(procs.host(), process, memory, remains.crashReport());
+    proc.replica()
+        .flatMap(StandaloneReplica::earlierStop)
+        .ifPresent(reason -> procs.stopping(proc, reason));
     if (proc.stopReason().isEmpty()) {
       unasked(proc, remains, found);
       over(proc);
@@ -145,7 +148,8 @@ final class ExitReporter {
   private void unasked(LaunchedProc proc, ProcessExit remains, ExitEvidence found) {
     Exit exit = remains.exit();
     List<String> output = remains.lastLines(tailLines);
-    if (proc.isReady()) {
+    boolean startFailed = proc.replica().flatMap(StandaloneReplica::startFailure).isPresent();
+    if (proc.isReady() || (procs.hasServed(proc) && !startFailed)) {
       procs.exited(proc, exit, output, found);
       return;
     }

@@ -27,6 +27,7 @@ import dev.vertxmesh.protocol.HostMessages.HostStopped;
 import dev.vertxmesh.protocol.HostMessages.ListExits;
 import dev.vertxmesh.protocol.HostMessages.ReadJar;
 import dev.vertxmesh.protocol.HostMessages.ReadLog;
+import dev.vertxmesh.protocol.HostMessages.ReloadHost;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
@@ -48,6 +49,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -60,7 +62,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The start fails if the configuration has an unknown key or a bad value, if the host's name is
  * taken, or if the Vertx is not clustered by Hazelcast. Undeploying it ends its procs, for at most
- * {@code mesh.cleanup-timeout}, then kills what is left.
+ * {@code mesh.cleanup-timeout} and the {@link #stopExtension()}, then kills what is left.
  */
 public final class HostAgent extends AgentVerticle {
 
@@ -74,9 +76,11 @@ public final class HostAgent extends AgentVerticle {
   private final Function<Vertx, HostRegistration.Directory> directories;
   private final UnaryOperator<LaunchPlan> change;
   private final Path machine;
+  private final HostReload reload = new HostReload();
   private Optional<Host> host = Optional.empty();
   private int leftovers;
   private boolean atWork;
+  private volatile Duration stopExtension = Duration.ZERO;
 
   /**
    * An agent.
@@ -170,6 +174,25 @@ public final class HostAgent extends AgentVerticle {
         .orElseGet(() -> Future.failedFuture(NOT_DEPLOYED));
   }
 
+  /**
+   * The time that the stop timeouts of services add to the shutdown of this agent, and so to every
+   * deadline around it. Zero until the shutdown has begun. From any thread.
+   */
+  public Duration stopExtension() {
+    return stopExtension;
+  }
+
+  /**
+   * Lets this host accept a reload. From any thread.
+   *
+   * @param check throws, with the reason, if the next run of this host would not start; may block
+   * @return completes once a reload is accepted. The caller then undeploys this agent, which leaves
+   *     its standalone replicas running, and starts the next run
+   */
+  public Future<Void> enableReload(Callable<?> check) {
+    return reload.enable(check);
+  }
+
   /** The uploaded jars of this host; available once the agent is deployed. */
   public JarCache jars() {
     return host.orElseThrow(() -> new IllegalStateException(NOT_DEPLOYED)).jars;
@@ -248,8 +271,10 @@ public final class HostAgent extends AgentVerticle {
     private final ClassArchives archives;
     private final LaunchPlanner planner;
     private final UploadedJars jars;
+    private final ReplicaHandover handover;
     private final ProcRunner runner;
     private final ProcRequests requests;
+    private final ReplicaKeeper keeper;
     private final HeartbeatMonitor heartbeats;
     private final ProcLogs logs;
     private final ProcDiagnostics diagnostics;
@@ -292,12 +317,18 @@ public final class HostAgent extends AgentVerticle {
       this.usage = new ProcUsage(vertx, procs, machine);
       Path state = StateDirectory.of(settings, directory.joinInfo().clusterName(), record.name());
       this.logs = new ProcLogs(vertx, procs, options.logs(), state.resolve("exits"), settings);
+      this.handover = new ReplicaHandover(vertx, options, launcher, procs, state);
       this.runner =
           new ProcRunner(
-              vertx, archives, directory, procs, heartbeats, diagnostics, logs, settings);
+              vertx, archives, handover, directory, procs, heartbeats, diagnostics, logs, settings);
       ProcReplacer replacer =
           new ProcReplacer(scheduler, transport, directory, procs, runner, settings);
-      this.requests = new ProcRequests(scheduler, record, procs, runner, replacer, this::plan);
+      this.requests =
+          new ProcRequests(scheduler, record, procs, runner, replacer, this::plan, settings);
+      this.keeper =
+          new ReplicaKeeper(
+              new ReplicaKeeper.Ports(
+                  scheduler, transport, directory, procs, runner, this::plan, settings));
       this.beforeUpdates =
           new BeforeUpdateRuns(
               scheduler,
@@ -311,9 +342,13 @@ public final class HostAgent extends AgentVerticle {
           .serve(ActionConsumer.at(vertx, record.address()))
           .atMost(settings.get(MeshSettings.MESSAGE_LIMIT))
           .on(Action.FORGET_HOST, ForgetHost.class, this::onForgetHost)
+          .on(
+              Action.RELOAD_HOST,
+              ReloadHost.class,
+              request -> reload.onRequest(request, vertx, procs, handover))
           .onMessage(Action.DESCRIBE_HOST, anyBody -> Future.succeededFuture(describe()))
           .on(Action.WAIT_STATUS, WaitStatus.class, question -> procs.waiters().await(question))
-          .on(Action.READ_LOG, ReadLog.class, logs::onReadLog)
+          .on(Action.READ_LOG, ReadLog.class, new MaskedLogs(logs, procs, beforeUpdates)::onReadLog)
           .on(Action.LIST_EXITS, ListExits.class, logs::onListExits)
           .on(Action.READ_JAR, ReadJar.class, jars::onReadJar)
           .on(Action.UPLOAD_JAR, UploadJar.class, jars::onUpload)
@@ -324,8 +359,20 @@ public final class HostAgent extends AgentVerticle {
           .on(Action.DRILL, Drill.class, diagnostics::onDrill);
     }
 
-    /** Claims the name of the host, then its vote. */
+    /** Adopts the replicas of an earlier run, and joins the cluster with them. */
     Future<Void> join() {
+      return directory
+          .find(record.name())
+          .compose(other -> handover.adoptAll(other.isPresent(), runner::adopt))
+          .compose(adopted -> register())
+          .onSuccess(joined -> handover.confirmAdoptions())
+          .recover(
+              failure ->
+                  handover.abandonAdoptions().transform(left -> Future.failedFuture(failure)));
+    }
+
+    /** Claims the name of the host, then its vote. */
+    private Future<Void> register() {
       return registration
           .begin()
           .compose(
@@ -344,6 +391,7 @@ public final class HostAgent extends AgentVerticle {
     void begin() {
       settings.warnings().forEach(LOG::warn);
       heartbeats.start();
+      keeper.start();
       logs.start();
       usage.start();
       closeMeters =
@@ -453,25 +501,33 @@ public final class HostAgent extends AgentVerticle {
     /** Ends all procs for good, and takes none any more. */
     Future<Void> end() {
       heartbeats.stop();
+      keeper.stop();
       logs.stop();
       usage.stop();
       archives.stop();
       beforeUpdates.stop();
 
+      stopExtension = requests.stopExtension();
       Duration limit = settings.get(MeshSettings.CLEANUP_TIMEOUT);
       Duration grace = settings.get(MeshSettings.PROCESS_EXIT_TIMEOUT);
       Future<HostStopped> ends =
           diagnostics
               .close()
-              .compose(thawed -> requests.shutDown(new StopAll(GOODBYE, grace), limit));
-      return Deadlines.within(vertx, limit, "ending the procs of " + record.name(), ends)
+              .compose(
+                  thawed -> requests.shutDown(new StopAll(GOODBYE, grace), limit, handover::stays));
+      return Deadlines.within(
+              vertx, limit.plus(stopExtension), "ending the procs of " + record.name(), ends)
           .<Void>mapEmpty()
           .recover(late -> killAll())
           .transform(done -> leave());
     }
 
     private Future<Void> killAll() {
-      return Future.join(procs.live().stream().map(proc -> runner.kill(proc, GOODBYE)).toList())
+      return Future.join(
+              procs.live().stream()
+                  .filter(proc -> !handover.stays(proc))
+                  .map(proc -> runner.kill(proc, GOODBYE))
+                  .toList())
           .mapEmpty();
     }
 
@@ -480,7 +536,7 @@ public final class HostAgent extends AgentVerticle {
       LOG.info("host {}: stopping → stopped: {}", record.name(), GOODBYE);
       procs.hostStopped("it was undeployed");
       Duration patience = settings.get(MeshSettings.NOTICE_TIMEOUT);
-      Future<?> told = Future.join(procs.reporter().quiet(), logs.stored());
+      Future<?> told = Future.join(procs.reporter().quiet(), logs.stored(), handover.leave());
       return Deadlines.within(vertx, patience, "reporting the last states", told)
           .transform(done -> deregister())
           .transform(closed -> launcher.close());

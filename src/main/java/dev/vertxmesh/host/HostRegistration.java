@@ -194,6 +194,11 @@ final class HostRegistration {
       return NodeQuorum.of(vertx).holds();
     }
 
+    /** Whether a majority of the hosts knows {@code mesh}; fails without quorum. */
+    Future<Boolean> isStored(String mesh) {
+      return registry().controllers().find(mesh).map(Optional::isPresent);
+    }
+
     List<String> unreachableHosts() {
       return NodeQuorum.of(vertx).unreachableHosts();
     }

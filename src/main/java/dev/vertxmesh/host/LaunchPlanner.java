@@ -350,10 +350,7 @@ final class LaunchPlanner {
       SpawnProcs request, String version, BiFunction<String, Integer, LaunchPlan> launches) {
     List<ProcPlan> plans = new ArrayList<>();
     for (int rank : request.ranks().stream().toArray()) {
-      String id =
-          NameRules.require(
-              "the proc's id",
-              InternalNames.proc(request.mesh(), rank, request.epoch(), request.incarnation()));
+      String id = NameRules.require("the proc's id", request.procId(rank));
       plans.add(new ProcPlan(id, request, rank, version, change.apply(launches.apply(id, rank))));
     }
     return plans;
@@ -451,6 +448,11 @@ final class LaunchPlanner {
 
     long incarnation() {
       return request.incarnation();
+    }
+
+    /** Whether the host starts it by itself, in place of a replica that has failed. */
+    boolean isStandIn() {
+      return request.standIn().isPresent();
     }
 
     boolean fastFailover() {

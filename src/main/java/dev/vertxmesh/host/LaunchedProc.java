@@ -11,15 +11,18 @@ import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Secrets;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.process.LaunchedProcess;
 import dev.vertxmesh.protocol.HostMessages.HostState.Proc.Usage;
+import dev.vertxmesh.protocol.ServiceSecrets;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** One proc of this host, from the moment it is planned. Belongs to the agent's context. */
 final class LaunchedProc {
@@ -28,9 +31,11 @@ final class LaunchedProc {
   private final Promise<Void> launched = Promise.promise();
   private final Promise<Void> gone = Promise.promise();
   private final Promise<Void> settled = Promise.promise();
+  private final Secrets secrets;
   private State state;
   private boolean launching;
   private boolean ready;
+  private boolean registering;
   private boolean givenUp;
   private boolean moving;
   private boolean paired;
@@ -43,6 +48,11 @@ final class LaunchedProc {
 
   LaunchedProc(ProcPlan plan) {
     this.plan = plan;
+    this.secrets =
+        plan.request()
+            .service()
+            .map(service -> ServiceSecrets.of(plan.mesh(), service))
+            .orElse(Secrets.NONE);
     this.state = State.starting(plan.id(), plan.rank(), plan.incarnation());
   }
 
@@ -58,8 +68,25 @@ final class LaunchedProc {
     return state;
   }
 
+  /** What must not appear in any report about it. */
+  Secrets secrets() {
+    return secrets;
+  }
+
   void become(State next) {
-    state = next;
+    state =
+        next.with(
+            end ->
+                new MeshEvent(
+                    end.mesh(),
+                    end.ranks(),
+                    end.kind(),
+                    end.subject(),
+                    end.status(),
+                    end.cause().masked(secrets),
+                    end.time(),
+                    end.incarnation(),
+                    end.next()));
   }
 
   /** It can be launched now; false if that is no longer wanted. */
@@ -94,6 +121,20 @@ final class LaunchedProc {
   /** Present once the process of a standalone replica runs. */
   Optional<StandaloneReplica> replica() {
     return replica;
+  }
+
+  /**
+   * Completes when the start may complete. A standalone replica serves without its entry in the
+   * registry, so a failed write does not fail it: the host enters it again later.
+   */
+  Future<?> afterRegistration(Future<?> written) {
+    registering = true;
+    return plan.request().isStandalone() ? written.otherwiseEmpty() : written;
+  }
+
+  /** Whether its process has become ready, even if a partition delays its registration. */
+  boolean hasBegunServing() {
+    return ready || registering;
   }
 
   void becameReady() {
@@ -261,7 +302,11 @@ final class LaunchedProc {
 
     /** The same end, of a proc that goes on elsewhere. */
     State moving() {
-      Optional<MeshEvent> event = state.event().map(end -> end.followedBy(Next.MOVING));
+      return with(end -> end.followedBy(Next.MOVING));
+    }
+
+    private State with(UnaryOperator<MeshEvent> change) {
+      Optional<MeshEvent> event = state.event().map(change);
       return new State(
           id,
           rank,

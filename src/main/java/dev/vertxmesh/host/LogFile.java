@@ -1,5 +1,6 @@
 package dev.vertxmesh.host;
 
+import dev.vertxmesh.process.LogRotation;
 import dev.vertxmesh.protocol.HostMessages.LogPart;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -11,13 +12,10 @@ import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
@@ -26,9 +24,6 @@ import java.util.stream.IntStream;
  * position misses nothing that is kept. Every call blocks.
  */
 final class LogFile {
-
-  /** How often a rotation checks for what was written meanwhile. */
-  private static final int MOST_PASSES = 8;
 
   private static final int MOST_MARKS = 1000;
 
@@ -46,7 +41,7 @@ final class LogFile {
   /** The log in {@code file}; its older copy is in the file of that name and {@code .1}. */
   LogFile(Path file) {
     this.file = file;
-    this.copy = file.resolveSibling(file.getFileName() + ProcLogs.COPY);
+    this.copy = LogRotation.copyOf(file);
     this.begin = size(copy);
   }
 
@@ -89,48 +84,9 @@ final class LogFile {
     return begin + size(file) - position > most ? -1 : position;
   }
 
-  /**
-   * Moves what the file holds, at most its last {@code limit} bytes, to the copy, if it is longer
-   * than that. The process that writes does not notice; what it writes in the instant between the
-   * last check and the rotation is lost. If the disk has no room for the copy, that is lost too, so
-   * that the limit is kept.
-   *
-   * @return whether it was rotated
-   * @throws IOException if the file, or the copy, could not be written
-   */
+  /** Rotates the log if it exceeds {@code limit}, and returns whether it did. */
   synchronized boolean cut(long limit) throws IOException {
-    if (size(file) <= limit) {
-      return false;
-    }
-    try (FileChannel source =
-        FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-      try {
-        copyEnd(source, limit);
-      } catch (IOException failure) {
-        Files.deleteIfExists(copy);
-        throw failure;
-      } finally {
-        begin += source.size();
-        source.truncate(0);
-      }
-    }
-    return true;
-  }
-
-  private void copyEnd(FileChannel source, long limit) throws IOException {
-    try (FileChannel target =
-        FileChannel.open(
-            copy,
-            Set.of(
-                StandardOpenOption.CREATE,
-                StandardOpenOption.TRUNCATE_EXISTING,
-                StandardOpenOption.WRITE),
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-      long at = source.size() - limit;
-      for (int pass = 0; pass < MOST_PASSES && at < source.size(); pass++) {
-        at += source.transferTo(at, source.size() - at, target);
-      }
-    }
+    return LogRotation.rotate(file, limit, length -> begin += length);
   }
 
   /**

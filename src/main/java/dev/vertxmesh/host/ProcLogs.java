@@ -78,7 +78,8 @@ final class ProcLogs {
   }
 
   void start() {
-    keep(history::open);
+    Set<String> adopted = procs.live().stream().map(LaunchedProc::id).collect(Collectors.toSet());
+    keep(() -> history.open(adopted));
     rounds.start();
   }
 
@@ -88,11 +89,12 @@ final class ProcLogs {
     if (plan.request().service().isEmpty()) {
       return;
     }
-    Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+    Instant start = proc.process().orElseThrow().startedAt().truncatedTo(ChronoUnit.MILLIS);
     String service = ServiceMessages.serviceOf(plan.mesh());
     String jar = String.join(", ", plan.request().classPath());
     ReplicaExit replica =
-        new ReplicaExit(proc.id(), service, plan.rank(), procs.host(), jar, now, now, false, "");
+        new ReplicaExit(
+            proc.id(), service, plan.rank(), procs.host(), jar, start, start, false, "");
     keep(() -> history.started(replica));
     proc.gone().onComplete(gone -> onExit(proc, replica));
   }

@@ -178,13 +178,17 @@ final class ProcReplacer {
    * Asks the controllers to migrate the procs of this host. The controllers of their actors are
    * asked afterwards, because those of earlier releases do not follow by themselves.
    *
+   * @param deadlines the deadline of the migration, by mesh
+   * @param patience how long to wait for them
    * @return why procs cannot migrate, by mesh
    */
-  Future<Map<String, String>> moveOut(List<LaunchedProc> live, String reason, Duration patience) {
+  Future<Map<String, String>> moveOut(
+      Map<String, Duration> deadlines, String reason, Duration patience) {
     Map<String, String> refusals = new TreeMap<>();
     List<Future<?>> moves = new ArrayList<>();
-    for (String mesh : live.stream().map(proc -> proc.plan().mesh()).distinct().toList()) {
-      LeaveHost leave = new LeaveHost(mesh, procs.host(), reason, patience, Optional.empty());
+    for (String mesh : deadlines.keySet()) {
+      LeaveHost leave =
+          new LeaveHost(mesh, procs.host(), reason, deadlines.get(mesh), Optional.empty());
       moves.add(
           moveOut(Addresses.controller(mesh), leave)
               .transform(

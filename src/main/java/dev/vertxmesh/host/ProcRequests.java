@@ -19,9 +19,11 @@ import dev.vertxmesh.protocol.HostMessages.HostStopped;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +47,7 @@ final class ProcRequests {
   private final ProcLauncher runner;
   private final ProcReplacer replacer;
   private final Function<SpawnProcs, Future<List<ProcPlan>>> planner;
+  private final StopDeadlines deadlines;
   private final PendingSpawns pending = new PendingSpawns();
   private Optional<Future<HostStopped>> stop = Optional.empty();
   private boolean closing;
@@ -56,7 +61,9 @@ final class ProcRequests {
       Procs procs,
       ProcLauncher runner,
       ProcReplacer replacer,
-      Function<SpawnProcs, Future<List<ProcPlan>>> planner) {
+      Function<SpawnProcs, Future<List<ProcPlan>>> planner,
+      Settings settings) {
+    this.deadlines = new StopDeadlines(settings);
     this.scheduler = scheduler;
     this.readySince = scheduler.now();
     this.record = record;
@@ -81,14 +88,32 @@ final class ProcRequests {
     return endpoint;
   }
 
-  /** Migrates procs, stops the rest within {@code limit}, and accepts none afterwards. */
-  Future<HostStopped> shutDown(StopAll request, Duration limit) {
+  /** Whether a reload can leave {@code proc} running. */
+  static boolean isAdoptable(LaunchedProc proc) {
+    return StandaloneLaunch.mayOutliveHost(proc.plan().request())
+        && proc.hasBegunServing()
+        && !proc.state().state().status().isTerminating();
+  }
+
+  /**
+   * Migrates procs, stops the rest, and accepts none afterwards. It takes at most {@code limit} and
+   * the {@link #stopExtension()}.
+   *
+   * @param stays the replicas that a reload leaves to the next run of this host. They are not
+   *     reported as stopped, so their controllers wait for it
+   */
+  Future<HostStopped> shutDown(StopAll request, Duration limit, Predicate<LaunchedProc> stays) {
     closing = true;
     Duration grace = request.deadline();
     Duration patience =
         Collections.max(
             List.of(Deadlines.forAnswers(grace), Deadlines.forThoseBelow(limit.minus(grace))));
-    return endAll(request, patience);
+    return endAll(request, patience, true, stays);
+  }
+
+  /** The time that the stop timeouts of the running replicas add to a shutdown. */
+  Duration stopExtension() {
+    return deadlines.extension(procs.live());
   }
 
   boolean isDrained() {
@@ -109,7 +134,7 @@ final class ProcRequests {
     refuseWhileStopping();
     procs.requireEpoch(request.mesh(), request.epoch());
     if (request.ranks().size() > record.maxProcs()) {
-      requireRoom(request.ranks().size(), procs.live().size());
+      requireRoom(request.ranks().size(), procs.load());
     }
     return pending
         .until(
@@ -117,7 +142,7 @@ final class ProcRequests {
             request.epoch(),
             request.incarnation(),
             request.ranks(),
-            planner.apply(request))
+            planner.apply(request.withEffectiveLease()))
         .map(
             plans -> {
               refuseWhileStopping();
@@ -144,7 +169,7 @@ final class ProcRequests {
   private void acceptBeside(SpawnProcs request, List<ProcPlan> plans) {
     for (ProcPlan plan : plans) {
       if (procs.find(plan.id()).isEmpty() && !procs.isThere(plan)) {
-        requireRoom(procs.replacedBy(plan).isEmpty() ? 1 : 0, procs.live().size());
+        requireRoom(procs.replacedBy(plan).isEmpty() ? 1 : 0, procs.load());
         procs.reporter().open(request.mesh(), request.controller());
         runner.start(procs.admitPaired(plan).asSuccessor());
       }
@@ -155,7 +180,8 @@ final class ProcRequests {
     List<ProcPlan> missing = plans.stream().filter(plan -> !procs.isThere(plan)).toList();
     Set<LaunchedProc> replaced = new LinkedHashSet<>();
     missing.forEach(plan -> replaced.addAll(procs.replacedBy(plan)));
-    requireRoom(missing.size(), procs.live().size() - replaced.size());
+    long leaving = replaced.stream().filter(proc -> !proc.plan().isStandIn()).count();
+    requireRoom(missing.size(), procs.load() - (int) leaving);
     procs.reporter().open(request.mesh(), request.controller());
     List<LaunchedProc> admitted = missing.stream().map(procs::admit).toList();
     // Two of one rank must never run at once.
@@ -163,7 +189,10 @@ final class ProcRequests {
         request.incarnation() == 1
             ? "its mesh is spawned again"
             : "incarnation " + request.incarnation() + " begins";
-    replaced.forEach(before -> runner.kill(before, reason));
+    // A start-first replica is the exception: it is drained once its successor is ready.
+    replaced.stream()
+        .filter(before -> !(request.keeps() && before.plan().request().keeps() && before.isReady()))
+        .forEach(before -> runner.kill(before, reason));
     admitted.forEach(runner::start);
     plans.stream()
         .filter(plan -> !missing.contains(plan))
@@ -221,7 +250,15 @@ final class ProcRequests {
   private Future<HostStopped> onStopHost(StopAll request) {
     if (stop.isEmpty()) {
       Duration patience = Deadlines.forAnswers(request.deadline()).plus(LeaveHost.START_ALLOWANCE);
-      Future<HostStopped> stopped = endAll(request, patience).andThen(done -> afterDrain());
+      boolean ownTimeouts = request.serviceTimeouts().orElse(false);
+      Duration longest =
+          deadlines
+              .longest(procs.live())
+              .map(LeaveHost.START_ALLOWANCE::plus)
+              .filter(own -> ownTimeouts && own.compareTo(patience) > 0)
+              .orElse(patience);
+      Future<HostStopped> stopped =
+          endAll(request, longest, ownTimeouts, proc -> false).andThen(done -> afterDrain());
       stop = Optional.of(stopped).filter(future -> !future.isComplete());
       return stopped;
     }
@@ -239,27 +276,59 @@ final class ProcRequests {
     }
   }
 
-  /** A drain leaves the procs that cannot migrate running, and fails with the reason. */
-  private Future<HostStopped> endAll(StopAll request, Duration patience) {
+  /**
+   * A drain leaves the procs that cannot migrate running, and fails with the reason.
+   *
+   * @param patience how long to wait for migrations
+   * @param ownTimeouts whether the stop timeout of a service overrides the request's deadline
+   * @param stays the procs that are left alone; the others of their meshes stop without migrating
+   */
+  private Future<HostStopped> endAll(
+      StopAll request, Duration patience, boolean ownTimeouts, Predicate<LaunchedProc> stays) {
     procs.hostStops();
-    List<LaunchedProc> live = procs.live();
+    List<LaunchedProc> live = procs.live().stream().filter(stays.negate()).toList();
+    Function<List<LaunchedProc>, Optional<Duration>> own =
+        some -> deadlines.longest(some).filter(any -> ownTimeouts);
+    Map<String, Duration> migrations = new LinkedHashMap<>();
+    byMesh(live)
+        .forEach(
+            (mesh, some) ->
+                migrations.put(
+                    mesh, own.apply(some).map(LeaveHost.START_ALLOWANCE::plus).orElse(patience)));
+    procs.live().stream().filter(stays).forEach(proc -> migrations.remove(proc.plan().mesh()));
     LOG.info(
         "host {}: running → stopping: {}; it migrates or stops its {} procs",
         record.name(),
         request.reason(),
         live.size());
     return replacer
-        .moveOut(live, request.reason(), patience)
+        .moveOut(migrations, request.reason(), patience)
         .compose(
             refusals -> {
               Map<String, String> staying = closing ? Map.of() : refusals;
               List<LaunchedProc> ending =
                   live.stream().filter(proc -> !staying.containsKey(proc.plan().mesh())).toList();
               ending.stream().filter(LaunchedProc::isWanted).forEach(LaunchedProc::move);
-              return runner
-                  .end(ending, request.reason(), request.deadline())
+              List<Future<Integer>> ends =
+                  byMesh(ending).values().stream()
+                      .map(
+                          some ->
+                              runner.end(
+                                  some,
+                                  request.reason(),
+                                  own.apply(some).orElse(request.deadline())))
+                      .toList();
+              return Future.all(ends)
+                  .map(all -> ends.stream().mapToInt(Future::result).sum())
                   .map(ok -> result(live.size(), ok, staying));
             });
+  }
+
+  private static Map<String, List<LaunchedProc>> byMesh(List<LaunchedProc> procs) {
+    return procs.stream()
+        .collect(
+            Collectors.groupingBy(
+                proc -> proc.plan().mesh(), LinkedHashMap::new, Collectors.toList()));
   }
 
   private HostStopped result(int attempted, int ok, Map<String, String> staying) {
@@ -273,6 +342,10 @@ final class ProcRequests {
 
   private Future<StateReport> onGetStates(GetStates question) {
     question.renewal().ifPresent(renewal -> procs.requireEpoch(question.mesh(), renewal.epoch()));
+    question
+        .renewal()
+        .flatMap(GetStates.Renewal::keep)
+        .ifPresent(any -> procs.serviceTakenOver(question.mesh()));
     StateReport states = procs.states(question.mesh());
     return Future.succeededFuture(question.ended().map(states::without).orElse(states));
   }

@@ -49,6 +49,7 @@ final class ProcRunner implements ProcLauncher {
   private final Vertx vertx;
   private final EventBusClient client;
   private final ClassArchives launcher;
+  private final ReplicaHandover handover;
   private final HostRegistration.Directory directory;
   private final Procs procs;
   private final ExitReporter exits;
@@ -66,6 +67,7 @@ final class ProcRunner implements ProcLauncher {
   ProcRunner(
       Vertx vertx,
       ClassArchives launcher,
+      ReplicaHandover handover,
       HostRegistration.Directory directory,
       Procs procs,
       HeartbeatMonitor heartbeats,
@@ -75,6 +77,7 @@ final class ProcRunner implements ProcLauncher {
     this.vertx = vertx;
     this.client = new EventBusClient(vertx);
     this.launcher = launcher;
+    this.handover = handover;
     this.directory = directory;
     this.procs = procs;
     this.exits = new ExitReporter(vertx, procs, settings);
@@ -114,16 +117,33 @@ final class ProcRunner implements ProcLauncher {
 
   /** Completes when the proc is ready, or never will be. */
   private Future<Void> launch(LaunchedProc proc) {
-    return launcher
-        .launch(proc.plan().launch())
-        .transform(
-            started -> {
-              if (started.succeeded()) {
-                return watch(proc, started.result());
-              }
-              exits.neverLaunched(proc, started.cause());
-              return Future.succeededFuture();
-            });
+    Future<LaunchedProcess> starting =
+        handover.survivesCrash(proc)
+            ? handover.launch(proc)
+            : launcher.launch(proc.plan().launch());
+    return starting.transform(
+        started -> {
+          if (started.succeeded()) {
+            return watch(proc, started.result());
+          }
+          exits.neverLaunched(proc, started.cause());
+          return Future.succeededFuture();
+        });
+  }
+
+  /** Supervises a replica of an earlier run of this host, and completes a stop that had begun. */
+  void adopt(LaunchedProc proc, LaunchedProcess process) {
+    watch(proc, process)
+        .onSuccess(settled -> resumeStop(proc))
+        .onFailure(failure -> LOG.error("the adoption of {} failed", proc.id(), failure));
+    process.watch();
+  }
+
+  private void resumeStop(LaunchedProc proc) {
+    Duration deadline = Deadlines.toAnswerFor(proc.plan().stopTimeout().orElse(exitTimeout));
+    proc.replica()
+        .flatMap(StandaloneReplica::earlierStop)
+        .ifPresent(reason -> end(List.of(proc), reason, deadline));
   }
 
   private Future<Void> watch(LaunchedProc proc, LaunchedProcess process) {
@@ -152,7 +172,9 @@ final class ProcRunner implements ProcLauncher {
         .map(StandaloneReplica::start)
         .orElseGet(process::ready)
         .onSuccess(address -> fencer.onReady(proc))
-        .compose(address -> node.enter(record(proc, process, node.node(), address)))
+        .compose(
+            address ->
+                proc.afterRegistration(node.enter(record(proc, process, node.node(), address))))
         .compose(entered -> warmUp(proc))
         .transform(
             ready -> {

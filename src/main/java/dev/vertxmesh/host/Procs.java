@@ -25,10 +25,13 @@ import dev.vertxmesh.settings.Settings;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -50,6 +53,8 @@ final class Procs {
   private final Map<String, LaunchedProc> procs = new LinkedHashMap<>();
   private final Map<String, Map<Integer, LaunchedProc>> latestByRank = new HashMap<>();
   private final Map<String, Long> epochs = new HashMap<>();
+  private final Set<LaunchedProc> adopted = new HashSet<>();
+  private Consumer<String> onService = mesh -> {};
   private ResourceState hostState = ResourceState.of(Status.RUNNING, 1, 1);
 
   Procs(Scheduler scheduler, Transport transport, String host, Settings settings) {
@@ -148,7 +153,7 @@ final class Procs {
   /** A new proc that leaves the others of its rank running, and is the latest once they stop. */
   LaunchedProc admitPaired(ProcPlan plan) {
     List<LaunchedProc> present = live(plan.mesh(), Ranks.of(plan.rank()));
-    present.forEach(LaunchedProc::pair);
+    present.stream().filter(other -> !other.plan().isStandIn()).forEach(LaunchedProc::pair);
     if (latest(plan.mesh(), plan.rank()).filter(Procs::serves).isEmpty()) {
       return admit(plan);
     }
@@ -156,6 +161,53 @@ final class Procs {
     proc.pair();
     publish(proc, Status.NOT_EXIST);
     return proc;
+  }
+
+  /**
+   * A standalone replica that an earlier run of this host launched. The replicas of one rank must
+   * be adopted in the order of their epochs and incarnations.
+   */
+  LaunchedProc adopt(ProcPlan plan) {
+    reporter.open(plan.mesh(), plan.request().controller());
+    boolean isLaterMesh =
+        latest(plan.mesh(), plan.rank())
+            .filter(before -> before.plan().epoch() < plan.epoch())
+            .isPresent();
+    LaunchedProc proc =
+        plan.isStandIn() ? admitBeside(plan) : isLaterMesh ? admit(plan) : admitPaired(plan);
+    adopted.add(proc);
+    proc.beginLaunch();
+    return proc;
+  }
+
+  /** Whether {@code proc} has been ready, or may have been under an earlier run of this host. */
+  boolean hasServed(LaunchedProc proc) {
+    return proc.isReady() || adopted.contains(proc);
+  }
+
+  /** Sets what is called with the proc mesh of each service whose controller reviews replicas. */
+  void watchServices(Consumer<String> listener) {
+    onService = listener;
+    procs.values().forEach(this::announceService);
+  }
+
+  private void announceService(LaunchedProc proc) {
+    proc.plan().request().keep().ifPresent(any -> onService.accept(proc.plan().mesh()));
+  }
+
+  /** A controller that reviews replicas has taken over {@code mesh}. */
+  void serviceTakenOver(String mesh) {
+    onService.accept(mesh);
+  }
+
+  /** The procs of {@code mesh} that run or have recently exited, in the order of their start. */
+  List<LaunchedProc> of(String mesh) {
+    return procs.values().stream().filter(proc -> proc.plan().mesh().equals(mesh)).toList();
+  }
+
+  /** How many procs count against the limit of this host. A stand-in gives way to another proc. */
+  int load() {
+    return (int) live().stream().filter(proc -> !proc.plan().isStandIn()).count();
   }
 
   private static boolean serves(LaunchedProc proc) {
@@ -170,6 +222,7 @@ final class Procs {
   LaunchedProc admitBeside(ProcPlan plan) {
     LaunchedProc proc = new LaunchedProc(plan);
     procs.put(proc.id(), proc);
+    announceService(proc);
     return proc;
   }
 
@@ -255,6 +308,7 @@ final class Procs {
   void forget(LaunchedProc proc) {
     ProcPlan plan = proc.plan();
     procs.remove(proc.id());
+    adopted.remove(proc);
     if (isLatest(proc)) {
       latestByRank.get(plan.mesh()).remove(plan.rank());
     }
@@ -317,6 +371,7 @@ final class Procs {
     Stream<LaunchedProc> others =
         procs.values().stream()
             .filter(proc -> proc.isPaired() || !proc.isGone())
+            .filter(proc -> !proc.plan().isStandIn())
             .filter(proc -> proc.plan().mesh().equals(mesh) && !isLatest(proc));
     return new StateReport(
         mesh,

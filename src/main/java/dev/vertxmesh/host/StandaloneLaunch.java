@@ -80,8 +80,17 @@ record StandaloneLaunch(
             settings.get(MeshSettings.LIFELINE_CLOSE_GRACE),
             Optional.of(request.lease())
                 .filter(lease -> !lease.isZero())
-                .map(Ticker.sinceBoot().now()::plus));
+                .map(Ticker.sinceBoot().now()::plus),
+            mayOutliveHost(request)
+                ? settings.get(MeshSettings.HOST_DETACHED_TIMEOUT)
+                : Duration.ZERO,
+            settings.get(MeshSettings.HOST_LOG_LIMIT));
     return new StandaloneLaunch(command, arguments, directory, agent);
+  }
+
+  /** Fast failover needs a host that kills the replica when it loses quorum. */
+  static boolean mayOutliveHost(SpawnProcs request) {
+    return request.isStandalone() && !request.fastFailover().orElse(false);
   }
 
   /** The words that start {@code program} with the Java agent, if this host allows it. Blocks. */

@@ -31,12 +31,15 @@ import dev.vertxmesh.protocol.ProcMessages.ExamineProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ReplicaMessages;
+import dev.vertxmesh.protocol.ReplicaMessages.Adopted;
 import dev.vertxmesh.protocol.ReplicaMessages.Blocked;
 import dev.vertxmesh.protocol.ReplicaMessages.Describe;
 import dev.vertxmesh.protocol.ReplicaMessages.Examine;
 import dev.vertxmesh.protocol.ReplicaMessages.Examined;
+import dev.vertxmesh.protocol.ReplicaMessages.Exited;
 import dev.vertxmesh.protocol.ReplicaMessages.Interrupted;
 import dev.vertxmesh.protocol.ReplicaMessages.Note;
+import dev.vertxmesh.protocol.ReplicaMessages.Resumed;
 import dev.vertxmesh.protocol.ReplicaMessages.StartFailed;
 import dev.vertxmesh.protocol.ReplicaMessages.State;
 import dev.vertxmesh.protocol.ReplicaMessages.Thrown;
@@ -93,6 +96,8 @@ final class StandaloneReplica {
   private final ReplicaMessages.Reader reader = new ReplicaMessages.Reader();
   private long asked;
   private Optional<Cause> startFailure = Optional.empty();
+  private Optional<Duration> detachedTimeout = Optional.empty();
+  private Optional<String> earlierStop = Optional.empty();
   private boolean listened;
   private int interrupted;
 
@@ -172,12 +177,37 @@ final class StandaloneReplica {
     return process.send(new ReplicaMessages.Stop(drain, reason).message());
   }
 
+  // Adoption
+
+  /** Tells the agent that this host knows it, and how long to wait for the next one. */
+  void claim(Duration wait) {
+    detachedTimeout = Optional.of(wait);
+    process.send(new Adopted(wait).message());
+  }
+
+  /** The reason with which an earlier run of this host has asked it to stop, if one has. */
+  Optional<String> earlierStop() {
+    return earlierStop;
+  }
+
+  private void onResumed(Resumed resumed) {
+    LOG.info("proc {}, process {}, is adopted", proc.id(), process.pid());
+    earlierStop = resumed.stopReason();
+    detachedTimeout.ifPresent(this::claim);
+  }
+
+  private void onExited(Exited exited) {
+    earlierStop = exited.stopReason();
+    exited.lastWords().ifPresent(proc::said);
+  }
+
   // The lease
 
   private Future<StateReport> onGetStates(GetStates request) {
     if (request.mesh().equals(plan.mesh()) && request.renewal().isPresent()) {
       GetStates.Renewal renewal = request.renewal().get();
-      leases.grant(plan.mesh(), renewal.holder(plan.mesh()), renewal.epoch(), renewal.lease());
+      leases.grant(
+          plan.mesh(), renewal.holder(plan.mesh()), renewal.epoch(), renewal.effectiveLease());
       sendDeadline();
     }
     return states(request.mesh());
@@ -230,16 +260,17 @@ final class StandaloneReplica {
 
   private Traffic traffic(State state) {
     return new Traffic(
-        ServiceMessages.serviceOf(plan.mesh()),
-        state.ports(),
-        state.addresses(),
-        state.requests(),
-        state.failures(),
-        state.unhealthy(),
-        Optional.of(state.warnings()).filter(all -> !all.isEmpty()),
-        state.evidence(),
-        state.heap(),
-        state.blocked());
+            ServiceMessages.serviceOf(plan.mesh()),
+            state.ports(),
+            state.addresses(),
+            state.requests(),
+            state.failures(),
+            state.unhealthy(),
+            Optional.of(state.warnings()).filter(all -> !all.isEmpty()),
+            state.evidence(),
+            state.heap(),
+            state.blocked())
+        .masked(proc.secrets());
   }
 
   private Future<Examination> examine(ExamineProc request) {
@@ -310,6 +341,10 @@ final class StandaloneReplica {
       onStartFailed(failed.cause());
     } else if (note instanceof Interrupted stop) {
       interrupted = stop.requests();
+    } else if (note instanceof Resumed resumed) {
+      onResumed(resumed);
+    } else if (note instanceof Exited exited) {
+      onExited(exited);
     }
     return read.isPresent();
   }
@@ -329,7 +364,8 @@ final class StandaloneReplica {
 
   private void warn(Kind kind, Cause cause) {
     Subject subject = new Subject(Subject.Kind.PROC, "proc " + proc.id());
-    MeshEvent event = new MeshEvent(kind, subject, Status.RUNNING, cause, Instant.now());
+    MeshEvent event =
+        new MeshEvent(kind, subject, Status.RUNNING, cause.masked(proc.secrets()), Instant.now());
     monitor.warn(plan.mesh(), Ranks.of(plan.rank()), plan.incarnation(), event);
   }
 }

@@ -71,6 +71,14 @@ public final class ApiSocket {
         : usual;
   }
 
+  /** Those of these hosts of a cluster that run on this machine. */
+  public static List<String> servedHere(Optional<String> cluster, List<String> hosts) {
+    List<Path> sockets = find(cluster);
+    return hosts.stream()
+        .filter(host -> sockets.stream().anyMatch(one -> one.endsWith(fileName(host) + SUFFIX)))
+        .toList();
+  }
+
   private static List<Path> find(Path directory, Optional<String> cluster) {
     if (!UserDirectory.isOwn(directory.getParent())) {
       return List.of();

@@ -8,6 +8,7 @@ import dev.vertxmesh.LogStream;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshHandle;
 import dev.vertxmesh.compat.CompatibleClient;
+import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.http.TrafficReport.Query;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshKind;
@@ -20,6 +21,7 @@ import dev.vertxmesh.protocol.ControllerMessages.EventsQuery;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.Drill;
 import dev.vertxmesh.protocol.HostMessages.Exits;
@@ -28,6 +30,8 @@ import dev.vertxmesh.protocol.HostMessages.HostState;
 import dev.vertxmesh.protocol.HostMessages.HostState.Proc.Usage;
 import dev.vertxmesh.protocol.HostMessages.HostStopped;
 import dev.vertxmesh.protocol.HostMessages.ListExits;
+import dev.vertxmesh.protocol.HostMessages.ReloadHost;
+import dev.vertxmesh.protocol.HostMessages.Reloading;
 import dev.vertxmesh.protocol.HostMessages.ReplicaExit;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
@@ -76,6 +80,7 @@ class Cluster {
 
   private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
   private static final Duration EVENTS_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration RELOAD_TIMEOUT = Duration.ofMinutes(5);
   private static final Duration PROC_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration TRAFFIC_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration EXITS_TIMEOUT = Duration.ofSeconds(5);
@@ -337,7 +342,7 @@ class Cluster {
         .recover(
             failure ->
                 failure instanceof HttpProblem unknown && rank.isEmpty()
-                    ? readLog(name, LogStream.OUT, false, 1, Optional.empty())
+                    ? readLog(name, LogStream.OUT, false, 1, Optional.empty(), false)
                         .map(List.of(name))
                         .recover(noLog -> Future.failedFuture(unknown))
                     : Future.failedFuture(failure));
@@ -356,19 +361,30 @@ class Cluster {
   }
 
   Future<List<String>> readLog(
-      String proc, LogStream stream, boolean previous, int lines, Optional<Duration> since) {
-    LogReader log = log(proc, since);
+      String proc,
+      LogStream stream,
+      boolean previous,
+      int lines,
+      Optional<Duration> since,
+      boolean masked) {
+    LogReader log = log(proc, since, masked);
     return previous ? log.previous(stream, lines) : log.tail(stream, lines);
   }
 
   Followed followLog(
-      String proc, LogStream stream, int lines, Optional<Duration> since, Handler<String> handler) {
-    LogFollowing log = log(proc, since).follow(stream, lines, handler);
+      String proc,
+      LogStream stream,
+      int lines,
+      Optional<Duration> since,
+      boolean masked,
+      Handler<String> handler) {
+    LogFollowing log = log(proc, since, masked).follow(stream, lines, handler);
     return new Followed(log.ended(), log::cancel);
   }
 
-  private LogReader log(String proc, Optional<Duration> since) {
-    return since.map(mesh.logs(proc)::since).orElseGet(() -> mesh.logs(proc));
+  private LogReader log(String proc, Optional<Duration> since, boolean masked) {
+    LogReader log = masked ? mesh.logs(proc).masked() : mesh.logs(proc);
+    return since.map(log::since).orElse(log);
   }
 
   /** The exits that a host remembers; one of an earlier release remembers none. */
@@ -482,8 +498,10 @@ class Cluster {
     return mesh.findActors(name).compose(actors -> actors.cast(ranks, body));
   }
 
-  Future<HostStopped> drain(String host, String reason, Duration deadline) {
-    return mesh.drain(host, reason, deadline);
+  Future<HostStopped> drain(String host, String reason, Optional<Duration> deadline) {
+    return deadline
+        .map(given -> mesh.drain(host, reason, given))
+        .orElseGet(() -> mesh.drain(host, reason));
   }
 
   /** Which hosts are silent, and whether the others go on without them; as a host knows it. */
@@ -522,6 +540,25 @@ class Cluster {
   private Future<HostState> describe(HostRecord host, Duration timeout) {
     return client.ask(
         host.address(), Action.DESCRIBE_HOST, new JsonObject(), HostState.class, timeout);
+  }
+
+  /** Completes once the host has checked the installed version, and is about to stop. */
+  Future<Reloading> reload(HostRecord host, String reason) {
+    return client
+        .ask(
+            host.address(),
+            Action.RELOAD_HOST,
+            new ReloadHost(reason),
+            Reloading.class,
+            RELOAD_TIMEOUT)
+        .recover(
+            failure ->
+                Future.failedFuture(
+                    Releases.isTooNew(failure)
+                        ? ErrorCode.CONFLICT.because(
+                            "host %s is of a release that cannot reload: restart it instead"
+                                .formatted(host.name()))
+                        : failure));
   }
 
   /** Tells the cluster that a silent host is dead. */

@@ -11,6 +11,7 @@ import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.ControllerMessages.EventPage;
 import dev.vertxmesh.protocol.HostMessages.HostState.Proc.Usage;
+import dev.vertxmesh.protocol.HostMessages.Reloading;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.MeshState.LeaseStatus;
@@ -62,6 +63,15 @@ final class ClusterJson {
         .put("max-procs", host.maxProcs())
         .put("started", seconds(host.startedAt()))
         .put("version", host.version());
+  }
+
+  /** The pid and the start time tell the run that ends from its successor. */
+  static JsonObject reloading(HostRecord host, Reloading begun) {
+    return new JsonObject()
+        .put("host", host.name())
+        .put("pid", host.pid())
+        .put("started", seconds(host.startedAt()))
+        .put("replicas", new JsonArray(begun.replicas()));
   }
 
   static JsonObject proc(ProcRecord proc) {

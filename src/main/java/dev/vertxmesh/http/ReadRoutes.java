@@ -272,7 +272,7 @@ record ReadRoutes(
     LogStream stream = query.constant("stream", LogStream.class).orElse(LogStream.OUT);
     int lines = query.number("lines", 1, MAX_LINES).orElse(LINES);
     return cluster
-        .readLog(proc, stream, query.flag("previous"), lines, since(query))
+        .readLog(proc, stream, query.flag("previous"), lines, since(query), query.flag("masked"))
         .map(
             found ->
                 JsonObject.of(
@@ -280,7 +280,7 @@ record ReadRoutes(
   }
 
   private static Parameters logQuery(RoutingContext request) {
-    return Parameters.ofQuery(request, "stream", "lines", "previous", "follow", "since");
+    return Parameters.ofQuery(request, "stream", "lines", "previous", "follow", "since", "masked");
   }
 
   private static Optional<Duration> since(Parameters query) {
@@ -344,15 +344,17 @@ record ReadRoutes(
     String proc = request.pathParam("proc");
     LogStream stream = query.constant("stream", LogStream.class).orElse(LogStream.OUT);
     int lines = query.number("lines", 0, MAX_LINES).orElse(LINES);
+    boolean masked = query.flag("masked");
     follow(
         request,
         "line",
         handler ->
             cluster
-                .readLog(proc, stream, false, 1, Optional.empty())
+                .readLog(proc, stream, false, 1, Optional.empty(), masked)
                 .map(
                     there ->
-                        cluster.followLog(proc, stream, lines, since(query), handler::accept)));
+                        cluster.followLog(
+                            proc, stream, lines, since(query), masked, handler::accept)));
   }
 
   /** Sends what is followed; the last event is {@code end}, or {@code problem} with a problem. */

@@ -64,6 +64,7 @@ record WriteRoutes(
     post(router, trusted, "/meshes/:mesh/cast", OK, this::cast);
     post(router, trusted, "/meshes/:mesh/drill", OK, this::drill);
     post(router, trusted, "/hosts/:host/drain", OK, this::drain);
+    post(router, trusted, "/hosts/:host/reload", OK, this::reload);
     post(router, trusted, "/hosts/:host/forget", OK, this::forget);
     post(router, trusted, "/services", OK, this::deploy);
     post(router, trusted, "/rebalance", OK, this::rebalance);
@@ -173,11 +174,18 @@ record WriteRoutes(
   }
 
   private static JsonObject shape(MeshState state) {
-    return new JsonObject()
+    return unconfirmed(state)
         .put("mesh", state.mesh())
         .put("kind", UserText.of(state.kind()))
         .put("extent", state.extent().toString())
         .put("ranks", MeshSummary.isScaledToZero(state) ? 0 : state.extent().ranks());
+  }
+
+  /** The hosts that may still run what was stopped. The object is empty if there are none. */
+  private static JsonObject unconfirmed(MeshState state) {
+    return state.unconfirmed().isEmpty()
+        ? new JsonObject()
+        : JsonObject.of("unconfirmed", ClusterJson.list(state.unconfirmed(), Json::toJson));
   }
 
   /** Answered once the new ranks run, or those that are too many have ended. */
@@ -269,7 +277,7 @@ record WriteRoutes(
             () -> cluster.stop(order.mesh(), order.ranks(), order.reason(), deadline))
         .map(
             state ->
-                new JsonObject()
+                unconfirmed(state)
                     .put("left", state.left().intersect(ranks).toString())
                     .put("forced", state.forced().intersect(ranks).toString()));
   }
@@ -281,7 +289,7 @@ record WriteRoutes(
             service ->
                 cluster.restartService(service, order.ranks(), order.reason(), order.deadline()),
             () -> cluster.restart(order.mesh(), order.ranks(), order.reason(), deadline))
-        .map(state -> new JsonObject().put("away", ranks.minus(state.running()).toString()));
+        .map(state -> unconfirmed(state).put("away", ranks.minus(state.running()).toString()));
   }
 
   /** Answered once all ranks have the new version, or after the deadline. */
@@ -359,6 +367,7 @@ record WriteRoutes(
                     ? Future.succeededFuture(answer)
                     : cluster
                         .kill(mesh, running, order.reason(), order.deadline().orElse(DEADLINE))
+                        .onSuccess(state -> answer.mergeIn(unconfirmed(state)))
                         .map(state -> state.left().intersect(running).toString())
                         .map(left -> answer.put("left", left)));
   }
@@ -440,7 +449,8 @@ record WriteRoutes(
     Parameters body = Parameters.ofBody(request, "reason", "deadline");
     String host = request.pathParam("host");
     String reason = body.text("reason").orElse("drained over HTTP");
-    Duration deadline = body.duration("deadline", DEADLINE);
+    Optional<Duration> deadline =
+        body.text("deadline").map(given -> body.duration("deadline", DEADLINE));
     request.put(ORDER, "drain of host %s (%s)".formatted(host, reason));
     return Future.all(cluster.hosts(), cluster.procs())
         .compose(
@@ -459,6 +469,26 @@ record WriteRoutes(
                   .drain(host, reason, deadline)
                   .map(drained -> answer.put("left", drained.failed()));
             });
+  }
+
+  private Future<JsonObject> reload(RoutingContext request) {
+    String name = request.pathParam("host");
+    String reason =
+        Parameters.ofBody(request, "reason").text("reason").orElse("reloaded over HTTP");
+    request.put(ORDER, "reload of host %s (%s)".formatted(name, reason));
+    return cluster
+        .hosts()
+        .map(
+            hosts ->
+                hosts.stream()
+                    .filter(host -> host.name().equals(name))
+                    .findFirst()
+                    .orElseThrow(
+                        () ->
+                            HttpProblem.unknown(
+                                "host", name, hosts.stream().map(HostRecord::name).toList())))
+        .compose(
+            host -> cluster.reload(host, reason).map(begun -> ClusterJson.reloading(host, begun)));
   }
 
   private Future<JsonObject> forget(RoutingContext request) {

@@ -10,19 +10,24 @@ import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.Cause.ExceptionInfo;
 import dev.vertxmesh.process.ControlSocket;
+import dev.vertxmesh.process.ExitReport;
+import dev.vertxmesh.process.LaunchTicket;
 import dev.vertxmesh.process.ProcessGroup;
 import dev.vertxmesh.protocol.ControlMessage;
 import dev.vertxmesh.protocol.ControlMessage.ThreadDumpPart;
 import dev.vertxmesh.protocol.ControlMessage.Verb;
 import dev.vertxmesh.protocol.ReplicaMessages;
+import dev.vertxmesh.protocol.ReplicaMessages.Adopted;
 import dev.vertxmesh.protocol.ReplicaMessages.AgentOptions;
 import dev.vertxmesh.protocol.ReplicaMessages.Blocked;
 import dev.vertxmesh.protocol.ReplicaMessages.Describe;
 import dev.vertxmesh.protocol.ReplicaMessages.Examine;
 import dev.vertxmesh.protocol.ReplicaMessages.Examined;
+import dev.vertxmesh.protocol.ReplicaMessages.Exited;
 import dev.vertxmesh.protocol.ReplicaMessages.Interrupted;
 import dev.vertxmesh.protocol.ReplicaMessages.Lease;
 import dev.vertxmesh.protocol.ReplicaMessages.Note;
+import dev.vertxmesh.protocol.ReplicaMessages.Resumed;
 import dev.vertxmesh.protocol.ReplicaMessages.StartFailed;
 import dev.vertxmesh.protocol.ReplicaMessages.Stop;
 import dev.vertxmesh.protocol.ReplicaMessages.Thrown;
@@ -43,14 +48,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The life of a standalone replica: it connects to its host, reports when the application is ready
- * and what it does, and ends the JVM at a stop, at its lease, or when the host has gone. It uses
- * daemon threads of its own, and never waits for one of the application without a limit.
+ * and what it does, and ends the JVM at a stop, at its lease, or when it has no host any more. It
+ * uses daemon threads of its own, and never waits for one of the application without a limit.
  */
 public final class Agent {
 
@@ -67,7 +72,7 @@ public final class Agent {
 
   private final AgentOptions options;
   private final ExceptionReporter exceptions =
-      new ExceptionReporter(cause -> report(cause, Thrown::new));
+      new ExceptionReporter(cause -> send(fitting(cause, Thrown::new)));
   private final Replica replica;
   private final Readiness readiness;
   private final LoopWatch loops;
@@ -76,12 +81,18 @@ public final class Agent {
   private final AtomicBoolean startReported = new AtomicBoolean();
   private final AtomicBoolean stopping = new AtomicBoolean();
   private final CompletableFuture<Void> instrumented = new CompletableFuture<>();
-  private volatile Optional<ControlSocket> host = Optional.empty();
-  private volatile boolean hostGone;
+  private final HostConnection host;
+
+  /** READY or the failure of the start, which is repeated for a host that adopts the replica. */
+  private volatile Optional<ControlMessage> startOutcome = Optional.empty();
+
+  private volatile Optional<String> stopReason = Optional.empty();
+  private volatile Optional<String> lastWords = Optional.empty();
   private volatile boolean withdrawn;
 
   private Agent(AgentOptions options, Path temporary) {
     this.options = options;
+    this.host = new HostConnection(options, this::onMessage, this::greeting, this::onAbandoned);
     this.replica = new Replica(options, temporary, exceptions);
     this.readiness = new Readiness(options.expectsPort(), options.health().isPresent());
     Optional<Recorder> owner = Optional.of(replica.recorder());
@@ -93,10 +104,12 @@ public final class Agent {
   public static void start(Instrumentation instrumentation, String temporary)
       throws InterruptedException {
     String options = System.getenv(AgentOptions.VARIABLE);
-    if (options != null && System.getenv(ControlSocket.SOCKET_VARIABLE) != null) {
+    if (options != null
+        && System.getenv(ControlSocket.SOCKET_VARIABLE) != null
+        && LaunchTicket.redeem(System.getenv())) {
       Agent agent = new Agent(AgentOptions.decode(options), Path.of(temporary));
       // Both mostly load classes, and the application waits for both.
-      Thread connecting = daemon("mesh-connect", agent::connect);
+      Thread connecting = Daemons.start("mesh-connect", agent::connect);
       if (!agent.options.isTask()) {
         agent.instrument(instrumentation);
       }
@@ -123,6 +136,7 @@ public final class Agent {
       addHook.invoke(null, LAST_SHUTDOWN_SLOT, false, (Runnable) this::onExit);
       Hooks.connect(
           new JdkSockets(replica.ports()), new Libraries(replica), new Instrumenter(replica));
+      Hooks.observeHalt(this::reportExit);
       Instrumenter.changeJdk(instrumentation);
     } catch (IOException
         | ReflectiveOperationException
@@ -137,16 +151,14 @@ public final class Agent {
 
   private void connect() {
     options.leaseDeadline().ifPresent(fence::extend);
-    try {
-      // Holding the lock, so that a message which comes at once can be answered.
-      synchronized (this) {
-        host =
-            ControlSocket.fromEnvironment(
-                System.getenv(), options.beat(), this::onMessage, this::onHostGone);
-      }
-    } catch (IOException | RuntimeException nobody) {
+    if (!host.open()) {
       ProcessGroup.endOwn();
     }
+  }
+
+  private List<ControlMessage> greeting() {
+    Resumed resumed = new Resumed(ReplicaMessages.PROTOCOL, !replica.isStarting(), stopReason);
+    return Stream.concat(Stream.of(resumed.message()), startOutcome.stream()).toList();
   }
 
   private void watch() {
@@ -212,7 +224,7 @@ public final class Agent {
       replica.ports().open();
       if (startReported.compareAndSet(false, true)) {
         replica.onReady();
-        send(Verb.READY, "");
+        reportStart(new ControlMessage(Verb.READY, ""));
       }
     } catch (IOException taken) {
       reportStartFailure(taken);
@@ -221,20 +233,25 @@ public final class Agent {
 
   private void reportStartFailure(Throwable failure) {
     if (startReported.compareAndSet(false, true)) {
-      report(Cause.thrown(DetectedBy.START, failure), StartFailed::new);
+      reportStart(fitting(Cause.thrown(DetectedBy.START, failure), StartFailed::new));
     }
   }
 
+  private void reportStart(ControlMessage outcome) {
+    startOutcome = Optional.of(outcome);
+    send(outcome);
+  }
+
   /** Leaves out the causes of an exception that would not fit one line otherwise. */
-  private void report(Cause cause, Function<Cause, Note> note) {
+  private static ControlMessage fitting(Cause cause, Function<Cause, Note> note) {
     try {
-      send(note.apply(cause));
+      return note.apply(cause).message();
     } catch (IllegalArgumentException tooLong) {
       Optional<ExceptionInfo> alone =
           cause
               .thrown()
               .map(all -> new ExceptionInfo(all.type(), all.message(), all.stack(), List.of()));
-      send(note.apply(cause(cause.learned(), cause.message(), alone)));
+      return note.apply(cause(cause.learned(), cause.message(), alone)).message();
     }
   }
 
@@ -244,15 +261,17 @@ public final class Agent {
       Note note = ReplicaMessages.read(message).orElse(null);
       if (note instanceof Lease lease) {
         fence.extend(lease.deadline());
+      } else if (note instanceof Adopted adopted) {
+        host.onAdopted(adopted.detachedTimeout());
       } else if (note instanceof Describe describe) {
         replica.servers().forEach(server -> server.shed(describe.shed()));
         answer(replica.state(describe, unhealthy(), loops.blocked(replica.recorder())));
       } else if (note instanceof Examine examine) {
         examine(examine);
       } else if (note instanceof Stop stop) {
-        stop(stop.drainTimeout(), stop.reason());
+        onStop(stop.drainTimeout(), stop.reason());
       } else if (message.verb() == Verb.STOP) {
-        stop(options.closeGrace().dividedBy(2), message.text());
+        onStop(options.closeGrace().dividedBy(2), message.text());
       } else {
         ThreadDumpPart.of(message).filter(ThreadDumpPart::asks).ifPresent(this::dumpThreads);
       }
@@ -271,7 +290,7 @@ public final class Agent {
   }
 
   private synchronized void answer(Note note) {
-    note.parts().forEach(part -> send(part.verb(), part.text()));
+    note.parts().forEach(this::send);
   }
 
   private void examine(Examine request) {
@@ -289,12 +308,17 @@ public final class Agent {
 
   private void dumpThreads(ThreadDumpPart question) {
     ThreadDumpPart.answer(question.question(), String.join("\n", ThreadDumper.lines()))
-        .forEach(part -> send(part.verb(), part.text()));
+        .forEach(this::send);
+  }
+
+  private void onStop(Duration drainTimeout, String reason) {
+    stopReason = Optional.of(stopReason.orElse(reason));
+    stop(drainTimeout, reason);
   }
 
   private void stop(Duration drainTimeout, String reason) {
     if (stopping.compareAndSet(false, true)) {
-      daemon(
+      Daemons.start(
           "mesh-stop",
           () -> {
             try {
@@ -303,8 +327,7 @@ public final class Agent {
                 send(new Interrupted(interrupted));
               }
             } finally {
-              send(Verb.LAST_WORDS, reason);
-              flush(FLUSH_LIMIT);
+              sayLastWords(reason, FLUSH_LIMIT);
               terminate();
             }
           });
@@ -324,12 +347,11 @@ public final class Agent {
     }
   }
 
-  /** Runs on the control socket's own thread, which has nothing else to do any more. */
-  private void onHostGone() {
-    hostGone = true;
+  private void onAbandoned(String reason) {
+    lastWords = Optional.of(reason);
     try {
-      stop(options.closeGrace().dividedBy(2), "its host has gone");
-      pause(options.closeGrace());
+      stop(options.closeGrace().dividedBy(2), reason);
+      Daemons.pause(options.closeGrace());
     } finally {
       ProcessGroup.endOwn();
     }
@@ -337,67 +359,64 @@ public final class Agent {
 
   private void onLeaseExpired() {
     try {
-      send(Verb.LAST_WORDS, "its lease has expired");
-      flush(FENCE_FLUSH_LIMIT);
+      sayLastWords("its lease has expired", FENCE_FLUSH_LIMIT);
     } finally {
       ProcessGroup.endOwn();
     }
   }
 
+  private void sayLastWords(String words, Duration limit) {
+    lastWords = Optional.of(words);
+    host.send(Verb.LAST_WORDS, words);
+    host.flush(limit);
+  }
+
   /** The application's shutdown hooks have run. Without a host, nobody else ends its children. */
   private void onExit() {
-    if (hostGone) {
-      ProcessGroup.endOwn();
+    // A JVM whose last thread has finished exits without a halt, which reports any other code.
+    reportExit(0);
+    if (host.isDetached()) {
+      ProcessGroup.endOthers();
     }
     if (!stopping.get()) {
       replica.startFailure().ifPresent(this::reportStartFailure);
     }
     exceptions.poll(true);
-    flush(FLUSH_LIMIT);
+    host.flush(FLUSH_LIMIT);
+  }
+
+  /** Only the parent of a process gets its exit code from the kernel. */
+  private void reportExit(int status) {
+    try {
+      if (host.hasOutlivedParent()) {
+        ExitReport.of(System.getenv()).write(new Exited(status, stopReason, lastWords));
+      }
+    } catch (IOException | RuntimeException | LinkageError | OutOfMemoryError failure) {
+      // The exit must go ahead. The host then infers how it happened.
+    }
   }
 
   private void send(Note note) {
-    send(Verb.NOTE, note.message().text());
+    send(note.message());
   }
 
-  private void send(Verb verb, String text) {
-    host.ifPresent(socket -> socket.send(verb, text));
-  }
-
-  private void flush(Duration limit) {
-    host.filter(socket -> !hostGone).ifPresent(socket -> socket.flush(limit));
+  private void send(ControlMessage message) {
+    host.send(message.verb(), message.text());
   }
 
   /** Runs {@code round} for ever; it returns the pause before the next one. */
   private void repeat(String name, Supplier<Duration> round) {
-    daemon(
+    Daemons.start(
         name,
         () -> {
           while (true) {
             try {
-              pause(round.get());
+              Daemons.pause(round.get());
             } catch (RuntimeException | LinkageError | OutOfMemoryError failure) {
-              pause(RUNNING_POLL);
+              Daemons.pause(RUNNING_POLL);
               replica.warn("The agent's thread " + name + " has failed: " + failure);
             }
           }
         });
-  }
-
-  /** Ignores interrupts: some applications interrupt every thread that they find. */
-  private static void pause(Duration time) {
-    long end = System.nanoTime() + time.toNanos();
-    for (long left = time.toNanos(); left > 0; left = end - System.nanoTime()) {
-      Thread.interrupted();
-      LockSupport.parkNanos(left);
-    }
-  }
-
-  private static Thread daemon(String name, Runnable work) {
-    Thread thread = new Thread(work, name);
-    thread.setDaemon(true);
-    thread.setUncaughtExceptionHandler((failed, failure) -> {});
-    thread.start();
-    return thread;
   }
 }

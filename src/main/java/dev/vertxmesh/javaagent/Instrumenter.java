@@ -35,6 +35,7 @@ final class Instrumenter implements Hooks.Classes {
       "(Ljava/net/ProtocolFamily;Ljava/io/FileDescriptor;Ljava/net/InetAddress;I)I";
   private static final String LOADER = "java/lang/ClassLoader";
   private static final String DEFINE = "Ljava/lang/String;[BIILjava/security/ProtectionDomain;)";
+  private static final String SHUTDOWN = "java/lang/Shutdown";
   private static final String DATAGRAMS = "sun/nio/ch/DatagramChannelImpl";
 
   private static final String TOMCAT = "org/apache/tomcat/util/net/AbstractEndpoint";
@@ -70,7 +71,7 @@ final class Instrumenter implements Hooks.Classes {
       throws IOException, ClassNotFoundException, UnmodifiableClassException {
     List<String> names = new ArrayList<>(SERVER_SOCKETS);
     names.addAll(DISPATCHERS);
-    names.addAll(List.of(NET, DATAGRAMS, LOADER, Hook.THREAD_EXCEPTION.owner));
+    names.addAll(List.of(NET, DATAGRAMS, LOADER, SHUTDOWN, Hook.THREAD_EXCEPTION.owner));
     List<ClassDefinition> changed = new ArrayList<>();
     for (String name : names) {
       try (InputStream file = Object.class.getModule().getResourceAsStream(name.concat(".class"))) {
@@ -142,6 +143,9 @@ final class Instrumenter implements Hooks.Classes {
             }
             if (type.equals(NET) && name.equals("connect") && descriptor.equals(CONNECT)) {
               return new Destination(next);
+            }
+            if (type.equals(SHUTDOWN) && name.equals("halt")) {
+              return new Halt(next);
             }
             return plain ? observing(next, type, name, descriptor) : next;
           }
@@ -260,6 +264,21 @@ final class Instrumenter implements Hooks.Classes {
       mv.visitVarInsn(Opcodes.ILOAD, slot);
       call(hook, "([B[BI)I");
       mv.visitVarInsn(Opcodes.ISTORE, slot);
+    }
+  }
+
+  /** Passes on the status with which the JVM exits. */
+  private static final class Halt extends Caller {
+
+    Halt(MethodVisitor next) {
+      super(next);
+    }
+
+    @Override
+    public void visitCode() {
+      super.visitCode();
+      mv.visitVarInsn(Opcodes.ILOAD, 0);
+      call("onHalt", "(I)V");
     }
   }
 

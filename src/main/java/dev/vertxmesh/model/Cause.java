@@ -118,6 +118,28 @@ public record Cause(
     return new Cause(learned, message, thrown, exit, output, Optional.of(found), trace);
   }
 
+  /** Returns a copy without the secrets that an application may have printed or thrown. */
+  public Cause masked(Secrets secrets) {
+    return new Cause(
+        learned,
+        secrets.mask(message),
+        thrown.map(exception -> exception.masked(secrets)),
+        exit,
+        output.stream().map(secrets::mask).toList(),
+        postMortem.map(
+            found ->
+                new ExitEvidence(
+                    found.pid(),
+                    found.host(),
+                    found.memory(),
+                    found.crashReport(),
+                    found.lastWords().map(secrets::mask),
+                    found.startedAt(),
+                    found.lastSeenAt(),
+                    found.endedAt())),
+        trace);
+  }
+
   /**
    * A truncated copy of an exception, small enough to send.
    *
@@ -150,6 +172,14 @@ public record Cause(
         cause = GuardedThrowables.call(cause, Throwable::getCause, broken -> null);
       }
       return alone(throwable, causes);
+    }
+
+    private ExceptionInfo masked(Secrets secrets) {
+      return new ExceptionInfo(
+          type,
+          secrets.mask(message),
+          stack,
+          causes.stream().map(cause -> cause.masked(secrets)).toList());
     }
 
     private static ExceptionInfo alone(Throwable throwable, List<ExceptionInfo> causes) {

@@ -9,6 +9,7 @@ import com.hazelcast.spi.properties.HazelcastProperty;
 import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.controller.MeshSpawnService;
 import dev.vertxmesh.host.HostAgent;
+import dev.vertxmesh.host.ReplicaRecords;
 import dev.vertxmesh.http.ApiServer;
 import dev.vertxmesh.logging.LogSetup;
 import dev.vertxmesh.logging.StderrLogging;
@@ -29,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import org.slf4j.Logger;
 
 /**
@@ -41,6 +43,7 @@ public final class HostNode {
   private static final Logger LOG = StderrLogging.logger(HostNode.class);
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(60);
   private static final Duration REST_LIMIT = Duration.ofSeconds(10);
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(95);
 
   /** How long another host takes to go on with a controller. */
   private static final Duration TAKEOVER = Duration.ofSeconds(2);
@@ -103,6 +106,32 @@ public final class HostNode {
     String cluster = HazelcastConfigs.load(ClusterOptions.host(settings)).getClusterName();
     Path directory = StateDirectory.of(settings, cluster, HostAgent.nameBy(settings));
     return StateDirectory.strayState(directory, other -> false);
+  }
+
+  /** Describes the replicas that run without a host, where these settings keep state. Blocks. */
+  public static List<String> detachedReplicas(Settings settings) {
+    return ReplicaRecords.detached(StateDirectory.root(settings));
+  }
+
+  /** The format of the records from which the next run of this host adopts its replicas. */
+  public static int replicaFormat() {
+    return ReplicaRecords.FORMAT;
+  }
+
+  /**
+   * Checks, without starting anything, that a host with these settings can follow one whose {@link
+   * #replicaFormat()} is {@code format}. Blocks.
+   *
+   * @throws IllegalArgumentException with the reason, if it cannot
+   */
+  public static void requireSuccession(Settings settings, int format) {
+    requireSound(settings);
+    requireTakeover(settings, HazelcastConfigs.load(ClusterOptions.host(settings)));
+    if (format != ReplicaRecords.FORMAT) {
+      throw new IllegalArgumentException(
+          "this version cannot adopt replicas that are recorded in format %s: restart the host instead"
+              .formatted(format));
+    }
   }
 
   static void requireSound(Settings settings) {
@@ -239,16 +268,34 @@ public final class HostNode {
     return lost.future();
   }
 
+  /** As {@link HostAgent#enableReload}; the caller then calls {@link #stop}. */
+  public Future<Void> enableReload(Callable<?> check) {
+    return agent.enableReload(check);
+  }
+
   /** Ends the procs, and leaves the cluster in order; completed at its deadline at the latest. */
   public Future<Void> stop(String reason) {
     LOG.debug("host {} stops: {}", name(), reason);
     leaving = true;
     return api.stop(vertx)
-        .transform(
-            silent ->
-                Deadlines.within(
-                    vertx, CLOSE_LIMIT, "stopping procs", vertx.undeploy(agentDeployment)))
+        .transform(silent -> stopAgent())
         .onFailure(failure -> LOG.warn("host {}: its agent did not stop", name(), failure))
         .transform(stopped -> ClusteredVertx.leave(vertx, REST_LIMIT));
+  }
+
+  /** The longest that {@link #stop} takes. It grows once the agent has begun to stop services. */
+  public Duration stopLimit() {
+    return STOP_LIMIT.plus(agent.stopExtension());
+  }
+
+  private Future<Void> stopAgent() {
+    Future<Void> undeployed = vertx.undeploy(agentDeployment);
+    return Deadlines.within(vertx, CLOSE_LIMIT, "stopping procs", undeployed)
+        .recover(
+            late ->
+                agent.stopExtension().isZero()
+                    ? Future.failedFuture(late)
+                    : Deadlines.within(
+                        vertx, agent.stopExtension(), "stopping services", undeployed));
   }
 }

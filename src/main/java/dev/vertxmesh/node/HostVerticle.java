@@ -47,7 +47,10 @@ public final class HostVerticle extends VerticleBase {
     Duration limit = settings.get(MeshSettings.CLEANUP_TIMEOUT).plus(LEAVE_TIME);
     return HostNode.deploy(vertx, agent, settings, new NodeApi(settings))
         .onSuccess(
-            deployed -> hook = Optional.of(new ShutdownHook(() -> undeploy(deployed), limit)));
+            deployed ->
+                hook =
+                    Optional.of(
+                        new ShutdownHook(() -> undeploy(deployed), limit, agent::stopExtension)));
   }
 
   /** The agent stops first, because moving its ranks needs the rest of the host. */

@@ -4,6 +4,7 @@ import dev.vertxmesh.logging.StderrLogging;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 
@@ -15,20 +16,26 @@ final class ShutdownHook {
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final Thread thread;
 
-  /** Registers a hook that calls {@code stop}, and waits for {@link #close} until the limit. */
-  ShutdownHook(Runnable stop, Duration limit) {
-    thread = new Thread(() -> run(stop, limit), "mesh-stop");
+  /**
+   * Registers a hook that calls {@code stop}, and waits for {@link #close} until the limit, and
+   * then for the {@code extension} that is known by that time.
+   */
+  ShutdownHook(Runnable stop, Duration limit, Supplier<Duration> extension) {
+    thread = new Thread(() -> run(stop, limit, extension), "mesh-stop");
     Runtime.getRuntime().addShutdownHook(thread);
   }
 
-  private void run(Runnable stop, Duration limit) {
+  private void run(Runnable stop, Duration limit, Supplier<Duration> extension) {
     if (isExitOnEventLoop()) {
       return;
     }
     stop.run();
     try {
-      if (!stopped.await(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-        LOG.warn("the host has not stopped within {} s; the JVM exits anyway", limit.toSeconds());
+      if (!stopped.await(limit.toMillis(), TimeUnit.MILLISECONDS)
+          && !stopped.await(extension.get().toMillis(), TimeUnit.MILLISECONDS)) {
+        LOG.warn(
+            "the host has not stopped within {} s; the JVM exits anyway",
+            limit.plus(extension.get()).toSeconds());
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();

@@ -1,6 +1,5 @@
 package dev.vertxmesh.notification;
 
-import static dev.vertxmesh.notification.ChatText.details;
 import static dev.vertxmesh.notification.ChatText.quote;
 
 import dev.vertxmesh.model.MeshEvent;
@@ -119,12 +118,14 @@ record ReportedService(List<Outcome> versions, Instant since, Optional<Alarm> al
                     other -> other.outcome().equals(CURRENT) && other.number() < version.number())
                 .map(other -> " to " + named(other))
                 .collect(Collectors.joining());
-        String cause = version.cause().isBlank() ? ", on request." : ":" + details(version.cause());
+        String cause =
+            version.cause().isBlank() ? ", on request." : ":" + service.details(version.cause());
         String text = "Rolled back %s from %s%s%s".formatted(name, named(version), restored, cause);
         yield Optional.of(new Change(Event.ROLLED_BACK, fields, text));
       }
       case FAILED -> {
-        String cause = details(service.procs().roll().map(roll -> roll.message()).orElse(""));
+        String cause =
+            service.details(service.procs().roll().map(roll -> roll.message()).orElse(""));
         String text = "The update of %s to %s has halted:%s".formatted(name, named(version), cause);
         yield Optional.of(new Change(Event.HALTED, fields, text));
       }
@@ -145,7 +146,8 @@ record ReportedService(List<Outcome> versions, Instant since, Optional<Alarm> al
       Optional<MeshEvent> crash = crashLoop(service, now);
       if (crash.isPresent()) {
         raised.add(Event.CRASH_LOOP);
-        String cause = details(new ServiceText(service.name()).of(crash.get().cause().message()));
+        String cause =
+            service.details(new ServiceText(service.name()).of(crash.get().cause().message()));
         changes.add(new Change(Event.CRASH_LOOP, fields, name + " is in a crash loop:" + cause));
       }
     }
@@ -155,7 +157,8 @@ record ReportedService(List<Outcome> versions, Instant since, Optional<Alarm> al
           service.unhealthy().stream()
               .map(one -> "replica %s: %s".formatted(one.ranks(), one.reason()))
               .collect(Collectors.joining("\n"));
-      changes.add(new Change(Event.UNHEALTHY, fields, name + " is unhealthy:" + details(reasons)));
+      changes.add(
+          new Change(Event.UNHEALTHY, fields, name + " is unhealthy:" + service.details(reasons)));
     }
     if (raised.isEmpty()) {
       return this;

@@ -6,6 +6,7 @@ import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.MeshState.DesiredState;
 import dev.vertxmesh.protocol.MeshState.VersionSummary;
 import dev.vertxmesh.protocol.MeshState.Waiting;
+import dev.vertxmesh.verdict.Verdict;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,12 @@ record ServiceState(
 
   List<VersionSummary> versions() {
     return procs.desired().map(DesiredState::versions).orElse(List.of());
+  }
+
+  /** Quotes a cause for the webhook, where no path that a client chose may appear. */
+  String details(String cause) {
+    List<Verdict> verdicts = versions().stream().flatMap(one -> one.verdict().stream()).toList();
+    return ChatText.details(Verdict.withoutRawPaths(cause, verdicts));
   }
 
   /** The number of the version that all replicas should have. */

@@ -229,7 +229,7 @@ final class ActorHost implements ActorGroup.Listener {
   }
 
   private ActorGroup adopt(ActorGroup group, SpawnActors spawn) {
-    leases.grant(spawn.mesh(), spawn.controller(), spawn.epoch(), spawn.lease());
+    leases.grantToActors(spawn.mesh(), spawn.controller(), spawn.epoch(), spawn.lease());
     groups.put(spawn.mesh(), group);
     group.reportTo(spawn.controller());
     return group;
@@ -297,7 +297,7 @@ final class ActorHost implements ActorGroup.Listener {
 
   private void renew(ActorGroup group, String controller, Duration lease) {
     if (!group.isAllTerminated()) {
-      leases.grant(group.mesh(), controller, group.epoch(), lease);
+      leases.grantToActors(group.mesh(), controller, group.epoch(), lease);
     }
   }
 

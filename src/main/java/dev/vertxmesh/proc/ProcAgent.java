@@ -360,7 +360,8 @@ public final class ProcAgent extends AgentVerticle {
           .renewal()
           .ifPresent(
               renewal ->
-                  leases.grant(mesh, renewal.holder(mesh), renewal.epoch(), renewal.lease()));
+                  leases.grant(
+                      mesh, renewal.holder(mesh), renewal.epoch(), renewal.effectiveLease()));
       return Future.succeededFuture(ownState());
     }
     query.renewal().ifPresent(renewal -> actors.renew(mesh, renewal));

@@ -5,6 +5,7 @@ import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.proc.watchdog.QuorumWatch;
 import dev.vertxmesh.process.ControlSocket;
+import dev.vertxmesh.process.LaunchTicket;
 import dev.vertxmesh.process.ProcessGroup;
 import dev.vertxmesh.protocol.ControlMessage;
 import dev.vertxmesh.protocol.ControlMessage.ThreadDumpPart;
@@ -158,7 +159,10 @@ public final class ProcMain {
   private boolean connect() {
     try {
       lifeline =
-          ControlSocket.fromEnvironment(environment, beat(), this::onMessage, this::onHostGone);
+          LaunchTicket.redeem(environment)
+              ? ControlSocket.fromEnvironment(
+                  environment, beat(), this::onMessage, this::onHostGone)
+              : Optional.empty();
     } catch (IOException nobody) {
       LOG.error(
           "this proc exits with its process group: its host has gone, {}", nobody.getMessage());

@@ -8,6 +8,7 @@ import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Secrets;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.proc.intercept.Drain;
 import dev.vertxmesh.proc.intercept.SpawnEndpoints;
@@ -15,6 +16,7 @@ import dev.vertxmesh.proc.watchdog.EventLoopMonitor;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.protocol.ServiceMessages;
+import dev.vertxmesh.protocol.ServiceSecrets;
 import dev.vertxmesh.serving.Recorder;
 import dev.vertxmesh.settings.EscapeAction;
 import dev.vertxmesh.settings.MeshSettings;
@@ -53,6 +55,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   private final AgentContext agent;
   private final Spawn spawn;
   private final Listener listener;
+  private final Secrets secrets;
   private final ActorStates states;
   private final EventLoopMonitor.Assignments loops;
   private final EscapeReporter escapes;
@@ -108,6 +111,11 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     this.agent = agent;
     this.spawn = spawn;
     this.listener = listener;
+    this.secrets =
+        spawn
+            .service()
+            .map(service -> ServiceSecrets.ofThisJvm(spawn.request().mesh(), service))
+            .orElse(Secrets.NONE);
     this.first = ranks().first();
     this.deployments = new String[ranks().size()];
     this.undeployments = new boolean[deployments.length];
@@ -115,7 +123,8 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     this.states = new ActorStates(first, deployments.length, incarnation());
     this.escapes = new EscapeReporter(agent, spawn);
     this.endpoints =
-        new SpawnEndpoints(agent.vertx(), agent.settings(), spawn.service(), this::onListenFailure);
+        new SpawnEndpoints(
+            agent.vertx(), agent.settings(), spawn.service(), secrets, this::onListenFailure);
     this.drain =
         new Drain(
             agent.vertx(),
@@ -205,7 +214,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
         loops.release(Ranks.of(rank));
       }
       if (outcome.failure() != null) {
-        fail(rank, Cause.thrown(DetectedBy.START, outcome.failure()), outcome.failure());
+        fail(rank, thrown(DetectedBy.START, outcome.failure()), outcome.failure());
         continue;
       }
       deployments[rank - first] = outcome.value();
@@ -228,7 +237,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     if (failure == null) {
       onRunning(Ranks.of(rank));
     } else if (states.status(rank) == Status.INITIALIZING) {
-      fail(rank, Cause.thrown(DetectedBy.START, failure), failure);
+      fail(rank, thrown(DetectedBy.START, failure), failure);
     }
   }
 
@@ -268,7 +277,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   @Override
   public void onEscape(int rank, Throwable failure) {
     endpoints.recorder().uncaught(failure);
-    Cause cause = Cause.thrown(DetectedBy.ESCAPE, failure).in(Traces.current());
+    Cause cause = thrown(DetectedBy.ESCAPE, failure).in(Traces.current());
     EscapeAction action =
         spawn.request().onEscape().orElseGet(() -> agent.settings().get(MeshSettings.ON_ESCAPE));
     if (action == EscapeAction.FAIL) {
@@ -287,11 +296,15 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
 
   private void onListenFailure(int rank, Throwable failure) {
     LOG.warn("{}: listen() failed: {}", spawn.name(Ranks.of(rank)), failure.toString());
-    onAgent(() -> escapes.add(rank, Cause.thrown(DetectedBy.ESCAPE, failure)));
+    onAgent(() -> escapes.add(rank, thrown(DetectedBy.ESCAPE, failure)));
   }
 
   void onReportedFailure(int rank, Throwable failure) {
-    fail(rank, Cause.thrown(DetectedBy.SELF, failure), failure);
+    fail(rank, thrown(DetectedBy.SELF, failure), failure);
+  }
+
+  private Cause thrown(DetectedBy learned, Throwable failure) {
+    return Cause.thrown(learned, failure).masked(secrets);
   }
 
   /** After some errors the JVM is unreliable, whether or not the actor has failed. */
@@ -551,7 +564,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   }
 
   private void failStop(int rank, Throwable failure) {
-    Cause cause = Cause.thrown(DetectedBy.REQUEST, failure);
+    Cause cause = thrown(DetectedBy.REQUEST, failure);
     fail(rank, cause.says("its stop failed: " + cause.message()), failure);
   }
 

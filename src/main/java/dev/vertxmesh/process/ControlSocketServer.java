@@ -51,6 +51,7 @@ final class ControlSocketServer {
   private final Path directory;
   private final Map<String, Connection> expected = new HashMap<>();
   private final Map<Path, NetServer> servers = new HashMap<>();
+  private final Map<Path, Future<Path>> takenOver = new HashMap<>();
   private Future<Path> listening = Future.succeededFuture();
 
   ControlSocketServer(Context context, Path directory) {
@@ -75,18 +76,38 @@ final class ControlSocketServer {
   }
 
   private Future<Path> open() {
-    return context
-        .executeBlocking(() -> newSocket(directory), false)
-        .compose(
-            socket -> {
-              NetServer server =
-                  context.owner().createNetServer().connectHandler(one -> new Stranger(one).open());
-              servers.put(socket, server);
-              return server
-                  .listen(SocketAddress.domainSocketAddress(socket.toString()))
-                  .onFailure(failure -> servers.remove(socket))
-                  .map(socket);
-            });
+    return context.executeBlocking(() -> newSocket(directory), false).compose(this::open);
+  }
+
+  private Future<Path> open(Path socket) {
+    NetServer server =
+        context.owner().createNetServer().connectHandler(one -> new Stranger(one).open());
+    servers.put(socket, server);
+    return server
+        .listen(SocketAddress.domainSocketAddress(socket.toString()))
+        .onFailure(failure -> servers.remove(socket))
+        .map(socket);
+  }
+
+  /**
+   * Also listens on the socket of an earlier launcher, to which its processes reconnect. Fails if
+   * that launcher still listens.
+   */
+  Future<Path> takeOver(Path socket) {
+    return takenOver.computeIfAbsent(
+        socket, first -> context.executeBlocking(() -> vacate(socket), false).compose(this::open));
+  }
+
+  private static Path vacate(Path socket) throws IOException {
+    if (!String.valueOf(socket.getFileName()).matches("control-\\w+\\.sock")) {
+      throw new LaunchException(socket + " is not a control socket");
+    }
+    if (isServed(socket)) {
+      throw new LaunchException("another host listens on " + socket);
+    }
+    UserDirectory.make(socket.getParent());
+    Files.deleteIfExists(socket);
+    return socket;
   }
 
   /**
@@ -122,6 +143,10 @@ final class ControlSocketServer {
         }
       }
     }
+  }
+
+  static boolean isServed(Path socket) {
+    return Files.exists(socket) && !isRefused(socket);
   }
 
   private static boolean isRefused(Path socket) {
@@ -267,7 +292,7 @@ final class ControlSocketServer {
       return lastBeat;
     }
 
-    private void receive(ControlMessage message) {
+    void receive(ControlMessage message) {
       if (message.verb() == Verb.BEAT) {
         lastBeat = System.nanoTime();
         return;

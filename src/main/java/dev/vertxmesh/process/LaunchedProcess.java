@@ -55,13 +55,13 @@ public final class LaunchedProcess {
   private final LaunchPlan plan;
   private final Process process;
   private final boolean leadsGroup;
-  private final String token;
+  private final ProcessIdentity identity;
   private final ControlSocketServer.Connection connection;
   private final Path pidFile;
   private final LogTail out;
   private final LogTail err;
   private final CgroupMemory memory;
-  private final Instant startedAt;
+
   private final Promise<ProcessExit> remains = Promise.promise();
   private final Promise<Exit> ended = Promise.promise();
   private final Promise<EndedBy> gone = Promise.promise();
@@ -70,6 +70,7 @@ public final class LaunchedProcess {
   private final AtomicReference<EndedBy> endedBy = new AtomicReference<>();
   private volatile EndedBy strongest = EndedBy.ITSELF;
   private volatile boolean isGone;
+  private volatile boolean isReleased;
   private volatile Optional<Instant> endedAt = Optional.empty();
 
   /** How long it may take to go after KILL. */
@@ -97,6 +98,15 @@ public final class LaunchedProcess {
   public record ProcessExit(
       Exit exit, List<String> output, Optional<Path> crashReport, boolean lackedMemory) {
 
+    /** The exit code of a JVM with {@code -XX:+ExitOnOutOfMemoryError}; others may use it too. */
+    public static final int OUT_OF_MEMORY = 3;
+
+    /** Whether the output has the line that such a JVM writes before it exits. */
+    public static boolean saysOutOfMemory(List<String> output) {
+      return output.stream()
+          .anyMatch(line -> line.startsWith("Terminating due to java.lang.OutOfMemoryError"));
+    }
+
     public List<String> lastLines(int most) {
       return output.subList(Math.max(0, output.size() - most), output.size());
     }
@@ -112,7 +122,7 @@ public final class LaunchedProcess {
       LaunchPlan plan,
       Process process,
       boolean leadsGroup,
-      String token,
+      ProcessIdentity identity,
       ControlSocketServer.Connection connection,
       Path pidFile,
       LogTail out,
@@ -122,17 +132,16 @@ public final class LaunchedProcess {
     this.plan = plan;
     this.process = process;
     this.leadsGroup = leadsGroup;
-    this.token = token;
+    this.identity = identity;
     this.connection = connection;
     this.pidFile = pidFile;
     this.out = out;
     this.err = err;
     this.memory = memory;
-    this.startedAt = Instant.now();
   }
 
-  /** Begins to wait for its end and for READY; once. */
-  void watch() {
+  /** Begins to wait for its end and for READY; once. A process that was launched does so. */
+  public void watch() {
     daemon("mesh-watch-", this::awaitExit);
     if (!plan.readyTimeout().isZero()) {
       StartProgress progress = new StartProgress(plan.readyTimeout());
@@ -154,6 +163,15 @@ public final class LaunchedProcess {
     }
   }
 
+  /** Leaves the process to a later run of the host: this JVM no longer reacts to its exit. */
+  public void release() {
+    isReleased = true;
+  }
+
+  public ProcessIdentity identity() {
+    return identity;
+  }
+
   public String name() {
     return plan.name();
   }
@@ -165,7 +183,7 @@ public final class LaunchedProcess {
 
   /** When the process was started, by the clock of its host at that time. */
   public Instant startedAt() {
-    return startedAt;
+    return identity.startedAt();
   }
 
   public Optional<Instant> endedAt() {
@@ -314,6 +332,9 @@ public final class LaunchedProcess {
       exit = new Exit(process.waitFor());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+      return;
+    }
+    if (isReleased) {
       return;
     }
     endedAt = Optional.of(Instant.now());
@@ -504,7 +525,7 @@ public final class LaunchedProcess {
         isGone
             || (!process.isAlive()
                 && !(leadsGroup && ProcessGroup.isAlive(pid()))
-                && ProcessGroup.carrying(token).isEmpty());
+                && ProcessGroup.carrying(identity.token()).isEmpty());
     return isGone;
   }
 
@@ -516,7 +537,7 @@ public final class LaunchedProcess {
     if (process.isAlive()) {
       strongest = force ? EndedBy.KILL : EndedBy.TERM;
     }
-    List<Long> outside = ProcessGroup.carrying(token);
+    List<Long> outside = ProcessGroup.carrying(identity.token());
     outside.remove(pid());
     if (leadsGroup) {
       outside.removeAll(ProcessGroup.members(pid()));

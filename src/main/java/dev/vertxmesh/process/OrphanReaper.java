@@ -49,17 +49,35 @@ public final class OrphanReaper {
     for (PidFile file : ofTheDead()) {
       if (isLeft(file)) {
         ended.add(file.toString());
-        if (!awaitEnd(file, Duration.ofNanos(Math.max(0, deadline - System.nanoTime())))) {
+        if (!awaitEnd(file.token(), Duration.ofNanos(Math.max(0, deadline - System.nanoTime())))) {
           kill(file);
         }
       }
-      if (awaitEnd(file, KILL_LIMIT)) {
+      if (awaitEnd(file.token(), KILL_LIMIT)) {
         file.remove(directory);
       } else {
         LOG.error("{} is still there {} after KILL", file, DurationText.spoken(KILL_LIMIT));
       }
     }
     return ended;
+  }
+
+  /**
+   * Terminates the processes that have this token: TERM, and KILL after the grace.
+   *
+   * @return whether there were any
+   */
+  public boolean terminate(String name, String token, Duration grace) {
+    List<Long> found = ProcessGroup.carrying(token);
+    found.forEach(pid -> ProcessGroup.end(pid, false));
+    if (!awaitEnd(token, grace)) {
+      ProcessGroup.carrying(token).forEach(pid -> ProcessGroup.end(pid, true));
+      if (!awaitEnd(token, KILL_LIMIT)) {
+        LOG.error("{} is still there {} after KILL", name, DurationText.spoken(KILL_LIMIT));
+      }
+    }
+    removeCache(directory, name);
+    return !found.isEmpty();
   }
 
   /** Where Vert.x may cache files for this process; removes what it cached for dead ones. */
@@ -127,8 +145,9 @@ public final class OrphanReaper {
     return !ProcessGroup.carrying(file.token()).isEmpty();
   }
 
-  private static boolean awaitEnd(PidFile file, Duration limit) {
-    return ProcessGroup.await(() -> !isLeft(file), limit, new CountDownLatch(1));
+  private static boolean awaitEnd(String token, Duration limit) {
+    return ProcessGroup.await(
+        () -> ProcessGroup.carrying(token).isEmpty(), limit, new CountDownLatch(1));
   }
 
   private static void kill(PidFile file) {
@@ -192,15 +211,19 @@ public final class OrphanReaper {
 
     /** Removes it, and the files that Vert.x cached for the process. */
     void remove(Path directory) {
+      delete(directory);
+      removeCache(directory, name);
+    }
+
+    void delete(Path directory) {
       try {
         Files.deleteIfExists(file(directory));
       } catch (IOException failure) {
         LOG.warn("Cannot remove the pid file of '{}' in {}", name, directory, failure);
       }
-      removeCache(directory, name);
     }
 
-    private Path file(Path directory) {
+    Path file(Path directory) {
       return folder(directory).resolve(name + "." + pid + ENDING);
     }
 

@@ -99,9 +99,16 @@ public final class ProcessGroup {
 
   /** The pids of the processes that have this token in their environment, as far as we may look. */
   static List<Long> carrying(String token) {
+    return find(process -> carries(process, token));
+  }
+
+  static boolean carries(long pid, String token) {
+    return carries(PROCESSES.resolve(Long.toString(pid)), token);
+  }
+
+  private static boolean carries(Path process, String token) {
     String entry = ControlSocket.TOKEN_VARIABLE + "=" + token;
-    return find(
-        process -> Arrays.asList(read(process.resolve("environ")).split("\0", -1)).contains(entry));
+    return Arrays.asList(read(process.resolve("environ")).split("\0", -1)).contains(entry);
   }
 
   /**
@@ -109,19 +116,24 @@ public final class ProcessGroup {
    * sessions of their own, by KILL. No shutdown hook runs. Does not return.
    */
   public static void endOwn() {
-    long own = ProcessHandle.current().pid();
     try {
-      String token = String.valueOf(System.getenv(ControlSocket.TOKEN_VARIABLE));
-      endAll(
-          () ->
-              Stream.of(carrying(token), members(own))
-                  .flatMap(List::stream)
-                  .filter(pid -> pid != own)
-                  .toList(),
-          true);
+      endOthers();
     } finally {
       Runtime.getRuntime().halt(KILLED);
     }
+  }
+
+  /** Ends all that {@link #endOwn} does, except for this process. */
+  public static void endOthers() {
+    long own = ProcessHandle.current().pid();
+    String token = String.valueOf(System.getenv(ControlSocket.TOKEN_VARIABLE));
+    endAll(
+        () ->
+            Stream.of(carrying(token), members(own))
+                .flatMap(List::stream)
+                .filter(pid -> pid != own)
+                .toList(),
+        true);
   }
 
   /**
@@ -177,13 +189,20 @@ public final class ProcessGroup {
     return fields.length > START ? Long.parseLong(fields[START]) : 0;
   }
 
+  /** Whether the process of that pid runs, and started at that time. */
+  static boolean runsSince(long pid, long start) {
+    String[] fields = stat(PROCESSES.resolve(Long.toString(pid)));
+    return fields.length > START && isLiving(fields) && fields[START].equals(Long.toString(start));
+  }
+
   /** Looks at state and group, the first and the third field. */
   private static boolean livesIn(Path process, long group) {
     String[] fields = stat(process);
-    return fields.length > 2
-        && !fields[0].equals("Z")
-        && !fields[0].equals("X")
-        && fields[2].equals(Long.toString(group));
+    return fields.length > 2 && isLiving(fields) && fields[2].equals(Long.toString(group));
+  }
+
+  private static boolean isLiving(String[] fields) {
+    return !fields[0].equals("Z") && !fields[0].equals("X");
   }
 
   /**

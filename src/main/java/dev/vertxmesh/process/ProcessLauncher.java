@@ -5,6 +5,7 @@ import dev.vertxmesh.process.OrphanReaper.PidFile;
 import dev.vertxmesh.settings.DurationText;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Setting;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -28,6 +29,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +44,7 @@ public final class ProcessLauncher {
   /** Says that the last start has failed: Java was never installed at that time. */
   private static final long FAILED = -1;
 
+  private static final int LINES_AT_EXIT = 20;
   private static final Set<PosixFilePermission> OWN_FILE =
       PosixFilePermissions.fromString("rw-------");
   private static final Logger LOG = LoggerFactory.getLogger(ProcessLauncher.class);
@@ -91,13 +94,24 @@ public final class ProcessLauncher {
    *     directory cannot be used, or the start takes above 10 s
    */
   public Future<LaunchedProcess> launch(LaunchPlan plan) {
+    return launch(plan, identity -> false);
+  }
+
+  /**
+   * Starts a process that a later launcher may {@link #adopt}.
+   *
+   * @param record stores the identity, before the start and again with the pid, and returns whether
+   *     it has; may block. A process without a record gets a pid file, by which it is terminated
+   */
+  public Future<LaunchedProcess> launch(LaunchPlan plan, Predicate<ProcessIdentity> record) {
     return Contexts.on(
         context,
         () -> {
           Future<LaunchedProcess> starting =
               server
                   .listen()
-                  .compose(socket -> token().compose(token -> start(plan, socket, token)));
+                  .compose(socket -> identity(socket))
+                  .compose(identity -> start(plan, identity, record));
           return starting
               .timeout(startLimit.toMillis(), TimeUnit.MILLISECONDS)
               .recover(failure -> Future.failedFuture(worded(plan, failure)))
@@ -107,6 +121,62 @@ public final class ProcessLauncher {
                     working = FAILED;
                   });
         });
+  }
+
+  /**
+   * Records a running process for adoption, as {@link #launch(LaunchPlan, Predicate)} does at its
+   * start, and returns whether a later launcher can adopt it.
+   */
+  public Future<Boolean> record(LaunchedProcess process, Predicate<ProcessIdentity> record) {
+    ProcessIdentity identity = process.identity();
+    return context.executeBlocking(
+        () -> {
+          boolean recorded = identity.isRunning() && record.test(identity);
+          if (recorded) {
+            PidFile.of(process.name(), identity.pid(), identity.token()).delete(directory);
+          }
+          return recorded;
+        },
+        false);
+  }
+
+  /**
+   * Takes over a process of an earlier launcher, which then reconnects. If it has exited, or its
+   * pid belongs to another process now, the result has ended and sends no signal to that pid. The
+   * caller sets the handler of its messages, and then calls {@link LaunchedProcess#watch()}.
+   *
+   * @return fails if the earlier launcher still listens
+   */
+  public Future<LaunchedProcess> adopt(LaunchPlan plan, ProcessIdentity identity) {
+    return Contexts.on(
+        context,
+        () -> {
+          ControlSocketServer.Connection connection = server.expect(identity.token());
+          return server
+              .takeOver(Path.of(identity.socket()))
+              .compose(
+                  socket -> context.executeBlocking(() -> adopt(plan, identity, connection), false))
+              .onComplete(adopted -> forgetAfterExit(adopted, identity, () -> {}));
+        });
+  }
+
+  private LaunchedProcess adopt(
+      LaunchPlan plan, ProcessIdentity identity, ControlSocketServer.Connection connection) {
+    LogTail out = new LogTail(plan.logDirectory().resolve(plan.name() + ".out"), 0);
+    LogTail err = new LogTail(plan.logDirectory().resolve(plan.name() + ".err"), 0);
+    AdoptedProcess process =
+        new AdoptedProcess(
+            identity,
+            plan.crashReport(),
+            () -> LogTail.lastOfBoth(LINES_AT_EXIT, out, err),
+            exited -> context.runOnContext(turn -> connection.receive(exited.message())));
+    connection.closed().onComplete(closed -> process.onDisconnected());
+    memory.begin();
+    // The number of a group that was not watched may belong to a stranger by now.
+    boolean leadsGroup = process.isAlive() && setsid.isPresent();
+    Path pidFile = PidFile.of(plan.name(), identity.pid(), identity.token()).file(directory);
+    return new LaunchedProcess(
+        context, plan, process, leadsGroup, identity, connection, pidFile, out, err, memory);
   }
 
   private Throwable worded(LaunchPlan plan, Throwable failure) {
@@ -169,23 +239,22 @@ public final class ProcessLauncher {
     return new String(process.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
   }
 
-  private Future<LaunchedProcess> start(LaunchPlan plan, Path socket, String token) {
-    ControlSocketServer.Connection connection = server.expect(token);
+  private Future<LaunchedProcess> start(
+      LaunchPlan plan, ProcessIdentity identity, Predicate<ProcessIdentity> record) {
+    ControlSocketServer.Connection connection = server.expect(identity.token());
+    LaunchTicket ticket = new LaunchTicket(Path.of(identity.socket()));
     return context
-        .executeBlocking(() -> start(plan, socket, token, connection), false)
-        .onSuccess(
-            process ->
-                process
-                    .ended()
-                    .onComplete(ended -> server.forget(token))
-                    .compose(ended -> process.gone())
-                    .onSuccess(gone -> forget(process, token)))
-        .onFailure(failed -> server.forget(token));
+        .executeBlocking(() -> start(plan, identity, record, ticket, connection), false)
+        .onComplete(started -> forgetAfterExit(started, identity, ticket::withdraw));
   }
 
   /** In a session of its own where there is {@code setsid}; blocks. */
   private LaunchedProcess start(
-      LaunchPlan plan, Path socket, String token, ControlSocketServer.Connection connection) {
+      LaunchPlan plan,
+      ProcessIdentity planned,
+      Predicate<ProcessIdentity> record,
+      LaunchTicket ticket,
+      ControlSocketServer.Connection connection) {
     List<String> words = new ArrayList<>();
     setsid.ifPresent(program -> words.add(program.toString()));
     words.addAll(plan.words(PidFile.folder(directory)));
@@ -204,21 +273,35 @@ public final class ProcessLauncher {
               .redirectError(Redirect.appendTo(err.file().toFile()));
       removeSecrets(builder.environment());
       builder.environment().putAll(plan.environment());
-      builder.environment().put(ControlSocket.SOCKET_VARIABLE, socket.toString());
-      builder.environment().put(ControlSocket.TOKEN_VARIABLE, token);
+      builder.environment().put(ControlSocket.SOCKET_VARIABLE, planned.socket());
+      builder.environment().put(ControlSocket.TOKEN_VARIABLE, planned.token());
+      ticket.issue(builder.environment());
       useUnicode(builder.environment());
       memory.begin();
+      boolean recorded = record.test(planned);
       Process process = builder.start();
       working = installation();
       try {
         if (!input.isEmpty()) {
           write(input, process);
         }
-        Path pidFile = PidFile.of(plan.name(), process.pid(), token).write(directory);
+        ProcessIdentity identity = planned.startedAs(process.pid());
+        PidFile file = PidFile.of(plan.name(), identity.pid(), identity.token());
+        Path pidFile =
+            recorded && record.test(identity) ? file.file(directory) : file.write(directory);
         boolean leadsGroup = setsid.isPresent();
         LaunchedProcess launched =
             new LaunchedProcess(
-                context, plan, process, leadsGroup, token, connection, pidFile, out, err, memory);
+                context,
+                plan,
+                process,
+                leadsGroup,
+                identity,
+                connection,
+                pidFile,
+                out,
+                err,
+                memory);
         launched.watch();
         return launched;
       } catch (RuntimeException | Error unwatched) {
@@ -226,6 +309,7 @@ public final class ProcessLauncher {
         throw unwatched;
       }
     } catch (IOException e) {
+      ticket.withdraw();
       String advice =
           installation() == installed
               ? ""
@@ -263,18 +347,32 @@ public final class ProcessLauncher {
         .forEach(environment::remove);
   }
 
-  private Future<Void> forget(LaunchedProcess process, String token) {
-    return context.executeBlocking(
-        () -> {
-          PidFile.of(process.name(), process.pid(), token).remove(directory);
-          return null;
-        },
-        false);
+  /** {@code tidy} may block. */
+  private void forgetAfterExit(
+      AsyncResult<LaunchedProcess> started, ProcessIdentity identity, Runnable tidy) {
+    if (started.failed()) {
+      server.forget(identity.token());
+      return;
+    }
+    LaunchedProcess process = started.result();
+    process
+        .ended()
+        .onComplete(ended -> server.forget(identity.token()))
+        .compose(ended -> process.gone())
+        .onSuccess(gone -> context.executeBlocking(() -> removeFiles(process, tidy), false));
   }
 
-  /** A random token. Blocks: reads from a file. */
-  private Future<String> token() {
-    return context.executeBlocking(() -> UUID.randomUUID().toString(), false);
+  private Void removeFiles(LaunchedProcess process, Runnable tidy) {
+    tidy.run();
+    ExitReport.of(process.identity()).delete();
+    PidFile.of(process.name(), process.pid(), process.identity().token()).remove(directory);
+    return null;
+  }
+
+  /** Has a random token. */
+  private Future<ProcessIdentity> identity(Path socket) {
+    return context.executeBlocking(
+        () -> ProcessIdentity.beforeStart(UUID.randomUUID().toString(), socket), false);
   }
 
   /** Makes a file that only this user may read, unless it is there. */

@@ -47,7 +47,7 @@ public record Program(
     String name = String.valueOf(upload.getFileName());
     try {
       if (isArchive(upload)) {
-        return inArchive(name, unpack(upload, upload.resolveSibling(user + ".files")), main);
+        return unpack(upload, upload.resolveSibling(user + ".files"), main);
       }
       if (main.filter(jar -> jar.endsWith(JAR) && !jar.equals(name)).isPresent()) {
         throw new IllegalArgumentException(
@@ -77,10 +77,20 @@ public record Program(
         .isPresent();
   }
 
-  private static Path unpack(Path upload, Path directory) throws IOException {
+  /** Jars that the application has written to its directory are no part of the program. */
+  private static Program unpack(Path upload, Path directory, Optional<String> main)
+      throws IOException {
     try (ZipFile zip = new ZipFile(upload.toFile())) {
-      Unpacker.unpack(zip, zip.stream().toList(), directory);
-      return directory.resolve(topDirectory(zip).orElse(""));
+      Unpacker.unpackOnce(zip, directory);
+      Path home = directory.resolve(topDirectory(zip).orElse("")).normalize();
+      List<Path> jars =
+          zip.stream()
+              .map(entry -> directory.resolve(entry.getName()).normalize())
+              .filter(file -> file.startsWith(home) && isJar(file))
+              .distinct()
+              .sorted()
+              .toList();
+      return inArchive(String.valueOf(upload.getFileName()), home, jars, main);
     }
   }
 
@@ -95,12 +105,8 @@ public record Program(
         .filter(top -> !top.equals("lib/") && names.stream().allMatch(n -> n.startsWith(top)));
   }
 
-  private static Program inArchive(String name, Path home, Optional<String> main)
+  private static Program inArchive(String name, Path home, List<Path> jars, Optional<String> main)
       throws IOException {
-    List<Path> jars;
-    try (Stream<Path> files = Files.walk(home)) {
-      jars = files.filter(Program::isJar).sorted().toList();
-    }
     if (main.isPresent() && !main.get().endsWith(JAR)) {
       List<Path> classPath = new ArrayList<>(List.of(home));
       for (Path jar : jars) {

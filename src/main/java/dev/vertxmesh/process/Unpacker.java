@@ -4,10 +4,21 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
@@ -21,6 +32,7 @@ final class Unpacker {
   private static final long BASE_BYTES = 16L << 20;
 
   private static final int MAX_RATIO = 10;
+  private static final int CONCURRENT_SYNCS = 16;
 
   private Unpacker() {}
 
@@ -33,7 +45,7 @@ final class Unpacker {
    */
   static synchronized void unpack(ZipFile zip, List<? extends ZipEntry> entries, Path directory)
       throws IOException {
-    requireSafe(entries, BASE_BYTES + MAX_RATIO * Files.size(Path.of(zip.getName())));
+    requireSafe(zip, entries);
     Files.createDirectories(directory);
     for (ZipEntry entry : entries) {
       Path target = directory.resolve(entry.getName());
@@ -52,8 +64,87 @@ final class Unpacker {
     }
   }
 
-  private static void requireSafe(List<? extends ZipEntry> entries, long limit)
-      throws ZipException {
+  /**
+   * Unpacks an archive into the working directory of an application, where no file is ever
+   * replaced. Once that is complete, a file that is missing counts as deleted by the application,
+   * and only jars are restored. Blocks.
+   *
+   * <p>An empty file beside the directory marks it as complete. That file is never used again, so a
+   * cleaner of old files removes it with the first of the others, and those are then restored.
+   *
+   * @throws ZipException as {@link #unpack}
+   */
+  static synchronized void unpackOnce(ZipFile zip, Path directory) throws IOException {
+    List<? extends ZipEntry> entries = zip.stream().toList();
+    requireSafe(zip, entries);
+    Path marker = directory.resolveSibling(directory.getFileName() + ".unpacked");
+    if (!Files.isDirectory(directory)) {
+      Files.deleteIfExists(marker);
+      Files.createDirectories(directory);
+    }
+    boolean complete = Files.exists(marker);
+    Map<Path, Path> parts = new LinkedHashMap<>();
+    try {
+      for (ZipEntry entry : entries) {
+        Path target = directory.resolve(entry.getName());
+        if ((complete && !entry.getName().endsWith(".jar")) || !isVacant(target)) {
+          continue;
+        }
+        if (entry.isDirectory()) {
+          Files.createDirectories(target);
+        } else {
+          Path part = Files.createTempFile(Files.createDirectories(target.getParent()), "part", "");
+          parts.put(part, target);
+          copy(zip, entry, part);
+        }
+      }
+      // A file that a power loss has truncated would look as if the application had written it.
+      syncAll(parts.keySet());
+      for (Map.Entry<Path, Path> part : parts.entrySet()) {
+        if (isVacant(part.getValue())) {
+          Files.move(part.getKey(), part.getValue());
+        }
+      }
+    } finally {
+      parts.keySet().forEach(part -> part.toFile().delete());
+    }
+    if (!complete) {
+      Files.write(marker, new byte[0]);
+    }
+  }
+
+  /** Whether nothing has this path, and no file has taken the place of a directory above it. */
+  private static boolean isVacant(Path path) {
+    return !Files.exists(path, LinkOption.NOFOLLOW_LINKS)
+        && (Files.isDirectory(path.getParent()) || isVacant(path.getParent()));
+  }
+
+  /** Concurrent syncs share a commit of the file system, which makes them several times faster. */
+  private static void syncAll(Collection<Path> files) throws IOException {
+    ExecutorService threads = Executors.newFixedThreadPool(CONCURRENT_SYNCS);
+    try {
+      files.stream()
+          .map(file -> CompletableFuture.runAsync(() -> sync(file), threads))
+          .toList()
+          .forEach(CompletableFuture::join);
+    } catch (CompletionException failed) {
+      throw new IOException(failed.getCause().getMessage(), failed);
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+
+  private static void sync(Path file) {
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      channel.force(false);
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+
+  private static void requireSafe(ZipFile zip, List<? extends ZipEntry> entries)
+      throws IOException {
+    long limit = BASE_BYTES + MAX_RATIO * Files.size(Path.of(zip.getName()));
     if (entries.size() > MAX_FILES) {
       throw new ZipException("it has more than " + MAX_FILES + " files to unpack");
     }

@@ -16,6 +16,7 @@ public enum Action {
   STOP_PROCS,
   KILL_PROCS,
   STOP_HOST,
+  RELOAD_HOST,
   FORGET_HOST,
   REBALANCE,
   DESCRIBE_HOST,
@@ -70,6 +71,7 @@ public enum Action {
   APPLY_SERVICE,
   FOLLOW_SERVICE,
   GET_INCIDENTS,
+  REVIEW_REPLICAS,
   // to spawn services
   SPAWN_MESH,
   TAKE_OVER,

@@ -50,6 +50,7 @@ public final class ActionConsumer implements Endpoint {
           Action.LIST_PROCS,
           Action.FOLLOW_PROCS,
           Action.FOLLOW_SERVICE,
+          Action.REVIEW_REPLICAS,
           Action.STOP_PROCS,
           Action.KILL_PROCS,
           Action.SPAWN_ACTORS,

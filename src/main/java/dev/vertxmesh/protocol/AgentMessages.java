@@ -41,16 +41,33 @@ public final class AgentMessages {
      * @param controller the address of its holder; absent if that is {@link Addresses#controller}
      *     of the mesh
      * @param lease how long, from the moment that the agent reads this; zero for ever
+     * @param keep for the procs of a service, as in {@link HostMessages.SpawnProcs}
      */
     public record Renewal(
-        Optional<String> controller, long epoch, @JsonProperty("lease-ms") Duration lease) {
+        Optional<String> controller,
+        long epoch,
+        @JsonProperty("lease-ms") Duration lease,
+        Optional<Boolean> keep) {
 
       public Renewal {
         lease = Checks.require("lease-ms", lease);
       }
 
+      public Renewal(Optional<String> controller, long epoch, Duration lease) {
+        this(controller, epoch, lease, Optional.empty());
+      }
+
       public Renewal(long epoch, Duration lease) {
         this(Optional.empty(), epoch, lease);
+      }
+
+      public Renewal keeping(Optional<Boolean> startFirst) {
+        return new Renewal(controller, epoch, lease, startFirst);
+      }
+
+      /** The lease that an agent grants. Agents of earlier releases use {@link #lease}. */
+      public Duration effectiveLease() {
+        return keep.orElse(false) ? ReplicaReview.KEPT_LEASE : lease;
       }
 
       /** The address of its holder, if this is a lease of {@code mesh}. */
@@ -188,10 +205,19 @@ public final class AgentMessages {
    * its JVM, with code 0 if no actor failed and 1 otherwise.
    *
    * @param moving from a host to its proc: another proc follows, so the actors are to start there
+   * @param serviceTimeouts to a host: the replicas of services get their own stop timeouts instead
+   *     of the deadline
    */
   public record StopAll(
-      String reason, @JsonProperty("deadline-ms") Duration deadline, Optional<Boolean> moving)
+      String reason,
+      @JsonProperty("deadline-ms") Duration deadline,
+      Optional<Boolean> moving,
+      @JsonProperty("service-timeouts") Optional<Boolean> serviceTimeouts)
       implements Order {
+
+    public StopAll(String reason, Duration deadline, Optional<Boolean> moving) {
+      this(reason, deadline, moving, Optional.empty());
+    }
 
     public StopAll(String reason, Duration deadline) {
       this(reason, deadline, Optional.empty());

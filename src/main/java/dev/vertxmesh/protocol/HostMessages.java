@@ -112,6 +112,26 @@ public final class HostMessages {
     }
   }
 
+  /** Anyone → host agent: replace the JVM by the installed version. */
+  public record ReloadHost(String reason) implements Order {
+
+    public ReloadHost {
+      reason = Checks.line("reason", Checks.orElse(reason, "no reason given"));
+    }
+  }
+
+  /**
+   * The reply to {@link ReloadHost}, before the host stops.
+   *
+   * @param replicas the ids of the procs that keep serving, and that its next run is to adopt
+   */
+  public record Reloading(List<String> replicas) {
+
+    public Reloading {
+      replicas = List.copyOf(Checks.orElse(replicas, List.of()));
+    }
+  }
+
   /** Anyone → any host agent: that host is dead, though it left without a goodbye. */
   public record ForgetHost(String host, String reason) implements Order {
 
@@ -201,6 +221,7 @@ public final class HostMessages {
    *     what is not kept any more is skipped; {@link #TAIL}, which is the default, for the end
    * @param mostBytes the most to read, 1 to {@value #MOST_BYTES}, which is the default
    * @param since limits the end of the log to what was written in this time before now
+   * @param masked whether to mask the secrets of the proc's service
    */
   public record ReadLog(
       String proc,
@@ -208,7 +229,8 @@ public final class HostMessages {
       Boolean previous,
       Long from,
       Integer mostBytes,
-      @JsonProperty("since-ms") Optional<Duration> since) {
+      @JsonProperty("since-ms") Optional<Duration> since,
+      Optional<Boolean> masked) {
 
     /** As {@code from}: so much of the end as may be read. */
     public static final long TAIL = -1;
@@ -220,8 +242,20 @@ public final class HostMessages {
       this(proc, stream, previous, from, mostBytes, Optional.empty());
     }
 
+    /** Reads the lines as they were written. */
+    public ReadLog(
+        String proc,
+        LogStream stream,
+        Boolean previous,
+        Long from,
+        Integer mostBytes,
+        Optional<Duration> since) {
+      this(proc, stream, previous, from, mostBytes, since, Optional.empty());
+    }
+
     public ReadLog {
       since = Checks.orElse(since, Optional.empty());
+      masked = Checks.orElse(masked, Optional.empty());
       NameRules.require("proc", proc);
       stream = Checks.orElse(stream, LogStream.OUT);
       previous = Checks.orElse(previous, false);
@@ -235,6 +269,11 @@ public final class HostMessages {
         throw new IllegalArgumentException(
             "field 'from' is " + from + "; the least is 0, or " + TAIL + " for the end of the log");
       }
+    }
+
+    /** Returns a copy that asks for the secrets of the proc's service to be masked. */
+    public ReadLog withMasking() {
+      return new ReadLog(proc, stream, previous, from, mostBytes, since, Optional.of(true));
     }
   }
 
@@ -283,6 +322,9 @@ public final class HostMessages {
    * @param classPath names of class-path entries in the host's own configuration, or of uploaded
    *     jars, whose classes come before all others
    * @param jvmOptions name of an entry of JVM options in the host's own configuration; "" for none
+   * @param keep for a service, whether the procs are start-first: no lease ends those, and their
+   *     host restarts them without a controller. Absent from controllers of earlier releases
+   * @param standIn the number of such a restart; only the host itself sets it
    */
   public record SpawnProcs(
       String mesh,
@@ -296,8 +338,41 @@ public final class HostMessages {
       String jvmOptions,
       Map<String, String> settings,
       Optional<ServiceDefinition> service,
-      Optional<Boolean> fastFailover)
+      Optional<Boolean> fastFailover,
+      Optional<Boolean> keep,
+      Optional<Integer> standIn)
       implements Order {
+
+    /** Creates a request for procs that end with their lease. */
+    public SpawnProcs(
+        String mesh,
+        long epoch,
+        String controller,
+        Duration lease,
+        Extent extent,
+        Ranks ranks,
+        long incarnation,
+        List<String> classPath,
+        String jvmOptions,
+        Map<String, String> settings,
+        Optional<ServiceDefinition> service,
+        Optional<Boolean> fastFailover) {
+      this(
+          mesh,
+          epoch,
+          controller,
+          lease,
+          extent,
+          ranks,
+          incarnation,
+          classPath,
+          jvmOptions,
+          settings,
+          service,
+          fastFailover,
+          Optional.empty(),
+          Optional.empty());
+    }
 
     public SpawnProcs {
       NameRules.require("mesh", mesh);
@@ -308,6 +383,50 @@ public final class HostMessages {
       classPath = List.copyOf(Checks.orElse(classPath, List.of()));
       jvmOptions = Checks.line("jvm-options", Checks.orElse(jvmOptions, ""));
       settings = Map.copyOf(Checks.orElse(settings, Map.of()));
+    }
+
+    /** Returns the same request for the replicas of a service, which are start-first or not. */
+    public SpawnProcs keeping(boolean startFirst) {
+      return with(lease, ranks, Optional.of(startFirst), standIn);
+    }
+
+    /** Returns the request as a host carries it out. Hosts of earlier releases use the lease. */
+    public SpawnProcs withEffectiveLease() {
+      return keeps() ? with(ReplicaReview.KEPT_LEASE, ranks, keep, standIn) : this;
+    }
+
+    /** Returns the request with which a host restarts {@code rank} by itself. */
+    public SpawnProcs asStandIn(int rank, int number) {
+      return with(ReplicaReview.KEPT_LEASE, Ranks.of(rank), Optional.of(true), Optional.of(number));
+    }
+
+    private SpawnProcs with(
+        Duration length, Ranks some, Optional<Boolean> kept, Optional<Integer> number) {
+      return new SpawnProcs(
+          mesh,
+          epoch,
+          controller,
+          length,
+          extent,
+          some,
+          incarnation,
+          classPath,
+          jvmOptions,
+          settings,
+          service,
+          fastFailover,
+          kept,
+          number);
+    }
+
+    /** Whether the procs are start-first replicas of a service. */
+    public boolean keeps() {
+      return keep.orElse(false);
+    }
+
+    /** The id of the proc of {@code rank}. */
+    public String procId(int rank) {
+      return InternalNames.proc(mesh, rank, epoch, incarnation, standIn.orElse(0));
     }
 
     /** Whether the procs run an application's own {@code main}. */

@@ -22,7 +22,13 @@ public final class InternalNames {
    * too long for an id, its beginning stands for it, with a hash.
    */
   public static String proc(String mesh, int rank, long epoch, long incarnation) {
-    String life = incarnation == 1 ? "" : "." + incarnation;
+    return proc(mesh, rank, epoch, incarnation, 0);
+  }
+
+  /** The id of a proc that its host has restarted so many times without a controller. */
+  static String proc(String mesh, int rank, long epoch, long incarnation, int restarts) {
+    String life =
+        (incarnation == 1 ? "" : "." + incarnation) + (restarts == 0 ? "" : ".r" + restarts);
     String own = "." + rank + ".e" + Long.toString(epoch, Character.MAX_RADIX) + life;
     int room = NameRules.MOST_CHARACTERS - own.length();
     if (mesh.length() <= room) {

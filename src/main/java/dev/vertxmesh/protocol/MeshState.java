@@ -146,6 +146,7 @@ public record MeshState(
    * @param waiting the ranks that are blocked, with the reason
    * @param versions the most recent versions, oldest first
    * @param unhealthy the replicas of a service that run but fail a liveness check; absent if none
+   * @param unconfirmed the hosts that may still run what is no longer desired; absent if none
    */
   public record DesiredState(
       long generation,
@@ -155,7 +156,8 @@ public record MeshState(
       int version,
       List<Waiting> waiting,
       List<VersionSummary> versions,
-      Optional<List<Waiting>> unhealthy) {
+      Optional<List<Waiting>> unhealthy,
+      Optional<List<Unconfirmed>> unconfirmed) {
 
     /** Describes a mesh whose ranks are not known to be unhealthy. */
     public DesiredState(
@@ -166,13 +168,52 @@ public record MeshState(
         int version,
         List<Waiting> waiting,
         List<VersionSummary> versions) {
-      this(generation, ranks, ready, updated, version, waiting, versions, Optional.empty());
+      this(
+          generation,
+          ranks,
+          ready,
+          updated,
+          version,
+          waiting,
+          versions,
+          Optional.empty(),
+          Optional.empty());
+    }
+
+    /** Describes a mesh all of whose hosts have confirmed its stops. */
+    public DesiredState(
+        long generation,
+        int ranks,
+        int ready,
+        int updated,
+        int version,
+        List<Waiting> waiting,
+        List<VersionSummary> versions,
+        Optional<List<Waiting>> unhealthy) {
+      this(
+          generation,
+          ranks,
+          ready,
+          updated,
+          version,
+          waiting,
+          versions,
+          unhealthy,
+          Optional.empty());
     }
 
     public DesiredState {
       waiting = List.copyOf(Checks.orElse(waiting, List.of()));
       versions = List.copyOf(Checks.orElse(versions, List.of()));
     }
+  }
+
+  /** Ranks whose stopped or replaced instances may still run, because their host is unreachable. */
+  public record Unconfirmed(String host, Ranks ranks) {}
+
+  /** The hosts that have not confirmed the stop of some instances. */
+  public List<Unconfirmed> unconfirmed() {
+    return desired.flatMap(DesiredState::unconfirmed).orElse(List.of());
   }
 
   /** Ranks that cannot reach the desired state at present. */

@@ -8,6 +8,7 @@ import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Secrets;
 import dev.vertxmesh.model.UpdateOrder;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.settings.EscapeAction;
@@ -257,6 +258,21 @@ public final class ProcMessages {
       public Traffic {
         ports = List.copyOf(Checks.orElse(ports, List.of()));
         addresses = List.copyOf(Checks.orElse(addresses, List.of()));
+      }
+
+      /** Returns a copy without the secrets of the service. */
+      public Traffic masked(Secrets secrets) {
+        return new Traffic(
+            mesh,
+            ports,
+            addresses,
+            requests,
+            failures,
+            unhealthy.map(secrets::mask),
+            warnings.map(all -> all.stream().map(secrets::mask).toList()),
+            evidence.map(all -> all.masked(secrets::maskCredentials, secrets::mask)),
+            heap,
+            blocked);
       }
     }
 

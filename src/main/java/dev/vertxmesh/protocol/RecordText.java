@@ -12,7 +12,10 @@ import java.util.Optional;
 /**
  * Writes records as text and reads them back with the JDK alone, for the Java agent, which has no
  * JSON library. Components follow each other in their order, each value as {@code length:text}; a
- * list or an optional value begins with its size. Both ends must be of the same build.
+ * list or an optional value begins with its size, and a nested record is one value.
+ *
+ * <p>A reader skips components that were added after its own, and takes lists and optional values
+ * that are missing at the end as empty.
  */
 final class RecordText {
 
@@ -25,19 +28,19 @@ final class RecordText {
 
   static String write(Record record) {
     StringBuilder text = new StringBuilder();
-    write(record, text);
+    for (RecordComponent component : record.getClass().getRecordComponents()) {
+      try {
+        write(component.getAccessor().invoke(record), text);
+      } catch (ReflectiveOperationException hidden) {
+        throw new IllegalArgumentException("Cannot read " + component, hidden);
+      }
+    }
     return text.toString();
   }
 
   private static void write(Object value, StringBuilder text) {
-    if (value instanceof Record) {
-      for (RecordComponent component : value.getClass().getRecordComponents()) {
-        try {
-          write(component.getAccessor().invoke(value), text);
-        } catch (ReflectiveOperationException hidden) {
-          throw new IllegalArgumentException("Cannot read " + component, hidden);
-        }
-      }
+    if (value instanceof Record nested) {
+      write(write(nested), text);
     } else if (value instanceof Optional<?> optional) {
       write(optional.stream().toList(), text);
     } else if (value instanceof List<?> list) {
@@ -53,7 +56,7 @@ final class RecordText {
   /** Throws {@link IllegalArgumentException} if {@link #write} did not make the text. */
   static <T> T read(Class<T> type, String text) {
     try {
-      return type.cast(new RecordText(text).next(type));
+      return type.cast(new RecordText(text).record(type));
     } catch (ReflectiveOperationException | RuntimeException malformed) {
       throw new IllegalArgumentException("The text is no " + type.getSimpleName(), malformed);
     }
@@ -62,26 +65,20 @@ final class RecordText {
   private Object next(Type type) throws ReflectiveOperationException {
     if (type instanceof ParameterizedType container) {
       List<Object> elements = new ArrayList<>();
-      for (int left = Integer.parseInt(word()); left > 0; left--) {
+      int size = position < text.length() ? Integer.parseInt(word()) : 0;
+      for (int left = size; left > 0; left--) {
         elements.add(next(container.getActualTypeArguments()[0]));
       }
       return container.getRawType().equals(List.class) ? elements : elements.stream().findFirst();
     }
     Class<?> plain = (Class<?>) type;
-    if (plain.isRecord()) {
-      RecordComponent[] components = plain.getRecordComponents();
-      Class<?>[] types = new Class<?>[components.length];
-      Object[] values = new Object[components.length];
-      for (int index = 0; index < components.length; index++) {
-        types[index] = components[index].getType();
-        values[index] = next(components[index].getGenericType());
-      }
-      return plain.getConstructor(types).newInstance(values);
-    }
     String word = word();
+    if (plain.isRecord()) {
+      return new RecordText(word).record(plain);
+    }
     return switch (plain.getSimpleName()) {
       case "String" -> word;
-      case "boolean" -> Boolean.valueOf(word);
+      case "boolean", "Boolean" -> Boolean.valueOf(word);
       case "int", "Integer" -> Integer.valueOf(word);
       case "long", "Long" -> Long.valueOf(word);
       case "double", "Double" -> Double.valueOf(word);
@@ -92,6 +89,17 @@ final class RecordText {
               .findFirst()
               .orElseThrow();
     };
+  }
+
+  private Object record(Class<?> type) throws ReflectiveOperationException {
+    RecordComponent[] components = type.getRecordComponents();
+    Class<?>[] types = new Class<?>[components.length];
+    Object[] values = new Object[components.length];
+    for (int index = 0; index < components.length; index++) {
+      types[index] = components[index].getType();
+      values[index] = next(components[index].getGenericType());
+    }
+    return type.getConstructor(types).newInstance(values);
   }
 
   private String word() {

@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a host and the Java agent in a standalone replica say to each other on the control socket.
- * The host installs the agent from its own classes, so both ends are always of one build.
+ * What a host and the Java agent in a standalone replica say to each other on the control socket. A
+ * host may adopt a replica that an earlier version launched. So a note never changes its
+ * components, and gains only optional ones or lists, at its end. Unknown notes are ignored.
  *
  * <p>Besides the notes here, the agent sends HELLO and BEAT as every proc does, READY once (without
  * text), and LAST_WORDS before it ends its JVM; and it answers {@link
@@ -18,6 +19,9 @@ import java.util.Optional;
  * Deadlines are times of {@code Ticker.sinceBoot()}.
  */
 public final class ReplicaMessages {
+
+  /** The version of these messages. It rises only with a change that others cannot ignore. */
+  public static final int PROTOCOL = 1;
 
   /** So many characters fit one line, however they are encoded and escaped. */
   private static final int PART_LENGTH = 20_000;
@@ -34,6 +38,8 @@ public final class ReplicaMessages {
    * @param hangTimeout after how long a blocked event loop is reported; zero for never
    * @param closeGrace how long the application may take to exit once the host is gone
    * @param leaseDeadline the first deadline of the lease; without one, none until a {@link Lease}
+   * @param detachedTimeout how long the replica waits for a host after its own has gone
+   * @param logLimit the size in bytes at which it rotates its logs meanwhile
    */
   public record AgentOptions(
       String mesh,
@@ -42,7 +48,9 @@ public final class ReplicaMessages {
       Duration beat,
       Duration hangTimeout,
       Duration closeGrace,
-      Optional<Duration> leaseDeadline) {
+      Optional<Duration> leaseDeadline,
+      Duration detachedTimeout,
+      long logLimit) {
 
     public static final String VARIABLE = "MESH_AGENT_OPTIONS";
 
@@ -50,7 +58,15 @@ public final class ReplicaMessages {
     public static AgentOptions ofTask(Duration deadline) {
       Duration second = Duration.ofSeconds(1);
       return new AgentOptions(
-          "", Optional.empty(), false, second, Duration.ZERO, second, Optional.of(deadline));
+          "",
+          Optional.empty(),
+          false,
+          second,
+          Duration.ZERO,
+          second,
+          Optional.of(deadline),
+          Duration.ZERO,
+          0);
     }
 
     public boolean isTask() {
@@ -188,6 +204,34 @@ public final class ReplicaMessages {
 
   /** Agent → host, before LAST_WORDS: so many requests, at least 1, outlasted the drain timeout. */
   public record Interrupted(int requests) implements Note {}
+
+  /**
+   * Agent → host, after HELLO on each connection but the first. READY or {@link StartFailed}
+   * follows if the start is over.
+   *
+   * @param protocol the agent's {@link #PROTOCOL}
+   * @param stopReason present if a host has asked the replica to stop
+   */
+  public record Resumed(int protocol, boolean ready, Optional<String> stopReason) implements Note {}
+
+  /**
+   * Host → agent, after {@link Resumed} and before a reload: this host knows the replica, which is
+   * to wait so long for another one once the connection has closed.
+   */
+  public record Adopted(Duration detachedTimeout) implements Note {}
+
+  /**
+   * Agent → host, in a file: how a replica that has outlived its parent has exited.
+   *
+   * @param stopReason present if a host had asked the replica to stop
+   */
+  public record Exited(int code, Optional<String> stopReason, Optional<String> lastWords)
+      implements Note {
+
+    public Exited {
+      code &= 0xff;
+    }
+  }
 
   /**
    * The note in a message; empty if it is another message.

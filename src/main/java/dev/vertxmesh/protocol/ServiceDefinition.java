@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * What each proc of a service runs. It is part of the proc mesh's version, so that one rolling
@@ -101,17 +102,25 @@ public record ServiceDefinition(
     requireFits("field 'config'", config.encode());
   }
 
-  /** Returns this definition for a replica, without environment, JVM options and before-update. */
+  /**
+   * Returns this definition for a replica: without before-update, and with only the names of its
+   * variables and JVM options, by which the replica finds the values to mask.
+   */
   public ServiceDefinition withoutEnv() {
     return new ServiceDefinition(
         verticle,
         config,
         instances,
         health,
-        Map.of(),
+        env.keySet().stream().collect(Collectors.toMap(name -> name, name -> "")),
         memory,
         standalone,
-        Optional.empty(),
+        jvmOptions.map(
+            all ->
+                all.stream()
+                    .filter(option -> option.contains("="))
+                    .map(option -> option.substring(0, option.indexOf('=') + 1))
+                    .toList()),
         workdir,
         startTimeout,
         stopTimeout,

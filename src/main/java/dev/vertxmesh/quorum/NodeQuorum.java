@@ -252,6 +252,16 @@ public final class NodeQuorum implements Quorum, Shareable {
   }
 
   @Override
+  public boolean hasStopped(String node) {
+    return rule().hasStopped(node);
+  }
+
+  @Override
+  public boolean isForgotten(String node) {
+    return rule().isForgotten(node);
+  }
+
+  @Override
   public Optional<Duration> fencedFor(String node) {
     return rule().fencedFor(node);
   }

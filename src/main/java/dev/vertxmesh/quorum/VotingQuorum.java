@@ -52,6 +52,7 @@ public final class VotingQuorum implements Quorum {
   private final Supplier<List<String>> hosts;
   private final VoterStore store;
   private final Duration patience;
+  private final int initialHosts;
   private final QuorumState state;
   private final Endpoint endpoint;
   private final PeriodicTask ticks;
@@ -97,16 +98,19 @@ public final class VotingQuorum implements Quorum {
     this.hosts = hosts;
     this.store = store;
     this.patience = self.timeout().dividedBy(3);
+    this.initialHosts = settings.get(MeshSettings.QUORUM_INITIAL_HOSTS);
     this.state =
         new QuorumState(
             self,
-            Math.max(settings.get(MeshSettings.QUORUM_INITIAL_HOSTS), store.isDamaged() ? 2 : 1),
+            Math.max(initialHosts, store.isDamaged() ? 2 : 1),
+            initialHosts,
             settings.get(MeshSettings.LIFELINE_CLOSE_GRACE).plus(KILL_TIME),
             scheduler.now());
     this.endpoint =
         transport
             .endpoint(Addresses.quorum(self.node()), MAX_HEARTBEAT_BYTES)
             .on(Action.CONFIRM_QUORUM, Heartbeat.class, this::onRequest);
+    InitialHosts.advice(settings).ifPresent(LOG::warn);
     Duration interval = Voter.heartbeatInterval(self.timeout());
     this.ticks = new PeriodicTask(scheduler, () -> interval, (due, now) -> tick());
   }
@@ -125,7 +129,7 @@ public final class VotingQuorum implements Quorum {
   }
 
   private synchronized Future<Void> warn(Throwable late) {
-    if (!state().holds()) {
+    if (!state().lease().holds()) {
       LOG.warn("host {} starts without quorum: {}", self.name(), reason(state));
     }
     return Future.succeededFuture();
@@ -135,7 +139,7 @@ public final class VotingQuorum implements Quorum {
   public synchronized Future<Void> leave() {
     Promise<Void> removed = Promise.promise();
     left = Optional.of(removed);
-    state().leave();
+    state().roster().leave();
     advance();
     return scheduler
         .within(patience, "leaving the voter list", removed.future())
@@ -154,19 +158,19 @@ public final class VotingQuorum implements Quorum {
     if (addressesForgotten) {
       endpoint.reopen().onFailure(failure -> LOG.warn("cannot receive heartbeats", failure));
     }
-    if (addressesForgotten || (ticks.isRunning() && !state().isLarge())) {
+    if (addressesForgotten || (ticks.isRunning() && !state().peers().isLarge())) {
       tick();
     }
   }
 
   /** Sets whether changes of the voter list wait for this host's replica of the meshes. */
   public synchronized void useReplica(boolean present) {
-    state.useReplica(present);
+    state.reconfiguration().useReplica(present);
   }
 
   @Override
   public synchronized boolean awaitsCatchUp() {
-    return ticks.isRunning() && state().isBehind();
+    return ticks.isRunning() && state().reconfiguration().isBehind();
   }
 
   @Override
@@ -176,14 +180,14 @@ public final class VotingQuorum implements Quorum {
 
   /** Asks at once, so that the host that catches up last settles the list without a pause. */
   private synchronized void caughtUp(String roster) {
-    state().onCaughtUp(roster);
+    state().reconfiguration().onCaughtUp(roster);
     advance();
     announce();
   }
 
   @Override
   public synchronized void onDiskState(boolean failing) {
-    state.onDiskState(failing);
+    state.reconfiguration().onDiskState(failing);
   }
 
   /** Sets what is called each time there is a longer {@link #lease}. */
@@ -194,11 +198,11 @@ public final class VotingQuorum implements Quorum {
   /** Declares the unreachable hosts with this name dead; false if there is none. */
   public synchronized Future<Boolean> forget(String host) {
     List<String> nodes = new ArrayList<>();
-    state().unreachableVoters().stream()
+    state().roster().unreachableVoters().stream()
         .filter(voter -> voter.name().equals(host))
         .forEach(voter -> nodes.add(voter.node()));
     Optional.ofNullable(lastNodes.get(host))
-        .filter(node -> !state.isReachable(node) && !state.hasExited(node))
+        .filter(node -> !state.peers().isReachable(node) && !is(node, Liveness.FORGOTTEN))
         .ifPresent(nodes::add);
     nodes.forEach(node -> declare(node, Liveness.FORGOTTEN));
     return whenStored(() -> !nodes.isEmpty());
@@ -216,8 +220,8 @@ public final class VotingQuorum implements Quorum {
     }
     its.stream()
         .map(MeshRecord::node)
-        .filter(node -> !state().isMember(node))
-        .forEach(node -> state.declare(node, Liveness.FORGOTTEN));
+        .filter(node -> !state().peers().isMember(node))
+        .forEach(node -> state.roster().declare(node, Liveness.FORGOTTEN));
     absorb(List.of(id));
     return whenStored(() -> true);
   }
@@ -230,12 +234,12 @@ public final class VotingQuorum implements Quorum {
   }
 
   private synchronized void absorb(List<String> clusterIds) {
-    state().absorb(clusterIds);
+    state().roster().absorb(clusterIds);
     advance();
   }
 
   synchronized void declare(String node, Liveness liveness) {
-    state().declare(node, liveness);
+    state().roster().declare(node, liveness);
     advance();
   }
 
@@ -250,8 +254,8 @@ public final class VotingQuorum implements Quorum {
       return;
     }
     greeted.clear();
-    state().unreachableVoters().forEach(this::checkLock);
-    if (published.holds() && !state.holds()) {
+    state().roster().unreachableVoters().forEach(this::checkLock);
+    if (published.holds() && !state.lease().holds()) {
       publish();
     }
     if (isStored()) {
@@ -273,9 +277,10 @@ public final class VotingQuorum implements Quorum {
   }
 
   private synchronized void onNeighbour(Voter voter, boolean released, Optional<Roster> theirs) {
-    theirs.ifPresent(state()::onNeighbour);
+    // A host on this machine may have changed the list unnoticed.
+    theirs.ifPresent(state().roster()::merge);
     if (released) {
-      state.declare(voter.node(), Liveness.CRASHED);
+      state.roster().declare(voter.node(), Liveness.CRASHED);
     }
     if (released || theirs.isPresent()) {
       advance();
@@ -283,7 +288,7 @@ public final class VotingQuorum implements Quorum {
   }
 
   private void announce() {
-    if (ticks.isRunning() && isStored() && state.isSpeaker()) {
+    if (ticks.isRunning() && isStored() && state.roster().isSpeaker()) {
       askAll();
     }
   }
@@ -291,7 +296,7 @@ public final class VotingQuorum implements Quorum {
   /** The requests share one time, so that their replies extend the quorum, and each lease, once. */
   private void askAll() {
     Duration now = scheduler.now();
-    state.otherMembers().forEach(node -> ask(node, now));
+    state.peers().otherMembers().forEach(node -> ask(node, now));
   }
 
   private void ask(String node, Duration askedAt) {
@@ -305,7 +310,7 @@ public final class VotingQuorum implements Quorum {
     boolean isRoutine = state().isRoutine(reply) && isStored();
     state.onReply(reply, askedAt);
     if (isRoutine) {
-      count(state::recount);
+      count(state.lease()::recount);
     } else {
       advance();
     }
@@ -320,7 +325,7 @@ public final class VotingQuorum implements Quorum {
 
   private synchronized Future<Heartbeat> onRequest(Heartbeat request) {
     String node = request.from().node();
-    if (!state().isMember(node)) {
+    if (!state().peers().isMember(node)) {
       throw ErrorCode.UNAVAILABLE.because(
           "host %s is not a cluster member on host %s"
               .formatted(request.from().name(), self.name()));
@@ -328,7 +333,9 @@ public final class VotingQuorum implements Quorum {
     state.onRequest(request);
     if (!isStored()) {
       advance();
-    } else if (state.isSpeaker() && !state.hasVote(node) && greeted.add(node + request.digest())) {
+    } else if (state.roster().isSpeaker()
+        && !state.roster().hasVote(node)
+        && greeted.add(node + request.digest())) {
       ask(node, scheduler.now());
     }
     return whenStored(() -> state.reply(node));
@@ -348,9 +355,9 @@ public final class VotingQuorum implements Quorum {
   }
 
   private void count(Runnable step) {
-    Duration before = state.deadline();
+    Duration before = state.lease().deadline();
     step.run();
-    if (!state.deadline().equals(before)) {
+    if (!state.lease().deadline().equals(before)) {
       scheduler.execute(onExtended);
     }
     answerConfirmations();
@@ -358,8 +365,10 @@ public final class VotingQuorum implements Quorum {
 
   private void answerConfirmations() {
     for (Confirmation waiting : List.copyOf(confirmations)) {
-      boolean holds = state.holds();
-      if (!holds || !ticks.isRunning() || state.deadline().compareTo(waiting.deadline()) >= 0) {
+      boolean holds = state.lease().holds();
+      if (!holds
+          || !ticks.isRunning()
+          || state.lease().deadline().compareTo(waiting.deadline()) >= 0) {
         confirmations.remove(waiting);
         waiting.caller().execute(() -> waiting.result().complete(holds));
       }
@@ -368,9 +377,13 @@ public final class VotingQuorum implements Quorum {
 
   private void publish() {
     Answers answers =
-        new Answers(state.holds(), state.digest(), state.reachableVoters(), state.fencedNodes());
+        new Answers(
+            state.lease().holds(),
+            state.roster().digest(),
+            state.roster().reachableVoters(),
+            state.fencedNodes());
     if (!answers.holds()) {
-      state.noteOutage();
+      state.fencing().noteOutage();
     }
     if (answers.holds() && !published.holds()) {
       LOG.info("host {} has quorum", self.name());
@@ -382,14 +395,14 @@ public final class VotingQuorum implements Quorum {
       published = answers;
       listeners.forEach((listener, caller) -> caller.execute(listener));
     }
-    left.filter(any -> isStored() && state.hasLeft())
+    left.filter(any -> isStored() && state.roster().hasLeft())
         .ifPresent(removed -> scheduler.execute(removed::tryComplete));
   }
 
   // The disk
 
   private boolean isStored() {
-    return storedDigest.equals(state.digest());
+    return storedDigest.equals(state.roster().digest());
   }
 
   private <T> Future<T> whenStored(Supplier<T> result) {
@@ -402,7 +415,7 @@ public final class VotingQuorum implements Quorum {
   }
 
   private void save() {
-    Roster roster = state.roster().orElseThrow();
+    Roster roster = state.roster().get().orElseThrow();
     saving = true;
     scheduler
         .within(patience, "the write", store.save(new Stored(self, roster)))
@@ -422,7 +435,7 @@ public final class VotingQuorum implements Quorum {
     boolean isNew = !storedDigest.equals(roster.digest());
     storedDigest = roster.digest();
     roster.listed().forEach(voter -> lastNodes.put(voter.name(), voter.node()));
-    if (storedDigest.equals(state().digest()) && isNew) {
+    if (storedDigest.equals(state().roster().digest()) && isNew) {
       log(roster);
       List<Runnable> waiting = List.copyOf(awaitingDisk);
       awaitingDisk.clear();
@@ -450,10 +463,11 @@ public final class VotingQuorum implements Quorum {
    * @param meshes the registry as far as it is known; only read while a host is missing heartbeats
    */
   public synchronized QuorumLease lease(Supplier<List<MeshRecord>> meshes) {
-    List<String> suspects = state().suspects();
-    List<MeshRecord> known = suspects.isEmpty() || !state.holds() ? List.of() : meshes.get();
+    List<String> suspects = state().peers().suspects();
+    List<MeshRecord> known =
+        suspects.isEmpty() || !state.lease().holds() ? List.of() : meshes.get();
     return new QuorumLease(
-        state.deadline(),
+        state.lease().deadline(),
         known.stream()
             .filter(mesh -> mesh.takeovers().isPresent() && mesh.isRunning())
             .filter(mesh -> suspects.contains(mesh.node()) && !mesh.isForeignTo(clusterIds()))
@@ -462,7 +476,7 @@ public final class VotingQuorum implements Quorum {
   }
 
   synchronized List<Voter> unreachable() {
-    return state().unreachableVoters();
+    return state().roster().unreachableVoters();
   }
 
   @Override
@@ -472,17 +486,17 @@ public final class VotingQuorum implements Quorum {
 
   @Override
   public synchronized List<String> unsyncedNodes() {
-    return state().unsynced();
+    return state().fencing().unsynced();
   }
 
   @Override
   public synchronized List<String> clusterIds() {
-    return state.roster().map(Roster::clusterIds).orElse(List.of());
+    return state.roster().get().map(Roster::clusterIds).orElse(List.of());
   }
 
   @Override
   public synchronized boolean holds() {
-    return state().holds();
+    return state().lease().holds();
   }
 
   @Override
@@ -504,24 +518,37 @@ public final class VotingQuorum implements Quorum {
 
   /** Does not read the membership again: the quorum may be back by then, and the reason empty. */
   private String reason(QuorumState state) {
-    List<String> missing = names(state.unreachableVoters());
-    if (state.roster().isEmpty()) {
+    List<String> missing = names(state.roster().unreachableVoters());
+    if (state.roster().get().isEmpty()) {
       return "this host has no voter list, and waits for other hosts (%s)"
           .formatted(
               store.isDamaged()
                   ? VoterFile.NAME + " is damaged"
                   : MeshSettings.QUORUM_INITIAL_HOSTS);
     }
-    if (missing.isEmpty()) {
-      return state.holds() ? "" : "the other hosts have not confirmed this one yet";
+    if (state.lease().awaitsInitialHosts()) {
+      return ("%s of the %s hosts that %s requires at each start agree on the voter list%s; start the"
+              + " others, or restart this host with a lower value")
+          .formatted(
+              state.lease().agreeingHosts(),
+              initialHosts,
+              MeshSettings.QUORUM_INITIAL_HOSTS,
+              missing.isEmpty() ? "" : " (unreachable: " + String.join(", ", missing) + ")");
     }
-    int listed = names(state.roster().get().listed()).size();
+    if (missing.isEmpty()) {
+      return state.lease().holds() ? "" : "the other hosts have not confirmed this one yet";
+    }
+    int listed = names(state.roster().get().get().listed()).size();
     String remedy =
         missing.stream()
             .map(name -> "`mesh hosts forget " + name + "`")
             .collect(Collectors.joining(" and ", "; for a host that is certainly down, run ", ""));
     return "%s of %s hosts are unreachable (%s)%s"
-        .formatted(missing.size(), listed, String.join(", ", missing), state.holds() ? "" : remedy);
+        .formatted(
+            missing.size(),
+            listed,
+            String.join(", ", missing),
+            state.lease().holds() ? "" : remedy);
   }
 
   private static List<String> names(List<Voter> voters) {
@@ -530,12 +557,12 @@ public final class VotingQuorum implements Quorum {
 
   @Override
   public synchronized List<String> voters() {
-    return state().reachableVoters();
+    return state().roster().reachableVoters();
   }
 
   @Override
   public synchronized List<String> replicas() {
-    return state().replicas();
+    return state().roster().replicas();
   }
 
   @Override
@@ -545,12 +572,26 @@ public final class VotingQuorum implements Quorum {
 
   @Override
   public synchronized boolean isMajority(Collection<String> nodes) {
-    return state().isMajority(nodes);
+    return state().roster().isMajority(nodes);
   }
 
   @Override
   public synchronized boolean isDead(String node) {
-    return state().isDead(Members.memberOf(node));
+    return state().fencing().isDead(Members.memberOf(node));
+  }
+
+  @Override
+  public synchronized boolean hasStopped(String node) {
+    return is(Members.memberOf(node), Liveness.STOPPED);
+  }
+
+  @Override
+  public synchronized boolean isForgotten(String node) {
+    return is(Members.memberOf(node), Liveness.FORGOTTEN);
+  }
+
+  private boolean is(String node, Liveness liveness) {
+    return state().roster().get().filter(known -> known.liveness(node) == liveness).isPresent();
   }
 
   @Override
@@ -560,12 +601,14 @@ public final class VotingQuorum implements Quorum {
 
   @Override
   public synchronized boolean fencesItself(String node) {
-    return state.wasListed(Members.memberOf(node));
+    return state.fencing().wasListed(Members.memberOf(node));
   }
 
   @Override
   public synchronized boolean mayStillControl(String node) {
-    return state().hasExited(node) ? state.isMember(node) : state.fencedFor(node).isEmpty();
+    return state().fencing().hasExited(node)
+        ? state.peers().isMember(node)
+        : state.fencedFor(node).isEmpty();
   }
 
   /** Every query reads the current membership. */

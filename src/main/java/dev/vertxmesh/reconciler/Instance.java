@@ -28,6 +28,11 @@ public record Instance(
     return status.compareTo(Status.RUNNING) < 0 && stop.isEmpty();
   }
 
+  /** The same instance, after a later run of its host has adopted it. */
+  public Instance on(Member successor) {
+    return new Instance(successor, version, incarnation, status, stop);
+  }
+
   Instance with(Status observed) {
     return new Instance(member, version, incarnation, observed, stop);
   }

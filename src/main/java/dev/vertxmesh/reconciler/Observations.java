@@ -22,6 +22,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /**
  * Applies what was observed to the assignments, and decides what follows a termination. Reports may
@@ -35,6 +36,7 @@ final class Observations {
 
   private final Draft draft;
   private final Progress progress;
+  private final KeptReplicas kept;
 
   /** The failure that restarts all ranks, in a mesh whose ranks work in lock-step. */
   private Optional<MeshEvent> commonFailure = Optional.empty();
@@ -42,6 +44,7 @@ final class Observations {
   Observations(Draft draft, Progress progress) {
     this.draft = draft;
     this.progress = progress;
+    this.kept = new KeptReplicas(draft);
   }
 
   void apply() {
@@ -55,7 +58,14 @@ final class Observations {
   }
 
   private void apply(Report report) {
+    if (report.evidence() == Evidence.ADOPTED) {
+      adopt(report);
+      return;
+    }
     Ranks unknown = report.ranks().minus(applyToLeftovers(report));
+    if (report.evidence() == Evidence.REPLACED) {
+      return;
+    }
     Ranks.Builder known = Ranks.builder();
     draft.update(
         unknown,
@@ -67,9 +77,35 @@ final class Observations {
         });
     if (report.evidence() == Evidence.CURRENT && !report.status().isTerminated()) {
       Ranks stray = unknown.minus(known.build());
-      if (!stray.isEmpty()) {
+      if (!stray.isEmpty() && draft.hasProcs() && draft.policy.keepsReplicas()) {
+        draft.leftovers.add(new Placed(stray, instance(report, 0, report.status())));
+      } else if (!stray.isEmpty()) {
         Stop stop = Stop.replaced("it is not assigned", draft.policy.stopDeadline());
         draft.retire(stray, instance(report, 0, report.status()), stop);
+      }
+    }
+  }
+
+  /** Moves an instance to the new node of its host. The next poll shows its status. */
+  private void adopt(Report report) {
+    UnaryOperator<Instance> move = one -> concerns(report, one) ? one.on(report.member()) : one;
+    draft.durable = true;
+    draft.update(
+        report.ranks(),
+        slot -> true,
+        (ranks, slot) -> {
+          Slot moved = slot.current().isAlive() ? slot.with(move.apply(slot.current())) : slot;
+          return slot.replacement()
+              .map(
+                  next ->
+                      moved.with(slot.change().orElseThrow().with(Optional.of(move.apply(next)))))
+              .orElse(moved);
+        });
+    for (Placed leftover : List.copyOf(draft.leftovers)) {
+      Ranks ranks = leftover.ranks().intersect(report.ranks());
+      if (concerns(report, leftover.instance()) && !ranks.isEmpty()) {
+        draft.forget(leftover, ranks);
+        draft.leftovers.add(new Placed(ranks, move.apply(leftover.instance())));
       }
     }
   }
@@ -131,6 +167,10 @@ final class Observations {
         continue;
       }
       matched = matched.union(ranks);
+      if (kept.covers(instance) && !hasTerminated(report)) {
+        kept.apply(leftover, ranks, report);
+        continue;
+      }
       Ranks gone = hasTerminated(report) ? ranks : reinstate(ranks, instance, report);
       if (instance.status() == Status.NOT_EXIST && !report.status().isTerminated()) {
         // Its member has answered, so the next poll that lacks it proves its termination.
@@ -182,7 +222,10 @@ final class Observations {
     if (report.evidence() == Evidence.UNCONFIRMED) {
       draft.retire(ranks, instance, Stop.killed("it did not start in time"));
     } else if (report.evidence() == Evidence.LOST) {
-      draft.leftovers.add(new Placed(ranks, instance));
+      // A start that was not acknowledged is not sent again: a poll shows what became of it.
+      boolean unsent = kept.covers(instance) && instance.status() == Status.NOT_EXIST;
+      draft.leftovers.add(
+          new Placed(ranks, unsent ? instance.with(Status.INITIALIZING) : instance));
     }
   }
 

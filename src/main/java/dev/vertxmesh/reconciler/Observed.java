@@ -66,7 +66,11 @@ public record Observed(
     /** The start was not confirmed in time. The instance may run. */
     UNCONFIRMED,
     /** The member's node is lost. The instance may run. */
-    LOST
+    LOST,
+    /** The host has restarted as the member of this report, and has taken the instance over. */
+    ADOPTED,
+    /** The instance serves no rank, and the one that has taken its place is ready. */
+    REPLACED
   }
 
   /**

@@ -14,6 +14,7 @@ import java.util.Set;
  * @param retryDelay how long to avoid a host that has refused a start
  * @param stopFirstVersions the versions of a service whose procs never run beside another of their
  *     rank
+ * @param service whether the ranks are the procs or the actors of a service
  */
 public record Policy(
     Kind kind,
@@ -24,7 +25,32 @@ public record Policy(
     boolean rebalances,
     long stopDeadline,
     long retryDelay,
-    Set<Integer> stopFirstVersions) {
+    Set<Integer> stopFirstVersions,
+    boolean service) {
+
+  /** Creates the rules of a mesh that is no service. */
+  public Policy(
+      Kind kind,
+      Restart restart,
+      boolean startFirst,
+      boolean resident,
+      boolean persistent,
+      boolean rebalances,
+      long stopDeadline,
+      long retryDelay,
+      Set<Integer> stopFirstVersions) {
+    this(
+        kind,
+        restart,
+        startFirst,
+        resident,
+        persistent,
+        rebalances,
+        stopDeadline,
+        retryDelay,
+        stopFirstVersions,
+        false);
+  }
 
   /** What the ranks are. */
   public enum Kind {
@@ -37,7 +63,21 @@ public record Policy(
   /** The same rules with the options of a service's versions. */
   public Policy forService(Set<Integer> stopFirst, boolean overlaps, long deadline) {
     return new Policy(
-        kind, restart, overlaps, resident, persistent, rebalances, deadline, retryDelay, stopFirst);
+        kind,
+        restart,
+        overlaps,
+        resident,
+        persistent,
+        rebalances,
+        deadline,
+        retryDelay,
+        stopFirst,
+        true);
+  }
+
+  /** Whether an instance on a lost node is taken to keep serving until it is drained. */
+  public boolean keepsReplicas() {
+    return service && startFirst;
   }
 
   boolean stopsFirst(int version) {

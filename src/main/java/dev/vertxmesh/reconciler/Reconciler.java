@@ -25,12 +25,14 @@ public final class Reconciler {
   private final Placer placer;
   private final Starts starts;
   private final Progress progress;
+  private final KeptReplicas kept;
 
   private Reconciler(Draft draft) {
     this.draft = draft;
     this.placer = new Placer(draft);
     this.starts = new Starts(draft, placer);
     this.progress = new Progress(draft);
+    this.kept = new KeptReplicas(draft);
   }
 
   /** Returns the next plan. Changes none of its arguments. */
@@ -50,6 +52,7 @@ public final class Reconciler {
     draft.update(Slot::isResting, (ranks, slot) -> slot.withVersion(draft.rollout().lastGood()));
     if (!draft.desired.terminating()) {
       restartRequested();
+      kept.followProcs();
       followProcs();
       leaveDrainedHosts();
       dropUnusedVersion();
@@ -378,8 +381,13 @@ public final class Reconciler {
       if (instance.stop().isPresent()) {
         continue;
       }
-      Ranks kept = draft.ranks(slot -> Observations.mayReinstate(draft.policy, slot, instance));
-      Ranks superseded = leftover.ranks().minus(kept);
+      Ranks spared =
+          draft.ranks(
+              slot ->
+                  kept.covers(instance)
+                      ? !slot.isResting()
+                      : Observations.mayReinstate(draft.policy, slot, instance));
+      Ranks superseded = leftover.ranks().minus(spared);
       if (!superseded.isEmpty()) {
         draft.forget(leftover, superseded);
         Stop stop = Stop.replaced("its host was lost", draft.policy.stopDeadline());

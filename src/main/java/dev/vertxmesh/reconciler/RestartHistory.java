@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 public record RestartHistory(
     List<Long> restarts, long delayed, int consecutive, String firstCause) {
 
-  static final RestartHistory NONE = new RestartHistory(List.of(), 0, 0, "");
+  public static final RestartHistory NONE = new RestartHistory(List.of(), 0, 0, "");
 
   private static final long SECOND_DELAY = 1_000;
   private static final long LONGEST_DELAY = 60_000;
@@ -22,10 +22,10 @@ public record RestartHistory(
   private static final double SPREAD = 0.2;
 
   /** The decision about one failure, with its reason for people. */
-  record Verdict(boolean allowed, RestartHistory history, long delay, String reason) {}
+  public record Verdict(boolean allowed, RestartHistory history, long delay, String reason) {}
 
   /** Judges a failure. {@code jitter}, from -1 to 1, spreads the restarts of several meshes. */
-  Verdict onFailure(Restart policy, String cause, long now, double jitter) {
+  public Verdict onFailure(Restart policy, String cause, long now, double jitter) {
     long active = now - delayed;
     List<Long> recent =
         restarts.stream().filter(time -> active - time <= policy.window().toMillis()).toList();

@@ -18,10 +18,12 @@ final class Starts {
 
   private final Draft draft;
   private final Placer placer;
+  private final KeptReplicas kept;
 
   Starts(Draft draft, Placer placer) {
     this.draft = draft;
     this.placer = placer;
+    this.kept = new KeptReplicas(draft);
   }
 
   /** A new rank gets the last good version, also during a rolling update. */
@@ -49,6 +51,8 @@ final class Starts {
       }
       if (overlaps(slot, member.get(), change.version())) {
         next = next.with(change.with(Optional.of(draft.start(member.get(), change.version()))));
+      } else if (awaitsLostReplica(ranks)) {
+        return slot;
       }
     }
     draft.durable = true;
@@ -56,6 +60,27 @@ final class Starts {
     return change.reason().renews() || !current.isServing()
         ? next.with(RestartHistory.NONE, 0)
         : next;
+  }
+
+  /** A replica is not stopped for a stop-first version that could not start afterwards. */
+  private boolean awaitsLostReplica(Ranks ranks) {
+    Optional<Member> lost =
+        draft.leftovers.stream()
+            .filter(
+                leftover ->
+                    draft.hasProcs()
+                        && draft.policy.service()
+                        && leftover.ranks().intersects(ranks))
+            .map(leftover -> leftover.instance().member())
+            .filter(draft::isLost)
+            .findFirst();
+    lost.ifPresent(host -> draft.await(ranks, mayStillServe(host), Obstacle.TEMPORARY));
+    return lost.isPresent();
+  }
+
+  private static String mayStillServe(Member host) {
+    return "host %s is lost, and its start-first replica may still serve; if it is down, run `mesh hosts forget %1$s`"
+        .formatted(host.name());
   }
 
   /** An actor that cannot start beside its predecessor gets one more attempt without it. */
@@ -98,13 +123,56 @@ final class Starts {
     }
     for (Placed leftover : draft.leftovers) {
       Ranks blocked = due.intersect(leftover.ranks());
-      if (!blocked.isEmpty() && blocks(leftover.instance())) {
-        draft.await(blocked, mayStillRun(leftover.instance().member()), Obstacle.TEMPORARY);
+      blocked = blocked.isEmpty() ? blocked : blocked.intersect(blockedBy(leftover));
+      if (!blocked.isEmpty()) {
+        Member member = leftover.instance().member();
+        boolean serves = draft.isLost(member) && isStartFirstReplica(leftover.instance());
+        draft.await(
+            blocked, serves ? mayStillServe(member) : mayStillRun(member), Obstacle.TEMPORARY);
         draft.update(blocked, slot -> true, this::giveUpWithoutProc);
         due = due.minus(blocked);
       }
     }
     draft.updateEach(due, Starts::isWaiting, this::start);
+  }
+
+  /** The ranks that must not start because of {@code leftover}. */
+  private Ranks blockedBy(Placed leftover) {
+    Instance instance = leftover.instance();
+    if (kept.covers(instance)) {
+      return draft.hasProcs() && mayAnswer(instance.member())
+          ? kept.wantedBack(leftover)
+          : Ranks.none();
+    }
+    if (!blocks(instance)) {
+      return Ranks.none();
+    }
+    // While the update order changes, the start-first version is still restarted without a wait.
+    return draft.isLost(instance.member()) && isStartFirstReplica(instance)
+        ? draft.ranks(slot -> draft.policy.stopsFirst(nextVersion(slot)))
+        : leftover.ranks();
+  }
+
+  /** Whether {@code host} has returned or restarted, and is about to report what it has kept. */
+  private boolean mayAnswer(Member host) {
+    return !draft.isLost(host)
+        || draft.observed.hosts().all().stream()
+            .anyMatch(
+                one ->
+                    one.accepting()
+                        && one.member().name().equals(host.name())
+                        && !draft.isLost(one.member()));
+  }
+
+  private boolean isStartFirstReplica(Instance instance) {
+    return draft.hasProcs()
+        && draft.policy.service()
+        && instance.version() > 0
+        && !draft.policy.stopsFirst(instance.version());
+  }
+
+  private static int nextVersion(Slot slot) {
+    return slot.is(Reason.UPDATE) ? slot.change().orElseThrow().version() : slot.version();
   }
 
   static long deadline(Draft draft, Change change) {
@@ -163,10 +231,11 @@ final class Starts {
     if (member.isEmpty() || isOccupied(ranks, member.get())) {
       return slot;
     }
-    Change change = slot.change().get();
-    int version = change.reason() == Reason.UPDATE ? change.version() : slot.version();
+    int version = nextVersion(slot);
     Instance current = slot.current();
+    // A replica may outlive its host, and the controller that resumes from disk has to know it.
     draft.durable |= !member.get().equals(current.member()) || version != current.version();
+    draft.durable |= draft.hasProcs() && draft.policy.service();
     return slot.with(draft.start(member.get(), version)).rejected(Optional.empty());
   }
 

@@ -5,6 +5,7 @@ import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.protocol.Checks;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.InternalNames;
+import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.Term;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -24,6 +25,8 @@ public record ControllerRecord(
 
   private static final String JARS = "jars";
   private static final Integer JARS_VERSION = 1;
+  private static final String LINEAGE = "lineage";
+  private static final Integer LINEAGE_VERSION = 1;
 
   public ControllerRecord {
     NameRules.require("mesh", mesh);
@@ -45,6 +48,24 @@ public record ControllerRecord(
             && list.getValue("names") instanceof JsonArray names
         ? names.stream().map(String::valueOf).filter(InternalNames::isUploadedJar).toList()
         : UnlistedJars.of(order.kind(), state);
+  }
+
+  /** The lineage as a part of the state, like the list of jars. */
+  public static JsonObject listing(Lineage lineage) {
+    return JsonObject.of(LINEAGE, Json.toJson(lineage).put("version", LINEAGE_VERSION));
+  }
+
+  /** Controllers of earlier releases write none. */
+  public Lineage lineage() {
+    return state.getValue(LINEAGE) instanceof JsonObject lineage
+            && LINEAGE_VERSION.equals(lineage.getValue("version"))
+        ? Json.readNews(Lineage.class, lineage)
+        : Lineage.upTo(generation);
+  }
+
+  /** The same state, as if a controller with so many takeovers had written it. */
+  public ControllerRecord withTakeovers(long count) {
+    return new ControllerRecord(mesh, epoch, count, order, state, generation);
   }
 
   public boolean isPersistent() {

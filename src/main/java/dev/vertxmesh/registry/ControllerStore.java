@@ -2,6 +2,7 @@ package dev.vertxmesh.registry;
 
 import dev.vertxmesh.protocol.ErrorCode;
 import io.vertx.core.Future;
+import java.util.List;
 import java.util.Optional;
 
 /** Holds what a failover needs, by mesh name. */
@@ -39,8 +40,16 @@ public interface ControllerStore {
   /** Has a majority refuse the earlier controllers of {@code lost}, and then reads its record. */
   Future<Fenced> fence(MeshRecord lost);
 
-  /** Deletes a mesh for good. A record that terminates it must have been stored before. */
-  Future<Boolean> remove(ControllerRecord record);
+  /**
+   * Deletes a mesh for good. Unless a majority has stored a record that terminates it, no other
+   * kind of record may have been written.
+   *
+   * @param remnants its instances that may still run
+   */
+  Future<Boolean> remove(ControllerRecord record, List<Remnant> remnants);
+
+  /** What earlier meshes of that name may have left running. Up to date after {@link #find}. */
+  Future<List<Remnant>> remnants(String mesh);
 
   /** The store of a node that is not a host, and so has no replica: the hosts copy its records. */
   record InMemory(Records<ControllerRecord> records) implements ControllerStore {
@@ -74,8 +83,13 @@ public interface ControllerStore {
     }
 
     @Override
-    public Future<Boolean> remove(ControllerRecord record) {
+    public Future<Boolean> remove(ControllerRecord record, List<Remnant> remnants) {
       return records.remove(record);
+    }
+
+    @Override
+    public Future<List<Remnant>> remnants(String mesh) {
+      return Future.succeededFuture(List.of());
     }
   }
 }

@@ -197,6 +197,26 @@ public record MeshRecord(
     return clusterId.filter(id -> Quorum.isForeign(id, clusterIds)).isPresent();
   }
 
+  /** The same entry in a later term, which supersedes its controller. */
+  public MeshRecord withTakeovers(long count) {
+    return new MeshRecord(
+        name,
+        kind,
+        epoch,
+        node,
+        owner,
+        extent,
+        on,
+        members,
+        perMember,
+        type,
+        status,
+        startedAt,
+        Optional.of(count),
+        keyMapping,
+        clusterId);
+  }
+
   public Term term() {
     return new Term(epoch, takeovers.orElse(0L));
   }

@@ -90,8 +90,21 @@ public interface Quorum {
    */
   default void onStoredMeshes(List<String> clusterIds) {}
 
-  /** Whether there is proof that the host on {@code node} and all its procs have exited. */
+  /**
+   * Whether there is proof that the host on {@code node} has exited, and so have its procs, except
+   * for standalone replicas.
+   */
   boolean isDead(String node);
+
+  /** Whether the host on {@code node} has left gracefully or has restarted, and may return. */
+  default boolean hasStopped(String node) {
+    return false;
+  }
+
+  /** Whether the host on {@code node} was declared dead with all that it ran. */
+  default boolean isForgotten(String node) {
+    return isDead(node);
+  }
 
   /**
    * For how long the host on {@code node} has certainly been without quorum: its procs with fast

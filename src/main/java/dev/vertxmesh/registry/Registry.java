@@ -372,8 +372,11 @@ public final class Registry implements MeshRegistry, Shareable {
 
   static <T> Future<T> bounded(String what, Future<T> call, Duration limit, Consumer<T> undo) {
     return call.timeout(limit.toMillis(), TimeUnit.MILLISECONDS)
-        .recover(cause -> Future.failedFuture(worded(what, cause)))
-        .onFailure(told -> call.onSuccess(undo::accept));
+        .recover(
+            cause -> {
+              call.onSuccess(undo::accept);
+              return Future.failedFuture(worded(what, cause));
+            });
   }
 
   private static RegistryException worded(String what, Throwable cause) {

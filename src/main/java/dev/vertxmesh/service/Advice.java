@@ -3,6 +3,7 @@ package dev.vertxmesh.service;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.ExceptionInfo;
 import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.protocol.MeshState;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -36,6 +37,16 @@ public final class Advice {
   /** One warning for each old replica whose stop has interrupted requests. */
   static List<String> interruptions(List<MeshEvent> incidents) {
     return incidents.stream().flatMap(Advice::interruptions).distinct().toList();
+  }
+
+  /** One warning for each unreachable host that may still run replicas which were replaced. */
+  static List<String> unconfirmed(MeshState state) {
+    return state.unconfirmed().stream()
+        .map(
+            one ->
+                "host %s is unreachable, and may still run the earlier %s until it is back"
+                    .formatted(one.host(), ServiceText.named(one.ranks())))
+        .toList();
   }
 
   private static Stream<String> interruptions(MeshEvent end) {

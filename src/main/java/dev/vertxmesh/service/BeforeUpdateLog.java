@@ -60,7 +60,7 @@ public record BeforeUpdateLog(Services services) {
 
   /** A run that has not started yet has no log. */
   private Future<?> add(JsonObject json, LatestRun run, LogStream stream, long from) {
-    ReadLog request = new ReadLog(run.run(), stream, false, from, null);
+    ReadLog request = new ReadLog(run.run(), stream, false, from, null).withMasking();
     return services
         .transport()
         .ask(Addresses.host(run.host()), Action.READ_LOG, request, LogPart.class, TIMEOUT)

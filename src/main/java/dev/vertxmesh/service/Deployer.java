@@ -390,9 +390,14 @@ public final class Deployer {
                     "service %s runs %s of %s replicas: `mesh describe %1$s` shows why"
                         .formatted(name, state.running().size(), target.replicas()));
               }
-              return target.spec().isStandalone()
-                  ? agentWarnings(state)
-                  : addresses().map(all -> Advice.sharedAddresses(name, all)).otherwise(List.of());
+              Future<List<String>> ofApplication =
+                  target.spec().isStandalone()
+                      ? agentWarnings(state)
+                      : addresses()
+                          .map(all -> Advice.sharedAddresses(name, all))
+                          .otherwise(List.of());
+              return ofApplication.map(
+                  own -> Stream.concat(Advice.unconfirmed(state).stream(), own.stream()).toList());
             })
         .map(last -> Stream.of(target.warnings(), warnings, last).flatMap(List::stream).toList())
         .map(all -> Optional.of(new Deployed(name, outcome, target.jar(), target.replicas(), all)));

@@ -125,10 +125,10 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
                     .map(second -> worse(first, second, ranks)));
   }
 
-  /** The state of the procs if some of them are left, and otherwise that of the actors. */
+  /** The state of the procs if some of them may be left, and otherwise that of the actors. */
   private static MeshState worse(MeshState procs, MeshState actors, Ranks ranks) {
     Ranks left = ranks.isEmpty() ? procs.left() : procs.left().intersect(ranks);
-    return left.isEmpty() ? actors : procs;
+    return left.isEmpty() && procs.unconfirmed().isEmpty() ? actors : procs;
   }
 
   // Restart

@@ -314,6 +314,12 @@ public final class MeshSettings {
               "Where this host stores what must survive a reboot, such as persistent meshes.",
               "Nothing: `state` in mesh.host.directory if that is set, else ~/.local/state/mesh.");
 
+  public static final Setting<Duration> HOST_DETACHED_TIMEOUT =
+      declare("mesh.host.detached-timeout", durationOrOff(), "0")
+          .means(
+              "How long a standalone replica keeps serving after its host's JVM has crashed, to be adopted.",
+              "Off or short: its service is down until the host is back. Long: it runs unsupervised for so long.");
+
   public static final Setting<Integer> HOST_TAIL_LINES =
       declare("mesh.host.tail-lines", integer(0, 10_000), "20")
           .means(
@@ -445,7 +451,7 @@ public final class MeshSettings {
   public static final Setting<Integer> QUORUM_INITIAL_HOSTS =
       declare("mesh.quorum.initial-hosts", integer(1, 1000), "1")
           .means(
-              "How many hosts without a stored voter list it takes to form a new cluster.",
+              "How many hosts must agree on the voter list before a starting host has quorum.",
               "1: a partitioned host with an empty disk forms its own. High: no quorum until then.");
 
   // Tracing

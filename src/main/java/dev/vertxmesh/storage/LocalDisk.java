@@ -10,7 +10,12 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
 /** The file system of this machine. */
-record LocalDisk(Vertx vertx) implements Disk {
+record LocalDisk(Vertx vertx, SpaceReserve reserve) implements Disk {
+
+  /** The disk of that state directory. */
+  LocalDisk(Vertx vertx, Path directory) {
+    this(vertx, new SpaceReserve(directory.resolve("reserve")));
+  }
 
   @Override
   public <T> Future<T> submit(Callable<T> task) {
@@ -39,7 +44,7 @@ record LocalDisk(Vertx vertx) implements Disk {
 
   @Override
   public void write(Path file, byte[] content) throws IOException {
-    AtomicFiles.write(file, content);
+    reserve.cover(() -> AtomicFiles.write(file, content));
   }
 
   @Override

@@ -46,7 +46,7 @@ final class MeshFiles {
   /** Why files must not be replaced, by mesh name. */
   private final Map<String, String> protectedFiles = new HashMap<>();
 
-  private boolean foundDamage;
+  private final Set<String> damaged = new HashSet<>();
 
   MeshFiles(Disk disk, Path directory) {
     this.disk = disk;
@@ -65,6 +65,11 @@ final class MeshFiles {
     return List.copyOf(written.values());
   }
 
+  /** The meshes whose files {@link #load} has found damaged. */
+  synchronized Set<String> damaged() {
+    return Set.copyOf(damaged);
+  }
+
   private void load(String name) {
     try {
       read(name);
@@ -81,7 +86,7 @@ final class MeshFiles {
       written.put(name, decode(name, Buffer.buffer(disk.read(file(name))).toString()));
     } catch (DecodeException | RequestRejectedException damage) {
       // The message of a parser may quote a password.
-      foundDamage = true;
+      damaged.add(name);
       LOG.error(
           "{} is damaged, and is kept as {}. The other hosts restore mesh {}; if there are none, restore the file from a backup",
           file(name),
@@ -156,10 +161,10 @@ final class MeshFiles {
     protectedFiles.remove(mesh.name());
     Optional<StoredMesh> onDisk = Optional.ofNullable(exists ? written.get(mesh.name()) : null);
     if (onDisk.isEmpty() || mesh.addsTo(onDisk.get())) {
-      if (onDisk.filter(old -> !old.isTombstone() && old.epoch() < mesh.epoch()).isPresent()) {
-        keep(onDisk.get());
-      }
       StoredMesh merged = onDisk.map(known -> known.merge(mesh)).orElse(mesh);
+      if (onDisk.filter(old -> old.isDisplacedBy(merged)).isPresent()) {
+        keep(onDisk.get(), merged);
+      }
       disk.write(file, encode(merged));
       written.put(mesh.name(), merged);
       deleteUnusedJars();
@@ -168,11 +173,14 @@ final class MeshFiles {
 
   /**
    * A cluster that was formed separately can spawn a name that is taken here. That cannot be told
-   * from a stop and a spawn that this host has missed.
+   * from a stop and a spawn that this host has missed. Within one epoch, two states have diverged.
    */
-  private void keep(StoredMesh replaced) throws IOException {
+  private void keep(StoredMesh replaced, StoredMesh successor) throws IOException {
+    String generation =
+        replaced.epoch() == successor.epoch() ? "-" + replaced.revision().generation() : "";
     Path folder =
-        StateDirectory.replaced(directory).resolve(replaced.name() + "-" + replaced.epoch());
+        StateDirectory.replaced(directory)
+            .resolve(replaced.name() + "-" + replaced.epoch() + generation);
     MeshFiles kept = new MeshFiles(disk, folder);
     for (String name : replaced.jars()) {
       if (disk.exists(jar(name))) {
@@ -185,7 +193,7 @@ final class MeshFiles {
 
   /** Deletes nothing while it is unknown which jars an unreadable file needs. */
   private void deleteUnusedJars() {
-    if (foundDamage || !protectedFiles.isEmpty()) {
+    if (!damaged.isEmpty() || !protectedFiles.isEmpty()) {
       return;
     }
     try {

@@ -12,6 +12,7 @@ import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.registry.Records;
+import dev.vertxmesh.registry.Remnant;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.storage.StoredMesh.Claim;
@@ -100,7 +101,7 @@ public final class MeshStore implements ControllerStore {
             replica
                 .load()
                 .onSuccess(loaded -> quorum.onStoredMeshes(replica.clusterIds()))
-                .compose(loaded -> replica.saveAll())
+                .compose(loaded -> replica.saveAll(false))
                 .compose(saved -> endpoint.open())
                 .compose(open -> follow()));
   }
@@ -141,8 +142,9 @@ public final class MeshStore implements ControllerStore {
           }
           boolean isFirst = replica.revision(mesh.name()).epoch() < mesh.epoch();
           return (isFirst ? requireFreeName(mesh) : Future.succeededFuture())
-              .compose(free -> replication.write(mesh, durability))
-              .onSuccess(confirmed -> replica.learn(mesh))
+              .map(free -> withRemnants(mesh, List.of()))
+              .compose(next -> replication.write(next, durability).map(next))
+              .onSuccess(replica::learn)
               .compose(confirmed -> publish(record, isFirst))
               .recover(
                   failure ->
@@ -150,6 +152,18 @@ public final class MeshStore implements ControllerStore {
                           ? Future.succeededFuture(false)
                           : Future.failedFuture(failure));
         });
+  }
+
+  /** Each revision passes on the remnants of its name, until their time is over. */
+  private StoredMesh withRemnants(StoredMesh mesh, List<Remnant> added) {
+    List<Remnant> all = new ArrayList<>(replica.remnants(mesh.name()));
+    // A deletion may be repeated.
+    all.removeIf(
+        old ->
+            added.stream()
+                .anyMatch(one -> one.node().equals(old.node()) && one.procs().equals(old.procs())));
+    all.addAll(added);
+    return mesh.withRemnants(all);
   }
 
   /** Waiting costs a round trip. Applications only need to find a mesh that has been spawned. */
@@ -177,19 +191,29 @@ public final class MeshStore implements ControllerStore {
   }
 
   @Override
-  public Future<Boolean> remove(ControllerRecord record) {
+  public Future<Boolean> remove(ControllerRecord record, List<Remnant> remnants) {
     StoredMesh tombstone = StoredMesh.tombstone(record);
     return onLoop(
         () -> {
           if (!isReplicated(tombstone)) {
             return ports.controllers().remove(record);
           }
-          return replication
-              .write(tombstone, Durability.DISK)
-              .andThen(written -> replica.learn(tombstone))
+          long known = replica.revision(record.mesh()).epoch();
+          return (known < record.epoch() ? requireFreeName(tombstone) : Future.succeededFuture())
+              .map(free -> withRemnants(tombstone, remnants))
+              .compose(
+                  last ->
+                      replication
+                          .write(last, Durability.DISK)
+                          .andThen(written -> replica.learn(last)))
               .eventually(() -> registry.retract(record))
               .map(true);
         });
+  }
+
+  @Override
+  public Future<List<Remnant>> remnants(String mesh) {
+    return onLoop(() -> Future.succeededFuture(replica.remnants(mesh)));
   }
 
   @Override
@@ -245,7 +269,15 @@ public final class MeshStore implements ControllerStore {
     long takeovers = Math.max(listed, known.takeovers()) + unseen + 1;
     StoredMesh claimed = known.with(Optional.of(new Claim(takeovers, ports.members().localNode())));
     Future<?> fenced = isReplicated(known) ? fence(claimed) : Future.succeededFuture();
-    return fenced.map(done -> new Fenced(takeovers, require(lost).controller().orElseThrow()));
+    return fenced.map(
+        done -> {
+          ControllerRecord last = require(lost).controller().orElseThrow();
+          if (last.takeovers() > takeovers) {
+            repairs.hurry();
+            throw ErrorCode.STALE_EPOCH.because("mesh '" + lost.name() + "' has a later state");
+          }
+          return new Fenced(takeovers, last);
+        });
   }
 
   /** If the disks fail, memory has to do: ranks must still be restarted. */
@@ -300,9 +332,14 @@ public final class MeshStore implements ControllerStore {
                 repairs.hurry();
               }
               return replica
-                  .saveAll()
+                  .saveAll(read.succeeded() && isWhole())
                   .onSuccess(complete -> onSaved(read.succeeded() && complete, read.result()));
             });
+  }
+
+  /** Whether every voter is reachable, and none is joining or leaving. */
+  private boolean isWhole() {
+    return !quorum.awaitsCatchUp() && quorum.unreachableHosts().isEmpty();
   }
 
   private void onSaved(boolean complete, Optional<String> roster) {

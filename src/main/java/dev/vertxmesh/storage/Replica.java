@@ -5,12 +5,14 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.ControllerStore.Durability;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.Remnant;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.storage.StoredMesh.Revision;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -58,6 +60,18 @@ final class Replica {
   /** The meshes whose last write to the disk has failed. */
   private final Set<String> failing = new HashSet<>();
 
+  /** Why this host could not obtain a jar of a persistent mesh, by jar. */
+  private final Map<String, Throwable> missingJars = new HashMap<>();
+
+  /** The missing jars that no other voter had either. Waiting for them would not help. */
+  private final Set<String> lostJars = new HashSet<>();
+
+  /** When this host has learned the remnants of each mesh that has any. */
+  private final Map<String, Duration> remnantsSince = new HashMap<>();
+
+  /** The meshes whose file was damaged, until the other hosts have restored them. */
+  private final Set<String> damaged = new HashSet<>();
+
   Replica(Scheduler scheduler, Disk disk, String host, Path directory, JarCache jars) {
     this.scheduler = scheduler;
     this.disk = disk;
@@ -68,7 +82,18 @@ final class Replica {
   }
 
   Future<?> load() {
-    return onDisk("read", files::load).onSuccess(found -> found.forEach(this::remember));
+    return onDisk("read", files::load)
+        .onSuccess(found -> found.forEach(this::remember))
+        .onSuccess(found -> damaged.addAll(files.damaged()));
+  }
+
+  /** Whether this host may have forgotten a revision that it has confirmed. */
+  boolean hasDamage() {
+    return !damaged.isEmpty();
+  }
+
+  void onRecovered() {
+    damaged.clear();
   }
 
   Optional<StoredMesh> get(String name) {
@@ -87,6 +112,14 @@ final class Replica {
 
   Revision revision(String name) {
     return get(name).map(StoredMesh::revision).orElse(Revision.NONE);
+  }
+
+  /** The remnants of that name that may still run, with the time that is left now. */
+  List<Remnant> remnants(String name) {
+    Duration now = scheduler.now();
+    return Remnant.after(
+        now.minus(remnantsSince.getOrDefault(name, now)),
+        get(name).flatMap(StoredMesh::remnants).orElse(List.of()));
   }
 
   /** Whether the mesh of that epoch was deleted, or replaced by another of the same name. */
@@ -136,6 +169,9 @@ final class Replica {
   }
 
   private Future<Void> admit(StoredMesh mesh) {
+    if (get(mesh.name()).filter(known -> known.overrules(mesh)).isPresent()) {
+      learn(mesh);
+    }
     boolean isLatest =
         mesh.isTombstone() || !(isSuperseded(mesh.controller().orElseThrow()) || hasRival(mesh));
     return isLatest ? Future.succeededFuture() : Future.failedFuture(outdated(mesh));
@@ -160,6 +196,13 @@ final class Replica {
 
   /** Refuses terms below the claim of {@code mesh} from now on. Each term is granted once. */
   Future<Void> grant(StoredMesh mesh, Durability durability) {
+    if (damaged.contains(mesh.name())) {
+      return Future.failedFuture(
+          ErrorCode.UNAVAILABLE.because(
+              ("host %s had a damaged file of mesh '%s', and waits for the other hosts; start them, or"
+                      + " run `mesh hosts forget` for one that is certainly down")
+                  .formatted(host, mesh.name())));
+    }
     boolean isTaken =
         get(mesh.name())
             .filter(known -> known.epoch() >= mesh.epoch())
@@ -185,22 +228,44 @@ final class Replica {
   /** Forgets a mesh without leaving a tombstone. */
   void forget(String name) {
     meshes.remove(name);
+    remnantsSince.remove(name);
     retain(name, Set.of());
   }
 
-  /** Brings the disk up to date, and fetches missing jars. Returns whether the disk has it all. */
-  Future<Boolean> saveAll() {
+  /**
+   * Brings the disk up to date, and fetches missing jars. Returns whether the disk has it all.
+   *
+   * @param allVoters whether all voters can be asked, so that a jar that none has is lost
+   */
+  Future<Boolean> saveAll(boolean allVoters) {
     List<Future<Boolean>> saves =
         all().stream()
             .filter(mesh -> !mesh.isTombstone() || unsaved.contains(mesh.name()))
             .map(this::saveOrLog)
             .toList();
-    return Future.join(saves).map(done -> saves.stream().allMatch(Future::result));
+    return Future.join(saves)
+        .onSuccess(done -> reviewMissingJars(allVoters))
+        .map(done -> saves.stream().allMatch(Future::result) && !lacksJars() && !hasDamage());
   }
 
-  /** Whether the last write of a mesh to the disk has failed. */
+  private void reviewMissingJars(boolean allVoters) {
+    missingJars
+        .keySet()
+        .removeIf(jar -> jarsOf.values().stream().noneMatch(of -> of.contains(jar)));
+    if (allVoters) {
+      lostJars.addAll(missingJars.keySet());
+    }
+    lostJars.removeIf(
+        jar -> !missingJars.containsKey(jar) || !ErrorCode.NOT_FOUND.matches(missingJars.get(jar)));
+  }
+
+  private boolean lacksJars() {
+    return !lostJars.containsAll(missingJars.keySet());
+  }
+
+  /** Whether the last write of a mesh to the disk has failed, or a jar is missing there. */
   boolean isFailing() {
-    return !failing.isEmpty();
+    return !failing.isEmpty() || lacksJars();
   }
 
   /** Completes after the writes that are queued. */
@@ -213,11 +278,25 @@ final class Replica {
     Optional<StoredMesh> known = get(mesh.name());
     StoredMesh merged = known.map(before -> before.merge(mesh)).orElse(mesh);
     meshes.put(mesh.name(), merged);
+    boolean isReinstated =
+        known.filter(before -> merged.revision().isAfter(before.revision())).isPresent()
+            && merged.revision().isAfter(mesh.revision());
+    if (isReinstated) {
+      LOG.warn(
+          "mesh {} was taken over from an outdated disk; it returns to its later confirmed state",
+          mesh.name());
+    }
     if (known.filter(before -> before.revision().equals(merged.revision())).isEmpty()) {
       retain(mesh.name(), merged.jars());
     }
+    if (merged.remnants().isEmpty()) {
+      remnantsSince.remove(mesh.name());
+    } else if (known.map(merged::addsTo).orElse(true)
+        || !known.get().remnants().equals(merged.remnants())) {
+      remnantsSince.put(mesh.name(), scheduler.now());
+    }
     limitTombstones(merged);
-    return known.map(mesh::addsTo).orElse(true);
+    return isReinstated || known.map(mesh::addsTo).orElse(true);
   }
 
   private void retain(String name, Set<String> needed) {
@@ -236,6 +315,7 @@ final class Replica {
       String oldest = tombstones.iterator().next();
       tombstones.remove(oldest);
       meshes.remove(oldest);
+      remnantsSince.remove(oldest);
     }
   }
 
@@ -256,9 +336,13 @@ final class Replica {
   private Future<Void> save(StoredMesh mesh, Set<String> required) {
     Map<String, Path> sources = new ConcurrentHashMap<>();
     List<Future<?>> copies = new ArrayList<>();
+    Map<String, Throwable> failures = new ConcurrentHashMap<>();
     boolean isKnown = mesh.revision().equals(revision(mesh.name()));
     for (String jar : isKnown ? jarsOf.getOrDefault(mesh.name(), Set.of()) : mesh.jars()) {
-      Future<?> copy = jars.obtain(jar, files.jar(jar)).map(file -> sources.put(jar, file));
+      Future<?> copy =
+          jars.obtain(jar, files.jar(jar))
+              .map(file -> sources.put(jar, file))
+              .onFailure(failure -> failures.put(jar, failure));
       copies.add(required.contains(jar) ? copy : copy.otherwiseEmpty());
     }
     Promise<Void> obtained = Promise.promise();
@@ -266,7 +350,36 @@ final class Replica {
     Future.join(copies)
         .<Void>mapEmpty()
         .onComplete(all -> here.execute(() -> obtained.handle(all)));
-    return obtained.future().compose(all -> write(mesh, sources));
+    return obtained
+        .future()
+        .compose(all -> write(mesh, sources))
+        .compose(
+            written ->
+                mesh.persistent()
+                    ? noteJars(sources.keySet(), failures)
+                    : Future.succeededFuture());
+  }
+
+  /** A jar that the cache could not provide may be in the state directory all the same. */
+  private Future<Void> noteJars(Set<String> saved, Map<String, Throwable> failures) {
+    missingJars.keySet().removeAll(saved);
+    if (failures.isEmpty()) {
+      return Future.succeededFuture();
+    }
+    return disk.submit(
+            () -> failures.keySet().stream().filter(jar -> !disk.exists(files.jar(jar))).toList())
+        .onSuccess(absent -> absent.forEach(jar -> onMissing(jar, failures.get(jar))))
+        .mapEmpty();
+  }
+
+  private void onMissing(String jar, Throwable failure) {
+    if (missingJars.put(jar, failure) == null) {
+      LOG.warn(
+          "host {} lacks {}, so the voters that have it cannot all leave: {}",
+          host,
+          jar,
+          failure.getMessage());
+    }
   }
 
   private Future<Void> write(StoredMesh mesh, Map<String, Path> sources) {

@@ -7,22 +7,28 @@ import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.ControllerStore.Durability;
+import dev.vertxmesh.registry.Lineage;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.registry.Remnant;
 import dev.vertxmesh.storage.Round.Answer;
 import dev.vertxmesh.storage.StoredMesh.Revision;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
  * The requests between replicas. Each term of a mesh has one writer, who has read the last state of
- * the earlier terms, so the highest revision contains everything that was confirmed.
+ * the earlier terms, so the highest revision contains everything that was confirmed. After a
+ * takeover from an outdated disk it may not: see {@link StoredMesh#overrules}.
  */
 final class Replication {
 
@@ -47,7 +53,9 @@ final class Replication {
       boolean persistent,
       Optional<MeshRecord> listing,
       Optional<ControllerRecord> controller,
-      Durability durability) {
+      Durability durability,
+      Optional<List<Remnant>> remnants,
+      Optional<Lineage> lineage) {
 
     Write {
       durability = Objects.requireNonNullElse(durability, Durability.DISK);
@@ -60,11 +68,14 @@ final class Replication {
           mesh.persistent(),
           mesh.listing(),
           mesh.controller(),
-          durability);
+          durability,
+          mesh.remnants(),
+          mesh.lineage());
     }
 
     StoredMesh mesh() {
-      return new StoredMesh(name, epoch, persistent, listing, controller, Optional.empty());
+      return new StoredMesh(
+          name, epoch, persistent, listing, controller, Optional.empty(), remnants, lineage);
     }
   }
 
@@ -113,6 +124,7 @@ final class Replication {
         .filter(
             mesh ->
                 mesh.claim().isPresent()
+                    || mesh.remnants().isPresent()
                     || mesh.revision().isAfter(known.getOrDefault(mesh.name(), Revision.NONE)))
         .toList();
   }
@@ -160,13 +172,30 @@ final class Replication {
     Map<String, Revision> known =
         replica.all().stream().collect(Collectors.toMap(StoredMesh::name, StoredMesh::revision));
     Read read = new Read(known, fence, durability);
+    Set<String> answered = new HashSet<>();
     Function<String, Future<Answer>> ask =
         node ->
             node.equals(hosts.localNode())
                 ? onRead(read)
                 : ask(node, Action.SYNC_MESHES, read, READ_TIMEOUT)
-                    .onSuccess(answer -> answer.meshes().forEach(replica::learn));
-    return Round.run(hosts, new Round.Request(failure, READ_TIMEOUT, READ_GRACE, ask));
+                    .onSuccess(answer -> answer.meshes().forEach(replica::learn))
+                    .onSuccess(answer -> answered.add(node));
+    return Round.run(hosts, new Round.Request(failure, READ_TIMEOUT, READ_GRACE, ask))
+        .onSuccess(
+            roster -> {
+              if (replica.hasDamage() && knowAllThatWasConfirmed(answered)) {
+                replica.onRecovered();
+              }
+            });
+  }
+
+  /** Whether these other hosts are a majority without this one, or all that there are. */
+  private boolean knowAllThatWasConfirmed(Set<String> others) {
+    Quorum quorum = hosts.quorum();
+    return quorum.isMajority(others)
+        || (quorum.unreachableHosts().isEmpty()
+            && quorum.replicas().stream()
+                .allMatch(node -> others.contains(node) || node.equals(hosts.localNode())));
   }
 
   private Future<Answer> ask(String node, Action action, Record request, Duration timeout) {

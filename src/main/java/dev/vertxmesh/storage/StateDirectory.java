@@ -34,8 +34,8 @@ public final class StateDirectory {
 
   static String describeReplaced(List<Path> folders) {
     return ("a later mesh has replaced a stored one of the same name, which is kept in %s. If you"
-            + " have stopped it yourself, delete that. Otherwise two clusters have merged: see"
-            + " the manual on persistence")
+            + " have stopped it yourself, delete that. Otherwise two clusters have merged, or"
+            + " a host has missed a command: see the manual on persistence")
         .formatted(folders.stream().map(Path::toString).collect(Collectors.joining(" and ")));
   }
 
@@ -78,7 +78,8 @@ public final class StateDirectory {
     return files != null && Stream.of(files).anyMatch(file -> file.endsWith(".json"));
   }
 
-  private static Path root(Settings settings) {
+  /** The directory that holds the state directories of all clusters and hosts. */
+  public static Path root(Settings settings) {
     String configured = settings.get(MeshSettings.HOST_STATE_DIRECTORY);
     if (!configured.isEmpty()) {
       return Path.of(configured);

@@ -40,7 +40,7 @@ public final class StoreVerticle extends VerticleBase {
             registry.meshes(),
             registry.controllerMap(),
             registry::reserveEpoch,
-            new LocalDisk(node),
+            new LocalDisk(node, directory),
             jars);
     this.store = new MeshStore(ports, settings, host, directory);
   }

@@ -3,7 +3,9 @@ package dev.vertxmesh.storage;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.registry.ControllerRecord;
+import dev.vertxmesh.registry.Lineage;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.Remnant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -19,6 +21,9 @@ import java.util.stream.Stream;
  * @param listing absent in a tombstone
  * @param controller absent in a tombstone
  * @param claim the term of a successor that has not written yet; earlier terms are refused
+ * @param remnants what deleted meshes of this name may have left running, as of this revision;
+ *     absent if there are none, so that such a file is the same as in earlier releases
+ * @param lineage only in a tombstone: that of the last record, if it is known
  */
 record StoredMesh(
     String name,
@@ -26,7 +31,9 @@ record StoredMesh(
     boolean persistent,
     Optional<MeshRecord> listing,
     Optional<ControllerRecord> controller,
-    Optional<Claim> claim) {
+    Optional<Claim> claim,
+    Optional<List<Remnant>> remnants,
+    Optional<Lineage> lineage) {
 
   /** Orders everything that is stored under one name. */
   record Revision(long epoch, long takeovers, long generation) {
@@ -52,6 +59,9 @@ record StoredMesh(
 
   StoredMesh {
     claim = Objects.requireNonNullElse(claim, Optional.empty());
+    remnants = Objects.requireNonNullElse(remnants, Optional.empty());
+    remnants = remnants.filter(left -> !left.isEmpty()).map(List::copyOf);
+    lineage = Objects.requireNonNullElse(lineage, Optional.empty());
     NameRules.require("name", name);
     if (listing.isPresent() != controller.isPresent()) {
       throw new IllegalArgumentException("'listing' and 'controller' must be given together");
@@ -65,16 +75,34 @@ record StoredMesh(
         controller.isPersistent(),
         Optional.of(listing),
         Optional.of(controller),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
   static StoredMesh tombstone(String name, long epoch, boolean persistent) {
-    return new StoredMesh(
-        name, epoch, persistent, Optional.empty(), Optional.empty(), Optional.empty());
+    return tombstone(name, epoch, persistent, Optional.empty());
   }
 
   static StoredMesh tombstone(ControllerRecord deleted) {
-    return tombstone(deleted.mesh(), deleted.epoch(), deleted.isPersistent());
+    return tombstone(
+        deleted.mesh(),
+        deleted.epoch(),
+        deleted.isPersistent(),
+        Optional.of(deleted).filter(ControllerRecord::isPersistent).map(ControllerRecord::lineage));
+  }
+
+  private static StoredMesh tombstone(
+      String name, long epoch, boolean persistent, Optional<Lineage> lineage) {
+    return new StoredMesh(
+        name,
+        epoch,
+        persistent,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        lineage);
   }
 
   boolean isTombstone() {
@@ -94,12 +122,70 @@ record StoredMesh(
   }
 
   StoredMesh with(Optional<Claim> other) {
-    return new StoredMesh(name, epoch, persistent, listing, controller, other);
+    return new StoredMesh(name, epoch, persistent, listing, controller, other, remnants, lineage);
   }
 
-  /** The later revision, else {@code other}, with the later claim that is still open, else ours. */
+  StoredMesh withRemnants(List<Remnant> left) {
+    return new StoredMesh(
+        name, epoch, persistent, listing, controller, claim, Optional.of(left), lineage);
+  }
+
+  /** The registry, and hosts of earlier releases, pass a revision on without its remnants. */
+  private boolean addsRemnantsTo(StoredMesh other) {
+    return revision().equals(other.revision()) && !remnants.isEmpty() && other.remnants.isEmpty();
+  }
+
+  /**
+   * Whether this has a confirmed command that {@code other} has missed, although it is no older.
+   */
+  boolean overrules(StoredMesh other) {
+    return persistent
+        && epoch == other.epoch
+        && !isTombstone()
+        && !other.isTombstone()
+        && !revision().isAfter(other.revision())
+        && controller.get().lineage().isAheadOf(other.controller.get().lineage());
+  }
+
+  /** This state in a term after all that both know, from which the next controller continues. */
+  private StoredMesh reinstatedOver(StoredMesh outdated) {
+    long term = Math.max(takeovers(), outdated.takeovers()) + 1;
+    return new StoredMesh(
+        name,
+        epoch,
+        persistent,
+        listing.map(entry -> entry.withTakeovers(term)),
+        controller.map(record -> record.withTakeovers(term)),
+        Optional.empty(),
+        remnants,
+        lineage);
+  }
+
+  /** Whether this has commands that are lost if {@code successor} takes its place. */
+  boolean isDisplacedBy(StoredMesh successor) {
+    return !isTombstone()
+        && (epoch < successor.epoch
+            || successor
+                .controller
+                .map(ControllerRecord::lineage)
+                .or(successor::lineage)
+                .filter(theirs -> !theirs.includes(controller.get().lineage()))
+                .isPresent());
+  }
+
+  /**
+   * The later revision, else {@code other}, with the later claim that is still open, else ours. If
+   * one overrules the other, it becomes the later one.
+   */
   StoredMesh merge(StoredMesh other) {
-    StoredMesh latest = revision().isAfter(other.revision()) ? this : other;
+    if (overrules(other)) {
+      return reinstatedOver(other);
+    }
+    if (other.overrules(this)) {
+      return other.reinstatedOver(this);
+    }
+    StoredMesh latest =
+        revision().isAfter(other.revision()) || addsRemnantsTo(other) ? this : other;
     if (claim.isEmpty() && other.claim.isEmpty()) {
       return latest;
     }
@@ -111,10 +197,11 @@ record StoredMesh(
             .reduce((ours, theirs) -> theirs.takeovers() > ours.takeovers() ? theirs : ours));
   }
 
-  /** Whether this has a later revision than {@code other}, or a later claim. */
+  /** Whether this has a later revision than {@code other}, a later claim, or its remnants. */
   boolean addsTo(StoredMesh other) {
     return revision().isAfter(other.revision())
-        || (epoch == other.epoch && takeovers() > other.takeovers());
+        || (epoch == other.epoch && takeovers() > other.takeovers())
+        || addsRemnantsTo(other);
   }
 
   /** The uploaded jars of the target version. */

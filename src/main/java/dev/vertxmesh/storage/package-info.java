@@ -9,5 +9,9 @@
  *   <li>A controller overwrites a change that it has refused.
  *   <li>A successor has a majority store its term and refuse lower ones, and reads from these.
  * </ol>
+ *
+ * <p>These rules assume truthful disks. If an outdated one has taken over, the lineage of the
+ * records shows it: the state with the later confirmed commands is reinstated, and one that has
+ * diverged is kept.
  */
 package dev.vertxmesh.storage;

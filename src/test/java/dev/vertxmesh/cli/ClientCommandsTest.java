@@ -406,6 +406,19 @@ final class ClientCommandsTest {
   }
 
   @Test
+  void stopNamesTheHostsThatHaveNotConfirmedIt() {
+    JsonArray hosts = JsonArray.of(JsonObject.of("host", "beta", "ranks", "1"));
+    api.answer(
+        "meshes/scores/stop",
+        JsonObject.of("left", "", "forced", "", "unconfirmed", hosts).encode());
+
+    assertThat(api.run("stop", "scores")).isZero();
+
+    assertThat(api.stderr())
+        .contains("host beta has not confirmed the stop, and may still run rank 1.");
+  }
+
+  @Test
   @DisplayName("stop says what ended with the procs")
   void stopOfProcs() {
     api.answer("meshes/workers/stop", "{\"left\": \"\", \"forced\": \"\"}");

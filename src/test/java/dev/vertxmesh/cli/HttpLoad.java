@@ -18,7 +18,11 @@ final class HttpLoad implements AutoCloseable {
   private final Set<String> answers = ConcurrentHashMap.newKeySet();
 
   HttpLoad(int port) {
-    vertx.setPeriodic(20, tick -> get(client, port, "/").onSuccess(answers::add));
+    this(port, "/");
+  }
+
+  HttpLoad(int port, String path) {
+    vertx.setPeriodic(20, tick -> get(client, port, path).onSuccess(answers::add));
   }
 
   /** The answer on a new connection. */

@@ -3,11 +3,14 @@ package dev.vertxmesh.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.settings.SettingsLayer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -157,6 +160,20 @@ final class LocalCommandsTest {
     assertThat(DoctorCommand.sysctl(Files.writeString(file, "1\n")).encode())
         .contains("\"ok\":true")
         .doesNotContain("warning");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a b, 1, ", "a b c, 1, 2", "a b c d e, 1, 3", "a b c, 2, "})
+  void doctorAdvisesInitialHostsForThreeOrMoreMembers(String members, String set, String advised) {
+    Map<String, String> given =
+        Map.of("mesh.cluster.members", members.replace(' ', ','), "mesh.quorum.initial-hosts", set);
+
+    String finding = DoctorCommand.quorum(Settings.of(SettingsLayer.commandLine(given))).encode();
+
+    assertThat(finding)
+        .contains("\"ok\":true")
+        .contains(advised == null ? "initial-hosts is " + set : "initial-hosts=" + advised);
+    assertThat(finding.contains("warning")).isEqualTo(advised != null);
   }
 
   @Test

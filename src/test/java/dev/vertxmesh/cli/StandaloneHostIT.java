@@ -142,7 +142,17 @@ final class StandaloneHostIT {
     assertThat(
             mesh(1, "deploy", application, "--health=/", "--start-timeout=2s", "--", "late", port))
         .contains("not ready within 2", "--start-timeout");
-    mesh(0, "deploy", application, "--health=/", "--start-timeout=2m", "--", "late", port);
+    // Only a stop-first replica has a lease that expires.
+    mesh(
+        0,
+        "deploy",
+        application,
+        "--update-order=stop-first",
+        "--health=/",
+        "--start-timeout=2m",
+        "--",
+        "late",
+        port);
     assertThat(HttpLoad.once(Integer.parseInt(port), "/")).startsWith("204");
 
     ProcessHandle replica = replica();

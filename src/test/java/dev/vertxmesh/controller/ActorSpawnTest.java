@@ -308,13 +308,13 @@ class ActorSpawnTest {
   @DisplayName("what an agent still has of an earlier mesh of that name does not count")
   void earlierMeshOfThatName() {
     MeshState state = mesh.spawn(Order.actors("scores", "workers"));
-    procs.get(1).tellsEpoch(state.epoch() - 1);
+    procs.get(1).tellsEpoch("scores", state.epoch() - 1);
     procs.get(1).says("scores", Ranks.of(5), FakeAgent.failure("scores[5]", "long ago"));
     procs.get(1).says("scores", Ranks.of(0), FakeAgent.failure("scores[0]", "long ago"));
     mesh.awaitRounds(procs.get(1), "scores", 2);
     assertThat(mesh.statuses("scores")).containsExactly(Status.RUNNING, Status.RUNNING);
 
-    procs.get(1).tellsEpoch(state.epoch());
+    procs.get(1).tellsEpoch("scores", state.epoch());
     procs.get(1).says("scores", Ranks.of(1), FakeAgent.failure("scores[1]", "now"));
     assertThat(mesh.statuses("scores")).containsExactly(Status.RUNNING, Status.FAILED);
   }

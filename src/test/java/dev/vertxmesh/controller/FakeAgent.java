@@ -43,6 +43,7 @@ public abstract class FakeAgent {
   private final EventBusClient caller;
   private final Map<String, Map<Integer, ResourceState>> meshes = new HashMap<>();
   private final Map<String, Set<String>> receivers = new HashMap<>();
+  private final Map<String, Long> epochs = new HashMap<>();
   private final List<GetStates> asked = new ArrayList<>();
   private final List<StopRanks> stops = new ArrayList<>();
   private final List<Runnable> heldAnswers = new ArrayList<>();
@@ -51,7 +52,6 @@ public abstract class FakeAgent {
   private boolean holding;
   private boolean startsRanks = true;
   private boolean stopsRanks = true;
-  private Optional<Long> epoch = Optional.empty();
 
   FakeAgent(Vertx vertx, String name) {
     this.vertx = vertx;
@@ -134,8 +134,12 @@ public abstract class FakeAgent {
   }
 
   /** Tells in its reports that its ranks belong to that epoch. */
-  public final synchronized void tellsEpoch(long of) {
-    epoch = Optional.of(of);
+  public final synchronized void tellsEpoch(String mesh, long epoch) {
+    epochs.put(mesh, epoch);
+  }
+
+  private synchronized Optional<Long> epoch(String mesh) {
+    return Optional.ofNullable(epochs.get(mesh));
   }
 
   /** Knows ranks of a mesh that it was not asked to start. */
@@ -286,7 +290,7 @@ public abstract class FakeAgent {
 
   private StateReport present(String mesh) {
     return meshes.containsKey(mesh)
-        ? new StateReport(mesh, name, epoch, true, reports(mesh))
+        ? new StateReport(mesh, name, epoch(mesh), true, reports(mesh))
         : StateReport.unknown(mesh, name);
   }
 
@@ -324,7 +328,7 @@ public abstract class FakeAgent {
   /** Tells whoever streams the mesh; completes once all have taken it in, or are gone. */
   final Future<Void> report(String mesh, Ranks ranks, Status status, Optional<MeshEvent> event) {
     StateReport report =
-        new StateReport(mesh, name, epoch, true, change(mesh, ranks, status, event));
+        new StateReport(mesh, name, epoch(mesh), true, change(mesh, ranks, status, event));
     List<Future<Void>> told =
         receivers(mesh).stream()
             .map(to -> caller.tell(to, Action.REPORT, report, REPORT_TIMEOUT).otherwiseEmpty())

@@ -79,6 +79,7 @@ public final class FakeHost extends FakeAgent {
 
   private synchronized Future<?> onSpawnProcs(SpawnProcs request) {
     spawns.add(request);
+    tellsEpoch(request.mesh(), request.epoch());
     return onSpawn(
         request.mesh(),
         request.controller(),

@@ -38,6 +38,7 @@ public final class FakeProc extends FakeAgent {
 
   private synchronized Future<?> onSpawnActors(SpawnActors request) {
     spawns.add(request);
+    tellsEpoch(request.mesh(), request.epoch());
     return onSpawn(
         request.mesh(),
         request.controller(),

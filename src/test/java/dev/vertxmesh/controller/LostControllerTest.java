@@ -96,19 +96,20 @@ class LostControllerTest {
   }
 
   @Test
-  @DisplayName("while a mesh starts: it ends, and its name is free")
+  @DisplayName("while a mesh starts: its successor stops it, and its name is free")
   void spawning() {
     proc.startsNothing();
     Future<?> spawned = spawn("scores");
     ControllerTestSupport.await("the order").until(() -> !proc.spawns().isEmpty());
-    MeshRecord before = record();
-    mesh.kill(first);
-    ControllerTestSupport.await("the departure")
-        .until(() -> !mesh.registry().membership().isPresent(before.node()));
+    proc.startsRanks();
 
-    TestCluster.await(new Failover(new VertxNode(mesh.vertx()), mesh.settings()).sweep());
-    assertThat(mesh.registered("scores")).isEmpty();
+    goOn(first, mesh.vertx());
+
+    ControllerTestSupport.await("the end").until(() -> mesh.registered("scores").equals("ended"));
+    assertThat(proc.stops()).isNotEmpty();
     assertThat(spawned.succeeded()).isFalse();
+    mesh.spawn(Order.actors("scores", "workers"));
+    assertThat(mesh.registered("scores")).isEqualTo("running");
   }
 
   @Test

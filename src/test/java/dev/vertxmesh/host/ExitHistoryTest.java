@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,7 +21,7 @@ final class ExitHistoryTest {
 
   private ExitHistory open() throws IOException {
     ExitHistory history = new ExitHistory(state, new ProcLogs.Folder(logs, 1 << 20, 10));
-    history.open();
+    history.open(Set.of());
     return history;
   }
 

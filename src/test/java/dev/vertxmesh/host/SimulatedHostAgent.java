@@ -15,6 +15,7 @@ import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Setting;
@@ -48,7 +49,11 @@ public final class SimulatedHostAgent {
 
     void terminate();
 
-    void kill();
+    /** Sends SIGKILL. */
+    void destroy();
+
+    /** Has the host answer at the address of a standalone replica, and hold its lease. */
+    void connect(boolean adopted);
   }
 
   /** What the host provides. */
@@ -61,7 +66,12 @@ public final class SimulatedHostAgent {
 
     Members members();
 
+    MeshRegistry storage();
+
     List<String> classPathEntries();
+
+    /** Fetches the uploaded jars among these entries that this host lacks. */
+    Future<Void> provideJars(List<String> classPath);
 
     Child launch(String id, int rank, SpawnProcs request);
 
@@ -74,6 +84,7 @@ public final class SimulatedHostAgent {
   private final Procs procs;
   private final SimulatedLauncher launcher;
   private final ProcRequests requests;
+  private final ReplicaKeeper keeper;
   private final Endpoint endpoint;
 
   public SimulatedHostAgent(Environment host, HostRecord record, Settings settings) {
@@ -86,7 +97,12 @@ public final class SimulatedHostAgent {
     this.launcher = new SimulatedLauncher(host, procs, settings);
     ProcReplacer replacer =
         new ProcReplacer(scheduler, transport, directory(host), procs, launcher, settings);
-    this.requests = new ProcRequests(scheduler, record, procs, launcher, replacer, launcher::plan);
+    this.requests =
+        new ProcRequests(scheduler, record, procs, launcher, replacer, launcher::plan, settings);
+    this.keeper =
+        new ReplicaKeeper(
+            new ReplicaKeeper.Ports(
+                scheduler, transport, directory(host), procs, launcher, launcher::plan, settings));
     this.endpoint =
         transport
             .endpoint(record.address(), Long.MAX_VALUE)
@@ -106,6 +122,16 @@ public final class SimulatedHostAgent {
       Registration watch(Handler<MembershipChange> handler) {
         return host.members().watch(handler);
       }
+
+      @Override
+      boolean hasQuorum() {
+        return host.quorum().holds();
+      }
+
+      @Override
+      Future<Boolean> isStored(String mesh) {
+        return host.storage().controllers().find(mesh).map(Optional::isPresent);
+      }
     };
   }
 
@@ -113,7 +139,13 @@ public final class SimulatedHostAgent {
     endpoint.on(Action.BEFORE_UPDATE, RunQuery.class, runs::onQuery);
   }
 
+  /** Adopts a replica of an earlier run of this host; precedes {@link #open}. */
+  public void adopt(SpawnProcs request, int rank, Optional<Child> running) {
+    launcher.adopt(request, rank, running);
+  }
+
   public Future<Void> open() {
+    keeper.start();
     return endpoint.open();
   }
 
@@ -147,12 +179,25 @@ public final class SimulatedHostAgent {
 
   /** Migrates or stops all procs, and reports that the host has stopped. */
   public Future<Void> shutDown() {
+    return leave(false);
+  }
+
+  /** As {@link #shutDown}, but leaves the standalone replicas that serve to the next run. */
+  public Future<Void> reload() {
+    return leave(true);
+  }
+
+  private Future<Void> leave(boolean reloads) {
+    keeper.stop();
     StopAll request = new StopAll(SHUTDOWN, settings.get(MeshSettings.PROCESS_EXIT_TIMEOUT));
-    return within(
-            MeshSettings.CLEANUP_TIMEOUT,
-            requests.shutDown(request, settings.get(MeshSettings.CLEANUP_TIMEOUT)))
+    Duration limit = settings.get(MeshSettings.CLEANUP_TIMEOUT);
+    return host.scheduler()
+        .within(
+            limit.plus(requests.stopExtension()),
+            "the shutdown",
+            requests.shutDown(request, limit, proc -> reloads && ProcRequests.isAdoptable(proc)))
         .<Void>mapEmpty()
-        .recover(late -> killAll())
+        .recover(late -> killAll(reloads))
         .transform(
             exited -> {
               procs.hostStopped("it was undeployed");
@@ -162,8 +207,12 @@ public final class SimulatedHostAgent {
         .onComplete(closed -> launcher.fencer().stop());
   }
 
-  private Future<Void> killAll() {
-    return Future.join(procs.live().stream().map(proc -> launcher.kill(proc, SHUTDOWN)).toList())
+  private Future<Void> killAll(boolean reloads) {
+    return Future.join(
+            procs.live().stream()
+                .filter(proc -> !(reloads && ProcRequests.isAdoptable(proc)))
+                .map(proc -> launcher.kill(proc, SHUTDOWN))
+                .toList())
         .mapEmpty();
   }
 

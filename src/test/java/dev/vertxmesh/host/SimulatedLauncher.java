@@ -67,6 +67,7 @@ final class SimulatedLauncher implements ProcLauncher {
     scheduler.after(PLANNING, planned::complete);
     return planned
         .future()
+        .compose(due -> host.provideJars(request.classPath()))
         .map(
             done -> {
               requirePossible(request);
@@ -90,11 +91,7 @@ final class SimulatedLauncher implements ProcLauncher {
 
   private ProcPlan plan(SpawnProcs request, int rank) {
     return new ProcPlan(
-        InternalNames.proc(request.mesh(), rank, request.epoch(), request.incarnation()),
-        request,
-        rank,
-        String.join("; ", request.classPath()),
-        NO_COMMAND);
+        request.procId(rank), request, rank, String.join("; ", request.classPath()), NO_COMMAND);
   }
 
   @Override
@@ -104,19 +101,37 @@ final class SimulatedLauncher implements ProcLauncher {
     }
     Child child = host.launch(proc.id(), proc.plan().rank(), proc.plan().request());
     children.put(proc, child);
+    if (proc.plan().request().isStandalone()) {
+      child.connect(false);
+    }
     child.exited().onSuccess(exit -> onExit(proc, exit));
     scheduler
         .within(settings.get(MeshSettings.HOST_SPAWN_READY_TIMEOUT), "the start", child.ready())
         .onSuccess(ready -> fencer.onReady(proc))
-        .compose(ready -> child.register())
+        .compose(ready -> proc.afterRegistration(child.register()))
         .onComplete(registered -> procs.ready(proc), failure -> onNotReady(proc, failure));
+  }
+
+  void adopt(SpawnProcs request, int rank, Optional<Child> running) {
+    LaunchedProc proc = procs.adopt(plan(request, rank));
+    if (running.isEmpty()) {
+      procs.failed(proc, Cause.of(DetectedBy.PROCESS_EXIT, "it exited while it had no host"));
+      retire(proc);
+      return;
+    }
+    Child child = running.get();
+    children.put(proc, child);
+    child.connect(true);
+    child.exited().onSuccess(exit -> onExit(proc, exit));
+    child.register();
+    procs.ready(proc);
   }
 
   private void onNotReady(LaunchedProc proc, Throwable failure) {
     if (proc.isWanted()) {
       procs.failed(proc, Cause.of(DetectedBy.START, failure.getMessage()));
     }
-    signal(proc, Child::kill);
+    signal(proc, Child::destroy);
   }
 
   @Override
@@ -134,7 +149,10 @@ final class SimulatedLauncher implements ProcLauncher {
       return;
     }
     if (proc.isGivenUp()) {
-      signal(proc, Child::kill);
+      signal(proc, Child::destroy);
+    } else if (proc.isReady() && proc.plan().request().isStandalone()) {
+      signal(proc, child -> child.stop(reason));
+      scheduler.after(grace, () -> terminate(proc));
     } else if (proc.isReady()) {
       StopAll request =
           new StopAll(reason, Deadlines.forThoseBelow(grace), Optional.of(proc.isMoving()));
@@ -155,14 +173,14 @@ final class SimulatedLauncher implements ProcLauncher {
   private void terminate(LaunchedProc proc) {
     signal(proc, Child::terminate);
     scheduler.after(
-        settings.get(MeshSettings.PROCESS_TERMINATE_TIMEOUT), () -> signal(proc, Child::kill));
+        settings.get(MeshSettings.PROCESS_TERMINATE_TIMEOUT), () -> signal(proc, Child::destroy));
   }
 
   @Override
   public Future<Void> kill(LaunchedProc proc, String reason) {
     procs.stopping(proc, reason);
     withdrawIfWaiting(proc);
-    signal(proc, Child::kill);
+    signal(proc, Child::destroy);
     return proc.gone();
   }
 

@@ -230,6 +230,7 @@ final class ContractTest {
           drill     | meshes/scores/drill | Drill | DrillStarted | {"fault": "kill", "rank": 0}
           deployed  | services            | Deploy | Deployed    | {"service": "shop", "replicas": 2}
           drained   | hosts/alpha/drain   | Drain | Drained      | {"reason": "new kernel"}
+          reloading | hosts/alpha/reload  | Reload | Reloading   | {"reason": "new version"}
           """)
   @DisplayName("a change and its answer are as their schemas, the answer as its golden file")
   void changes(String name, String path, String order, String schema, String body)

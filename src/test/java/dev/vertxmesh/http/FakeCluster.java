@@ -22,6 +22,7 @@ import dev.vertxmesh.protocol.HostMessages.Drill;
 import dev.vertxmesh.protocol.HostMessages.HostState.Proc.Usage;
 import dev.vertxmesh.protocol.HostMessages.HostStopped;
 import dev.vertxmesh.protocol.HostMessages.ListExits;
+import dev.vertxmesh.protocol.HostMessages.Reloading;
 import dev.vertxmesh.protocol.HostMessages.ReplicaExit;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
@@ -413,7 +414,12 @@ final class FakeCluster extends Cluster {
 
   @Override
   Future<List<String>> readLog(
-      String proc, LogStream stream, boolean previous, int lines, Optional<Duration> since) {
+      String proc,
+      LogStream stream,
+      boolean previous,
+      int lines,
+      Optional<Duration> since,
+      boolean masked) {
     since.ifPresent(age -> orders.add("log since " + age));
     return proc.startsWith("workers.")
         ? Future.succeededFuture(List.of("loading model", "serving"))
@@ -422,7 +428,12 @@ final class FakeCluster extends Cluster {
 
   @Override
   Followed followLog(
-      String proc, LogStream stream, int lines, Optional<Duration> since, Handler<String> handler) {
+      String proc,
+      LogStream stream,
+      int lines,
+      Optional<Duration> since,
+      boolean masked,
+      Handler<String> handler) {
     Follower follower = new Follower(ignored -> {});
     if (proc.equals("workers.1.1")) {
       followers.add(follower);
@@ -527,14 +538,20 @@ final class FakeCluster extends Cluster {
   }
 
   @Override
+  Future<Reloading> reload(HostRecord host, String reason) {
+    orders.add("reload %s, %s".formatted(host.name(), reason));
+    return Future.succeededFuture(new Reloading(List.of("shop-procs-0-1")));
+  }
+
+  @Override
   Future<Void> forget(String host, String reason) {
     orders.add("forget %s, %s".formatted(host, reason));
     return Future.succeededFuture();
   }
 
   @Override
-  Future<HostStopped> drain(String host, String reason, Duration deadline) {
-    orders.add("drain %s, %s, %s".formatted(host, reason, deadline));
+  Future<HostStopped> drain(String host, String reason, Optional<Duration> deadline) {
+    orders.add("drain %s, %s, %s".formatted(host, reason, deadline.orElse(null)));
     return Future.succeededFuture(new HostStopped(2, 2, 0));
   }
 

@@ -43,6 +43,8 @@ final class FakeHost implements AutoCloseable {
   Optional<Duration> lease = Optional.empty();
   Duration hangTimeout = Duration.ZERO;
   Duration closeGrace = PATIENCE;
+  Duration detachedTimeout = Duration.ZERO;
+  long logLimit = Long.MAX_VALUE;
   boolean expectsPort = true;
 
   /** The program that starts a replica; empty for that of this JVM. */
@@ -70,7 +72,15 @@ final class FakeHost implements AutoCloseable {
             words.toArray(String[]::new));
     AgentOptions agent =
         new AgentOptions(
-            mesh, health, expectsPort, Duration.ofMillis(200), hangTimeout, closeGrace, lease);
+            mesh,
+            health,
+            expectsPort,
+            Duration.ofMillis(200),
+            hangTimeout,
+            closeGrace,
+            lease,
+            detachedTimeout,
+            logLimit);
     LaunchPlan plan =
         LaunchPlan.of("replica-" + jvms.size(), directory.resolve("logs"), command)
             .withEnvironment(Map.of(AgentOptions.VARIABLE, agent.encode()))

@@ -5,6 +5,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -12,6 +13,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
@@ -57,6 +60,17 @@ public final class PlainApplication {
         System.out.println("child " + new ProcessBuilder("sleep", "600").start().pid());
         serveSocket(port);
       }
+      case "forking" -> {
+        System.out.println("child exited with " + startJvm("forked", port).waitFor());
+        serveSocket(port);
+      }
+      case "forked" -> System.exit(startJvm("threads", port).waitFor());
+      case "threads" ->
+          System.exit(
+              Thread.getAllStackTraces().keySet().stream()
+                      .anyMatch(thread -> thread.getName().startsWith("mesh-"))
+                  ? 1
+                  : 0);
       case "stubborn" -> {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> awaitFile(signals.resolve("go"))));
         serveSocket(port);
@@ -68,6 +82,16 @@ public final class PlainApplication {
         new CountDownLatch(1).await();
       }
     }
+  }
+
+  /** Starts this class with the options and the environment of this JVM. */
+  private static Process startJvm(String kind, int port) throws IOException {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+    command.addAll(List.of(PlainApplication.class.getName(), kind, "" + port, signals.toString()));
+    return new ProcessBuilder(command).inheritIO().start();
   }
 
   static void awaitFile(Path file) {

@@ -12,6 +12,7 @@ import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.javaagent.FakeHost.Jvm;
 import dev.vertxmesh.model.Exit;
 import dev.vertxmesh.process.Jdks;
+import dev.vertxmesh.process.LaunchPlan;
 import dev.vertxmesh.protocol.ControlMessage.ThreadDumpPart;
 import dev.vertxmesh.protocol.ReplicaMessages;
 import dev.vertxmesh.protocol.ReplicaMessages.StartFailed;
@@ -97,6 +98,33 @@ class PlainApplicationTest {
     second.stop(PATIENCE);
     assertThat(second.output()).containsExactly("port " + port, "hook");
     assertThat(answering(10)).containsExactly(first.pid());
+  }
+
+  @Test
+  @DisplayName("The agent is inert in a child and a grandchild that have the replica's options")
+  void descendants() throws Exception {
+    Jvm jvm = start("forking");
+
+    eventually(
+        () -> get(jvm.process.tail(100)),
+        lines -> lines.contains("port " + port) || jvm.process.ended().isComplete());
+    assertThat(get(jvm.process.tail(100))).contains("child exited with 0");
+    assertThat(jvm.ready().state().ports()).containsExactly(port);
+  }
+
+  @Test
+  @DisplayName("The agent runs in a JVM that a script starts without exec, but not in its children")
+  void wrapperScript() throws Exception {
+    Path script = directory.resolve("java");
+    Files.writeString(script, "#!/bin/sh\n'" + LaunchPlan.program("") + "' \"$@\"\nexit $?\n");
+    assertThat(script.toFile().setExecutable(true)).isTrue();
+    host.java = script.toString();
+
+    Jvm jvm = start("forking").ready();
+
+    jvm.awaitOutput("child exited with 0");
+    assertThat(jvm.state().ports()).containsExactly(port);
+    assertThat(body(port, "/")).isNotEqualTo(jvm.pid());
   }
 
   @ParameterizedTest
@@ -196,7 +224,7 @@ class PlainApplicationTest {
     get(host.launcher.close());
 
     assertThat(jvm.output()).contains("hook");
-    assertThat(get(jvm.process.ended())).isEqualTo(new Exit(137));
+    assertThat(get(jvm.process.ended())).isEqualTo(new Exit(143));
     eventually(() -> child.info().command(), Optional::isEmpty);
   }
 

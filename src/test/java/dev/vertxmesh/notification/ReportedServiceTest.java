@@ -12,6 +12,8 @@ import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.MeshState.DesiredState;
 import dev.vertxmesh.protocol.MeshState.VersionSummary;
 import dev.vertxmesh.protocol.MeshState.Waiting;
+import dev.vertxmesh.verdict.Verdict;
+import dev.vertxmesh.verdict.Verdict.Finding;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
@@ -20,6 +22,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Both meshes of the service show the same failures, and each look passes through JSON. */
 class ReportedServiceTest {
@@ -33,6 +37,7 @@ class ReportedServiceTest {
   private List<String> outcomes = List.of("current");
   private List<Waiting> unhealthy = List.of();
   private String cause = "";
+  private Optional<Verdict> verdict = Optional.empty();
   private int replicas = 2;
   private int ready = 2;
   private boolean hasActors = true;
@@ -77,6 +82,42 @@ class ReportedServiceTest {
             `GET / 12 of 12 failed: ＠channel`""");
     takeovers++;
     assertThat(during(600)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/users/a@example.com", "/o'hara:ann", "/users/ann:"})
+  void aPathThatAClientChoseIsNotPosted(String path) {
+    assertThat(rollBack(new Finding("GET " + path, "fine", "failed")))
+        .contains("worse: GET /＊ (path not shown): failed")
+        .doesNotContain("example", "hara", "ann");
+  }
+
+  @Test
+  void aRouteTemplateIsPosted() {
+    assertThat(rollBack(new Finding("GET /users/:name", "fine", "failed", Optional.of(true))))
+        .contains("worse: GET /users/:name: failed", "--accept 'GET /users/:name'");
+  }
+
+  @Test
+  void aPathIsNotPostedAfterAFailoverHasLostTheVerdict() {
+    during(1);
+    cause = worse(new Finding("GET /users/ann", "fine", "failed")).cause();
+    assertThat(versions("current", "rolled back"))
+        .singleElement()
+        .asString()
+        .contains("is worse")
+        .doesNotContain("ann");
+  }
+
+  private static Verdict worse(Finding finding) {
+    return new Verdict(Verdict.Result.WORSE, 20, List.of(finding));
+  }
+
+  private String rollBack(Finding finding) {
+    during(1);
+    verdict = Optional.of(worse(finding));
+    cause = verdict.get().cause();
+    return String.join("\n", versions("current", "rolled back"));
   }
 
   @Test
@@ -214,7 +255,14 @@ class ReportedServiceTest {
       String why = outcome.equals("rolled back") ? cause : "";
       versions.add(
           new VersionSummary(
-              number, "shop-" + number + ".jar@9f86", START, outcome, why, Ranks.none()));
+              number,
+              "shop-" + number + ".jar@9f86",
+              START,
+              outcome,
+              why,
+              Ranks.none(),
+              verdict,
+              Optional.empty()));
     }
     int open = Math.max(outcomes.indexOf("rolling"), outcomes.indexOf("failed"));
     int target = 1 + (open < 0 ? outcomes.indexOf("current") : open);

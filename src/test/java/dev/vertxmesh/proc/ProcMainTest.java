@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.process.ControlSocket;
+import dev.vertxmesh.process.LaunchTicket;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.AgentMessages.StopAll;
@@ -26,6 +27,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -79,6 +81,7 @@ class ProcMainTest {
   void listen() throws IOException {
     host = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
     host.bind(UnixDomainSocketAddress.of(directory.resolve("host")));
+    Files.createFile(directory.resolve("ticket"));
   }
 
   @AfterEach
@@ -98,6 +101,19 @@ class ProcMainTest {
             .ask("mesh.proc.workers-1", Action.STOP_ALL, stop, Ack.class, Duration.ofSeconds(5)));
     assertThat(next(Verb.LAST_WORDS)).isEqualTo("asked to stop: over; all actors have stopped");
     assertThat(end()).isEqualTo("in order 0");
+  }
+
+  @Test
+  @DisplayName("A second JVM with the environment of a proc exits alone, without connecting")
+  void descendant() throws Exception {
+    begin(() -> Future.succeededFuture(vertx));
+    next(Verb.READY);
+
+    worker(() -> Future.succeededFuture(vertx)).begin();
+
+    assertThat(end()).isEqualTo("exit 1");
+    host.configureBlocking(false);
+    assertThat(host.accept()).isNull();
   }
 
   @ParameterizedTest(name = "limit {0} ms: {1}")
@@ -244,7 +260,9 @@ class ProcMainTest {
             ControlSocket.SOCKET_VARIABLE,
             directory.resolve("host").toString(),
             ControlSocket.TOKEN_VARIABLE,
-            "token");
+            "token",
+            LaunchTicket.VARIABLE,
+            directory.resolve("ticket").toString());
     ProcMain.Node node =
         new ProcMain.Node() {
           @Override

@@ -130,6 +130,7 @@ public final class LaunchedMain {
   }
 
   private static ControlSocket connect() throws Exception {
+    LaunchTicket.redeem(System.getenv());
     return ControlSocket.fromEnvironment(
             System.getenv(), Duration.ofMillis(20), message -> System.exit(5), ProcessGroup::endOwn)
         .orElseThrow();

@@ -38,7 +38,7 @@ class LaunchedProcessTest {
             LaunchPlan.of("fake", directory, List.of("fake")),
             process,
             true,
-            "a token that no process has",
+            ProcessIdentity.beforeStart("a token that no process has", directory),
             new ControlSocketServer(context, directory).expect("token"),
             directory.resolve("record"),
             LogTail.fromNowOn(directory.resolve("out")),

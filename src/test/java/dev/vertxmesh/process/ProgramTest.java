@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Optional;
@@ -121,6 +122,69 @@ class ProgramTest {
     assertThatThrownBy(() -> program(upload, "")).hasMessageContainingAll("--main", "lib/shop.jar");
     assertThatThrownBy(() -> program(upload, "../../shop.jar"))
         .hasMessageContaining("does not contain");
+  }
+
+  private Path archiveWithData() throws IOException {
+    Jars.write(built.resolve("shop.jar"), EXECUTABLE, MAIN);
+    Path data = Files.createDirectory(built.resolve("data"));
+    for (String name : List.of("appended", "emptied", "linked", "deleted")) {
+      Files.writeString(data.resolve(name), "shipped");
+    }
+    Files.writeString(Files.createDirectory(built.resolve("import")).resolve("once"), "shipped");
+    return pack(built);
+  }
+
+  @Test
+  void whatTheApplicationDidToItsFilesOutlastsTheNextStart() throws IOException {
+    Path upload = archiveWithData();
+    Path home = program(upload, "").home().orElseThrow();
+    Files.writeString(home.resolve("data/appended"), " and more", StandardOpenOption.APPEND);
+    Files.writeString(home.resolve("data/emptied"), "");
+    Files.delete(home.resolve("data/deleted"));
+    Files.delete(home.resolve("data/linked"));
+    Files.createSymbolicLink(home.resolve("data/linked"), Path.of("nowhere"));
+    UserDirectory.delete(home.resolve("import"));
+
+    assertThat(program(upload, "").home()).contains(home);
+
+    assertThat(home.resolve("data/appended")).hasContent("shipped and more");
+    assertThat(home.resolve("data/emptied")).isEmptyFile();
+    assertThat(home.resolve("data/linked")).isSymbolicLink();
+    assertThat(home.resolve("data/deleted")).doesNotExist();
+    assertThat(home.resolve("import")).doesNotExist();
+  }
+
+  @Test
+  void missingFilesReturnAfterAnInterruptedUnpackingOrACleanerOfOldFiles() throws IOException {
+    Path upload = archiveWithData();
+    Path home = program(upload, "").home().orElseThrow();
+    Files.writeString(home.resolve("data/appended"), " and more", StandardOpenOption.APPEND);
+    Files.delete(home.resolve("data/deleted"));
+    UserDirectory.delete(home.resolve("import"));
+    Files.writeString(home.resolve("import"), "a file by now");
+    Files.delete(uploads.resolve("shop-procs.files.unpacked"));
+
+    program(upload, "");
+
+    assertThat(home.resolve("data/deleted")).hasContent("shipped");
+    assertThat(home.resolve("data/appended")).hasContent("shipped and more");
+    assertThat(home.resolve("import")).hasContent("a file by now");
+
+    UserDirectory.delete(home);
+    program(upload, "");
+    assertThat(home.resolve("data/appended")).hasContent("shipped");
+  }
+
+  @Test
+  void theProgramConsistsOfTheJarsThatWereShipped() throws IOException {
+    Path upload = archiveWithData();
+    Program byJar = program(upload, "");
+    Program byClass = program(upload, "shop.Main");
+    Path home = byJar.home().orElseThrow();
+    Files.move(home.resolve("shop.jar"), home.resolve("download.jar"));
+
+    assertThat(program(upload, "")).isEqualTo(byJar);
+    assertThat(program(upload, "shop.Main")).isEqualTo(byClass);
   }
 
   @Test

@@ -141,7 +141,7 @@ class MessageErrorsTest {
         Arguments.of(
             GetStates.class,
             "{'mesh':'m','renewal':{'controller':'c','epoch':1,'lease-ms':5,'lease':5}}",
-            "field 'renewal.lease' is not known; known here: controller, epoch, lease-ms"),
+            "field 'renewal.lease' is not known; known here: controller, epoch, keep, lease-ms"),
         Arguments.of(MeshQuery.class, "[]", "the body must be one JSON object"),
         Arguments.of(MeshQuery.class, "'x'", "the body must be one JSON object"),
         Arguments.of(MeshQuery.class, "null", "the body must be one JSON object, not null"),

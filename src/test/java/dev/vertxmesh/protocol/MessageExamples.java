@@ -54,6 +54,8 @@ import dev.vertxmesh.protocol.HostMessages.LogPart;
 import dev.vertxmesh.protocol.HostMessages.LogStream;
 import dev.vertxmesh.protocol.HostMessages.ReadJar;
 import dev.vertxmesh.protocol.HostMessages.ReadLog;
+import dev.vertxmesh.protocol.HostMessages.ReloadHost;
+import dev.vertxmesh.protocol.HostMessages.Reloading;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.MeshState.LeaseStatus;
 import dev.vertxmesh.protocol.ProcMessages.AskReply;
@@ -179,6 +181,8 @@ public final class MessageExamples {
         new Example("get-events", new EventsQuery(MESH, Optional.of(57L), 100)),
         new Example("restart", new RestartRanks(MESH, Ranks.of(2), "new model", DEADLINE)),
         new Example("forget-host", new ForgetHost("gamma", "its power supply burnt")),
+        new Example("reload-host", new ReloadHost("new version")),
+        new Example("reloading", new Reloading(List.of("shop-procs-0-1"))),
         new Example("take-over", new MeshQuery("workers")),
         new Example(
             "leave-host",

@@ -83,7 +83,7 @@ public final class Lan implements AutoCloseable {
     }
 
     /** Cuts its cable. */
-    void unplug() {
+    public void unplug() {
       bridge.ip("link set port" + number + " down");
     }
 
@@ -96,18 +96,24 @@ public final class Lan implements AutoCloseable {
     /**
      * Applies an nftables verdict, such as drop or reject, to TCP between this and {@code peer}.
      */
-    void block(String peer, String verdict) {
-      String rule =
-          "add chain ip firewall %1$s { type filter hook %1$s priority 0; }; add rule ip firewall %1$s ip %2$s %3$s ip protocol tcp %4$s;";
-      run(
-          space.command(
-              "nft",
-              "add table ip firewall;",
-              rule.formatted("input", "saddr", peer, verdict),
-              rule.formatted("output", "daddr", peer, verdict)));
+    public void block(String peer, String verdict) {
+      filter("input", "ip saddr " + peer + " ip protocol tcp " + verdict);
+      filter("output", "ip daddr " + peer + " ip protocol tcp " + verdict);
     }
 
-    void unblock() {
+    /** Drops the TCP packets that arrive here from or for {@code port}. */
+    public void blockPort(int port) {
+      filter("input", "tcp sport " + port + " drop");
+      filter("input", "tcp dport " + port + " drop");
+    }
+
+    private void filter(String hook, String rule) {
+      String script =
+          "add chain ip firewall %1$s { type filter hook %1$s priority 0; }; add rule ip firewall %1$s %2$s;";
+      run(space.command("nft", "add table ip firewall;", script.formatted(hook, rule)));
+    }
+
+    public void unblock() {
       run(space.command("nft", "delete table ip firewall"));
     }
 
@@ -143,7 +149,7 @@ public final class Lan implements AutoCloseable {
     return succeeds("unshare --net ip -V");
   }
 
-  static boolean hasFirewall() {
+  public static boolean hasFirewall() {
     return succeeds("unshare --net nft list ruleset");
   }
 

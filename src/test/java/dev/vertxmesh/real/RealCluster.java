@@ -80,7 +80,7 @@ public final class RealCluster implements AutoCloseable {
    * @param silence after how many seconds a silent member is removed; parts of a cluster merge
    *     three seconds later
    */
-  static Path quickConfiguration(String shipped, int silence, Path directory) {
+  public static Path quickConfiguration(String shipped, int silence, Path directory) {
     Map<String, Integer> seconds =
         Map.of("max.no.heartbeat", silence, "merge.first.run.delay", 3, "merge.next.run.delay", 3);
     try {

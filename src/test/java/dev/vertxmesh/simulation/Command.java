@@ -75,8 +75,19 @@ final class Command {
 
   /** Whether its answer says that it has had no effect. */
   boolean isRefused() {
-    String reason = hasFailed() ? String.valueOf(outcome.get().cause().getMessage()) : "";
-    return reason.contains("Nothing has changed") || reason.contains("cannot change: no quorum");
+    return failure().contains("Nothing has changed")
+        || failure().contains("cannot change: no quorum");
+  }
+
+  /** The version of an update whose answer says that it was rolled back. */
+  Optional<Version> rolledBack() {
+    return request instanceof Roll roll && Rollbacks.isReportedBy(failure())
+        ? roll.version()
+        : Optional.empty();
+  }
+
+  private String failure() {
+    return hasFailed() ? String.valueOf(outcome.get().cause().getMessage()) : "";
   }
 
   /** Whether it has reported success, and no documented limit allows that it is lost. */

@@ -20,7 +20,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Deploys one service through the shipped code, and checks invariants 6 to 8 for it. Only the first
+ * Deploys one service through the shipped code, and checks invariants 6 to 9 for it. Only the first
  * deployment sets the environment, so a replica without it shows that the service was erased. A
  * deployment through a cluster that was formed separately may replace it; then disks must keep it.
  */
@@ -35,9 +35,14 @@ final class Deployments {
   /** The timeout of a spawn. Unlike the event bus, the network loses messages within a JVM too. */
   private static final Duration LOST_SPAWN = Duration.ofMinutes(45);
 
+  final ServingCheck serving;
+
   private final World world;
   private final List<Deployment> all = new ArrayList<>();
   private final List<Future<?>> spawnsUnderLoss = new ArrayList<>();
+
+  /** The versions of which one was in force when a host with an outdated disk got a deployment. */
+  private final List<Version> beforeDivergence = new ArrayList<>();
 
   /** A request, and what is known of its outcome. */
   final class Deployment {
@@ -76,6 +81,10 @@ final class Deployments {
       return result().contains("Nothing has changed") || result().contains("were not read");
     }
 
+    private boolean isRolledBack() {
+      return Rollbacks.isReportedBy(result());
+    }
+
     /** One that has created a service has started it, and may then find it unchanged. */
     private boolean mayHaveReplaced() {
       return isInOtherCluster
@@ -92,6 +101,7 @@ final class Deployments {
 
   Deployments(World world) {
     this.world = world;
+    this.serving = new ServingCheck(world, () -> isJudged() && !world.losses.hadOutdatedDisk());
     world.instances.watch(this::onChange);
     world.network.onSent = world.network.onSent.andThen(this::onSent);
   }
@@ -112,6 +122,10 @@ final class Deployments {
         JsonObject.of("service", SERVICE, "min-healthy-ms", 3_000).mergeIn(options);
     version.ifPresent(one -> request.put("jar", one.jar()));
     replicas.ifPresent(count -> request.put("replicas", count));
+    replicas.ifPresent(serving::onScale);
+    if ("stop-first".equals(options.getString("update-order"))) {
+      version.ifPresent(serving::onStopFirst);
+    }
     if (all.isEmpty()) {
       request.put("env", JsonObject.of(SECRET, "kept"));
     }
@@ -126,8 +140,17 @@ final class Deployments {
               deployment.outcome = Optional.of(done);
               deployment.answeredAt = world.timeline.now();
               world.history.step(text + ": " + deployment.result());
+              version
+                  .filter(any -> deployment.isRolledBack() && isJudged())
+                  .filter(this::isRequestedOnce)
+                  .ifPresent(refused -> world.rollbacks.onReported(PROCS, refused));
             });
     return deployment;
+  }
+
+  /** Only the first version is repeated. */
+  private boolean isRequestedOnce(Version version) {
+    return !all.get(0).version.equals(Optional.of(version));
   }
 
   private void onChange(Instance instance, Status before) {
@@ -137,9 +160,10 @@ final class Deployments {
     if (!instance.proc.request.service().orElseThrow().env().containsKey(SECRET)) {
       world.fail(Invariant.DURABLE, "a replica lacks the stored environment", instance);
     }
-    if (all.stream()
-        .filter(one -> one.version.equals(Optional.of(instance.version)))
-        .allMatch(Deployment::isRefused)) {
+    if (!world.losses.hadOutdatedDisk()
+        && all.stream()
+            .filter(one -> one.version.equals(Optional.of(instance.version)))
+            .allMatch(Deployment::isRefused)) {
       world.fail(Invariant.SETTLED, "a refused deployment runs", instance);
     }
   }
@@ -163,12 +187,23 @@ final class Deployments {
       Optional<Violation> problem = problem(state);
       calm = problem.isEmpty() ? calm + 1 : 0;
       if (calm == 2) {
+        requireBothStatesKept();
         return Optional.of(state.result());
       }
       if (problem.isPresent() && world.timeline.now() > end) {
         throw problem.get();
       }
     }
+  }
+
+  /**
+   * Deploys through a host that has started from an outdated disk. Either this deployment or the
+   * last confirmed one may then lose, but a disk must keep it.
+   */
+  void diverge(Host outdated, Version version) {
+    inForce(one -> one.version).forEach(beforeDivergence::add);
+    Deployment deployment = deploy(outdated, Optional.of(version), Optional.empty());
+    world.timeline.runUntil(deployment::isOver, Duration.ofMinutes(1));
   }
 
   private boolean hadSecondEpochAt(long time) {
@@ -196,20 +231,40 @@ final class Deployments {
     }
   }
 
+  private void requireBothStatesKept() {
+    if (beforeDivergence.isEmpty()) {
+      return;
+    }
+    Deployment last = all.get(all.size() - 1);
+    if (beforeDivergence.stream().noneMatch(this::isOnADisk)
+        || (last.isConfirmed() && !isOnADisk(last.version.orElseThrow()))) {
+      throw new Violation(Invariant.DURABLE, "a diverged state is not kept", beforeDivergence);
+    }
+  }
+
+  private boolean isOnADisk(Version version) {
+    return world.machines().stream().anyMatch(machine -> machine.disk.has(version.jar()));
+  }
+
   private Optional<Violation> problem(AsyncResult<MeshState> state) {
     if (state.failed()) {
       return Optional.of(new Violation(Invariant.DURABLE, "a service is gone", SERVICE));
     }
     List<Instance> procs = world.instances.live(PROCS);
-    List<Instance> actors = world.instances.live(SERVICE);
+    List<Instance> actors =
+        Stream.concat(procs.stream(), world.instances.live(SERVICE).stream())
+            .filter(ServingCheck::isReplica)
+            .toList();
     boolean halted = state.result().roll().filter(roll -> !roll.underWay()).isPresent();
     if (halted && world.instances.of(PROCS).anyMatch(Instance::isDoomed)) {
       return Optional.empty();
     }
-    if (inForce(one -> one.replicas).noneMatch(count -> count == procs.size())) {
+    if (beforeDivergence.isEmpty()
+        && inForce(one -> one.replicas).noneMatch(count -> count == procs.size())) {
       return Optional.of(new Violation(Invariant.DURABLE, "a service has other replicas", procs));
     }
     if (procs.stream()
+        .filter(proc -> !beforeDivergence.contains(proc.version))
         .anyMatch(proc -> inForce(one -> one.version).noneMatch(proc.version::equals))) {
       return Optional.of(new Violation(Invariant.DURABLE, "a service has another version", procs));
     }
@@ -225,7 +280,10 @@ final class Deployments {
   /** The value of the last confirmed deployment that has one, and of those that may follow it. */
   private <T> Stream<T> inForce(Function<Deployment, Optional<T>> field) {
     List<Deployment> setting =
-        all.stream().filter(one -> field.apply(one).isPresent() && !one.isRefused()).toList();
+        all.stream()
+            .filter(one -> field.apply(one).isPresent() && !one.isRefused())
+            .filter(one -> !one.isRolledBack() || world.losses.hadOutdatedDisk())
+            .toList();
     Deployment base =
         setting.stream().filter(Deployment::isConfirmed).reduce((one, last) -> last).orElseThrow();
     return setting.stream()

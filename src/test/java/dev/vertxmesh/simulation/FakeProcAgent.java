@@ -151,7 +151,7 @@ final class FakeProcAgent {
   }
 
   private FakeActorGroup adopt(FakeActorGroup group, SpawnActors spawn) {
-    leases.grant(spawn.mesh(), spawn.controller(), spawn.epoch(), spawn.lease());
+    leases.grantToActors(spawn.mesh(), spawn.controller(), spawn.epoch(), spawn.lease());
     groups.put(spawn.mesh(), group);
     group.reportTo(spawn.controller());
     return group;
@@ -165,7 +165,7 @@ final class FakeProcAgent {
 
   private void renew(FakeActorGroup group, String controller, Duration lease) {
     if (!group.live().isEmpty()) {
-      leases.grant(group.mesh, controller, group.epoch, lease);
+      leases.grantToActors(group.mesh, controller, group.epoch, lease);
     }
   }
 
@@ -179,7 +179,7 @@ final class FakeProcAgent {
 
   private void onRenewal(String mesh, Renewal renewal) {
     if (mesh.equals(own.mesh())) {
-      leases.grant(mesh, renewal.holder(mesh), renewal.epoch(), renewal.lease());
+      leases.grant(mesh, renewal.holder(mesh), renewal.epoch(), renewal.effectiveLease());
       return;
     }
     requireEpoch(mesh, renewal.epoch());

@@ -2,10 +2,12 @@ package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.simulation.Network.Block;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -80,6 +82,18 @@ final class Faults {
   void shutDown(Host host) {
     world.history.step("shut down host " + host);
     host.shutDown();
+  }
+
+  /** Replaces the JVM of {@code host}; the next one starts {@code pause} after its exit. */
+  void reload(Host host, Duration pause) {
+    world.history.step("reload host " + host);
+    Runnable restart =
+        () -> {
+          if (world.host(host.machine.name) == host) {
+            world.launch(host.machine.name);
+          }
+        };
+    host.reload(() -> world.timeline.after(pause, restart));
   }
 
   void crash(Host host) {
@@ -184,6 +198,19 @@ final class Faults {
     machine.disk.fail(fault, time);
   }
 
+  void refuseJars(Machine machine, Duration time) {
+    isolate("the disk of " + machine + " has no room for jars", time, List.of());
+    machine.disk.refuseJars(time);
+  }
+
+  /** Empties the temporary directory of a machine on which nothing runs. */
+  void loseUploadedJars(Machine machine) {
+    if (!machine.jars.isEmpty()) {
+      world.history.step("delete the uploaded jars of " + machine);
+      machine.jars.clear();
+    }
+  }
+
   /** Lets the members disagree about who is in the cluster. */
   void delayAgreement(Duration time) {
     isolate("the members agree on nothing", time, List.of());
@@ -192,8 +219,23 @@ final class Faults {
   }
 
   void loseDisk(Machine machine) {
+    Optional.ofNullable(world.host(machine.name))
+        .filter(host -> !host.jvm.isAlive())
+        .ifPresent(Host::reboot);
     world.losses.onDiskLost(machine);
     machine.disk.erase();
+    machine.jars.clear();
+  }
+
+  /** Damages one mesh file of a machine whose host is down, if it has any. */
+  void damageFile(Machine machine) {
+    List<Path> files = machine.disk.meshFiles();
+    if (!files.isEmpty()) {
+      Path file = world.timeline.pick(files);
+      world.history.step("damage " + file);
+      world.losses.onFileDamaged(machine, file);
+      machine.disk.damage(file);
+    }
   }
 
   List<Machine> others(Machine machine) {

@@ -4,8 +4,12 @@ import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.controller.SimulatedControllers;
 import dev.vertxmesh.host.BeforeUpdateRuns;
 import dev.vertxmesh.host.SimulatedHostAgent;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
+import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.QuorumLease;
@@ -21,6 +25,7 @@ import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.service.Deployer;
+import dev.vertxmesh.service.Services;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.storage.MeshStore;
@@ -30,6 +35,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -39,9 +46,12 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
 
   private static final Duration LEAVE_LIMIT = Duration.ofSeconds(30);
 
+  private static final Duration RELOAD_WAIT = Duration.ofMinutes(2);
+
   final Machine machine;
   final Jvm jvm;
   final Member member;
+  final SimulatedJars jars;
 
   /** How often it has gained quorum; its procs with fast failover were killed in between. */
   int quorumTerms;
@@ -60,6 +70,10 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
   private final List<Proc> procs = new ArrayList<>();
   private boolean started;
   private boolean leaving;
+  private boolean reloading;
+
+  /** The standalone replicas that it has recorded, once it has exited. */
+  private List<Proc> records = List.of();
 
   Host(World world, Machine machine, String node) {
     Settings settings = world.settings;
@@ -69,6 +83,7 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
     this.machine = machine;
     this.jvm = new Jvm(world.timeline, node);
     this.member = new Member(node, machine, jvm);
+    this.jars = new SimulatedJars(world, this);
     this.registry = new RegistryClient(world.timeline, world.cluster, member, this::store);
     this.record =
         new HostRecord(
@@ -110,11 +125,39 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
             registry.controllerMap(),
             registry::reserveEpoch,
             disk,
-            disk);
+            jars);
     this.store = new MeshStore(ports, settings, name, stateDirectory());
     this.agent = new SimulatedHostAgent(this, record, settings);
     agent.serve(new BeforeUpdateRuns(jvm, now.toEpochMilli(), world.migrations.launcher(jvm)));
     this.controllers = new SimulatedControllers(this, settings);
+  }
+
+  /** Adopts the standalone replicas of the run before it, and ends all else; precedes the start. */
+  void succeed(Host earlier) {
+
+    earlier.procs().stream().filter(proc -> !proc.isAdoptable()).forEach(Proc::kill);
+    List<Proc> recorded =
+        earlier.records.stream()
+            .sorted(
+                Comparator.comparingLong((Proc proc) -> proc.request.epoch())
+                    .thenComparingLong(proc -> proc.request.incarnation()))
+            .toList();
+    for (Proc proc : recorded) {
+      if (proc.jvm.isAlive()) {
+        proc.adoptBy(this);
+        procs.add(proc);
+      }
+    }
+    earlier.procs.removeAll(procs);
+    jvm.execute(
+        () ->
+            recorded.forEach(
+                proc ->
+                    agent.adopt(
+                        proc.request,
+                        proc.instance.rank,
+                        Optional.<SimulatedHostAgent.Child>of(proc)
+                            .filter(any -> proc.jvm.isAlive()))));
   }
 
   void start() {
@@ -188,20 +231,69 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
   Future<Deployed> deploy(DeployService request) {
     Promise<Deployed> deployed = Promise.promise();
     SimulatedDeployer ports = new SimulatedDeployer(this);
-    jvm.execute(() -> new Deployer(ports.services(), ports).deploy(request).onComplete(deployed));
+    jvm.execute(
+        () ->
+            request
+                .jar()
+                .map(jars::upload)
+                .orElseGet(Future::succeededFuture)
+                .compose(uploaded -> new Deployer(ports.services(), ports).deploy(request))
+                .onComplete(deployed));
     return deployed.future();
+  }
+
+  Future<Void> stopService(String name) {
+    Services services = new SimulatedDeployer(this).services();
+    return jvm.main.call(
+        () ->
+            services
+                .find(name)
+                .map(found -> found.orElseThrow(() -> ErrorCode.NOT_FOUND.because("no " + name)))
+                .compose(
+                    service -> services.stop(service, Ranks.none(), "a stop", Optional.empty())));
+  }
+
+  Future<Void> stopMesh(String mesh) {
+    StopMesh stop = new StopMesh(mesh, Ranks.none(), "a stop", LEAVE_LIMIT, false);
+    return jvm.main.call(
+        () ->
+            transport(0)
+                .ask(
+                    Addresses.controller(mesh),
+                    Action.STOP,
+                    stop,
+                    MeshState.class,
+                    LEAVE_LIMIT.multipliedBy(2)));
   }
 
   /** Moves the procs, gives up the vote, hands the controllers over and exits. */
   void shutDown() {
+    leave(agent::shutDown, () -> {});
+  }
+
+  /** Leaves as in a shutdown, but without its standalone replicas, and then calls {@code next}. */
+  void reload(Runnable next) {
+    reloading = true;
+    leave(agent::reload, next);
+  }
+
+  boolean isReloading() {
+    return reloading;
+  }
+
+  private void leave(Supplier<Future<Void>> endProcs, Runnable next) {
     leaving = true;
     jvm.execute(
         () ->
-            agent
-                .shutDown()
+            endProcs
+                .get()
                 .transform(stopped -> Future.join(registry.hosts().remove(record), quorum.leave()))
                 .transform(left -> stopControllers())
-                .onComplete(stopped -> crash()));
+                .onComplete(
+                    stopped -> {
+                      crash();
+                      next.run();
+                    }));
   }
 
   private Future<?> stopControllers() {
@@ -212,16 +304,25 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
     return jvm.within(LEAVE_LIMIT, "leaving", Future.join(store.stop(), controllers.stop()));
   }
 
-  /** Kills the JVM of the host. Its procs notice that, and exit. */
+  /** Kills the JVM of the host. Its procs notice that, and exit or wait for the next one. */
   void crash() {
     exit();
     world.cluster.onExit(member);
-    procs().forEach(Proc::onHostGone);
+    Duration timeout = world.settings.get(MeshSettings.HOST_DETACHED_TIMEOUT);
+    Duration wait = reloading ? Collections.max(List.of(timeout, RELOAD_WAIT)) : timeout;
+    records = procs().stream().filter(proc -> proc.request.isStandalone()).toList();
+    procs().forEach(proc -> proc.onHostGone(wait));
   }
 
   void powerOff() {
     machine.disk.losePower();
     exit();
+    reboot();
+  }
+
+  /** Ends the processes that are left on its machine. */
+  void reboot() {
+    records = List.of();
     procs().forEach(Proc::kill);
   }
 
@@ -288,6 +389,11 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
   @Override
   public List<String> classPathEntries() {
     return machine.classPathEntries();
+  }
+
+  @Override
+  public Future<Void> provideJars(List<String> classPath) {
+    return jars.provide(classPath);
   }
 
   @Override

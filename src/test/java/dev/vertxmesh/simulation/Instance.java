@@ -38,6 +38,12 @@ final class Instance {
   /** Whether it stops because its lease has expired, or its host is gone. */
   boolean isOrphaned;
 
+  /** Of a proc: whether vertx-mesh has sent it a signal. */
+  boolean isSignalled;
+
+  /** Of a proc: whether it has given up on a host that is gone. */
+  boolean endsWithHost;
+
   private Status status = Status.NOT_EXIST;
   private long readyAt = NEVER;
   private long endedAt = NEVER;
@@ -123,7 +129,8 @@ final class Instance {
   boolean cannotStart() {
     return isActor
         ? has(Defect.FAILS_AT_START) || (has(Defect.NEEDS_VARIABLE) && !machine().hasVariable)
-        : has(Defect.PROC_FAILS_AT_START);
+        : has(Defect.PROC_FAILS_AT_START)
+            || (proc.request.isStandalone() && has(Defect.FAILS_AT_START));
   }
 
   /** Whether it fails by itself, however often it is restarted. */

@@ -60,7 +60,7 @@ final class InstanceCheck {
       return;
     }
     if (instance.isActor && !world.intent(instance.mesh).spec.startsFirst()) {
-      checkAlone(instance);
+      requireAlone(world, instance);
     }
     if (refusedAt.getOrDefault(instance.proc.request, Long.MAX_VALUE)
         <= instance.proc.instance.startedAt) {
@@ -82,23 +82,27 @@ final class InstanceCheck {
     }
   }
 
-  private void checkAlone(Instance instance) {
+  /** Checks invariant 1 for an instance that has just started. */
+  static void requireAlone(World world, Instance instance) {
     for (Instance other : world.instances.live(instance.mesh, instance.rank)) {
       if (other != instance) {
-        checkPair(other, instance);
+        checkPair(world, other, instance);
       }
     }
   }
 
-  private void checkPair(Instance earlier, Instance later) {
+  private static void checkPair(World world, Instance earlier, Instance later) {
     if (!earlier.isLive() || !later.isLive()) {
       return;
     }
     long wait = Math.max(countsFrom(earlier), countsFrom(later)) - world.timeline.now();
     if (wait > 0) {
-      world.timeline.after(Duration.ofMillis(wait), () -> checkPair(earlier, later));
+      world.timeline.after(Duration.ofMillis(wait), () -> checkPair(world, earlier, later));
     } else {
-      world.fail(Invariant.SINGLE_INSTANCE, "an actor runs twice", earlier + " and " + later);
+      world.fail(
+          Invariant.SINGLE_INSTANCE,
+          (later.isActor ? "an actor" : "a proc") + " runs twice",
+          earlier + " and " + later);
     }
   }
 

@@ -1,9 +1,13 @@
 package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.quorum.Rosters;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -14,7 +18,9 @@ final class Losses {
 
   private final World world;
   private final Set<String> erasedSeats = new HashSet<>();
+  private final Map<Path, Set<String>> damagedSeats = new TreeMap<>();
   private boolean residentMeshes;
+  private boolean outdatedDisk;
   private long disksLostAt = Long.MIN_VALUE;
 
   /** The partitions during which a host of the majority has exited, by their beginning. */
@@ -51,16 +57,41 @@ final class Losses {
   /** Precedes the loss of a disk. */
   void onDiskLost(Machine machine) {
     machine.disk.voters().ifPresent(stored -> erasedSeats.add(stored.host().seat()));
+    review(erasedSeats);
+    damagedSeats.values().forEach(this::review);
+  }
+
+  /** Precedes the damage of a file, which counts like the loss of that disk for this one mesh. */
+  void onFileDamaged(Machine machine, Path file) {
+    Set<String> seats = damagedSeats.computeIfAbsent(file.getFileName(), any -> new HashSet<>());
+    machine.disk.voters().ifPresent(stored -> seats.add(stored.host().seat()));
+    review(seats);
+  }
+
+  boolean includeFiles() {
+    return !damagedSeats.isEmpty();
+  }
+
+  private void review(Set<String> damaged) {
+    Predicate<String> isLost = seat -> erasedSeats.contains(seat) || damaged.contains(seat);
     List<List<String>> lists =
         Rosters.listsInForce(
             world.machines().stream().flatMap(one -> one.disk.voters().stream()).toList());
     if (lists.stream()
-        .anyMatch(
-            seats -> 2 * seats.stream().filter(erasedSeats::contains).count() >= seats.size())) {
+        .anyMatch(seats -> 2 * seats.stream().filter(isLost).count() >= seats.size())) {
       world.history.step("no majority of the disks is left");
       disksLostAt = world.timeline.now();
       commands(true).forEach(command -> command.doubtSince(0));
     }
+  }
+
+  /** Precedes a start from an outdated disk, whose state runs until the other hosts return. */
+  void onOutdatedDisk() {
+    outdatedDisk = true;
+  }
+
+  boolean hadOutdatedDisk() {
+    return outdatedDisk;
   }
 
   private Stream<Command> commands(boolean persistent) {
@@ -71,6 +102,19 @@ final class Losses {
 
   boolean includeMostDisks() {
     return disksLostAt >= 0;
+  }
+
+  /** Whether a disk was lost, or a file damaged. */
+  boolean includeAnyDisk() {
+    return !erasedSeats.isEmpty() || includeFiles();
+  }
+
+  /** Whether a controller of {@code mesh} may act on a state that lacks a confirmed command. */
+  boolean mayUndoCommandsTo(String mesh) {
+    Intent intent = world.intent(mesh);
+    return (intent == null || intent.isPersistent())
+        ? includeMostDisks() || outdatedDisk
+        : residentMeshes || !partitions.isEmpty();
   }
 
   boolean mayInclude(Intent intent) {

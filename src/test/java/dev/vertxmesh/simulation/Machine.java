@@ -1,6 +1,9 @@
 package dev.vertxmesh.simulation;
 
+import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** What outlasts a run of a host: its configuration and its disk. */
 final class Machine {
@@ -14,10 +17,14 @@ final class Machine {
   boolean hasVariable = true;
 
   final SimulatedDisk disk;
+
+  /** The uploaded jars from which its host starts procs. They are not in the state directory. */
+  final Set<String> jars = new HashSet<>();
+
   private List<String> classPathEntries = Version.NAMES;
 
   Machine(Timeline timeline, String name) {
-    this.disk = new SimulatedDisk(timeline);
+    this.disk = new SimulatedDisk(timeline, Path.of("/state", name));
     this.name = name;
   }
 

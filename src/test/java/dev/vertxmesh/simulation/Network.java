@@ -87,6 +87,10 @@ final class Network {
     return passes(from, to, Block.DROP_EVENT_BUS);
   }
 
+  boolean passesMessages(Machine from, Machine to) {
+    return passes(from, to, Block.DROP_MEMBERS);
+  }
+
   private boolean passes(Machine from, Machine to, Block harmless) {
     return blocks.isEmpty() || blocks.getOrDefault(new Link(from, to), harmless) == harmless;
   }
@@ -116,7 +120,7 @@ final class Network {
 
   /** Runs {@code arrival} on {@code receiver} once, or under faults late, twice or never. */
   void carry(SimulatedTransport from, Machine to, Context receiver, Runnable arrival) {
-    if (!passes(from.machine(), to, Block.DROP_MEMBERS) || timeline.chance(noise.loss())) {
+    if (!passesMessages(from.machine(), to) || timeline.chance(noise.loss())) {
       return;
     }
     Jvm sender = from.jvm();

@@ -159,7 +159,12 @@ final class Operator {
     body.put("mesh", mesh).put("deadline-ms", DEADLINE.toMillis());
     ask(mesh, action, body, DEADLINE.plus(MARGIN), RETRIES)
         .onComplete(done -> complete(mesh, command, done))
-        .onSuccess(state -> world.outcomes.check(command, intent));
+        .onSuccess(state -> world.outcomes.check(command, intent))
+        .onFailure(
+            failure ->
+                command
+                    .rolledBack()
+                    .ifPresent(version -> world.rollbacks.onReported(mesh, version)));
     return command;
   }
 

@@ -15,8 +15,12 @@ import dev.vertxmesh.simulation.Version.Defect;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
+import java.util.Optional;
 
-/** The process of a proc: it starts, runs a {@link FakeProcAgent}, fences itself and exits. */
+/**
+ * The process of a proc: it starts, runs a {@link FakeProcAgent} or a standalone application,
+ * fences itself and exits.
+ */
 final class Proc implements SimulatedHostAgent.Child {
 
   private static final int KILLED = 137;
@@ -27,7 +31,7 @@ final class Proc implements SimulatedHostAgent.Child {
   private static final Duration UNREGISTRATION = Duration.ofMillis(100);
 
   final World world;
-  final Host host;
+
   final String id;
   final SpawnProcs request;
   final Jvm jvm;
@@ -35,10 +39,14 @@ final class Proc implements SimulatedHostAgent.Child {
   final Instance instance;
   final FakeProcAgent agent;
 
-  private final ProcRecord record;
+  /** The run of the host that has launched or adopted it. */
+  Host host;
+
+  private ProcRecord record;
+  private Optional<FakeStandaloneReplica> replica = Optional.empty();
   private final Fence fence;
   private final Promise<Void> ready = Promise.promise();
-  private final Promise<Exit> exited = Promise.promise();
+  private Promise<Exit> exited = Promise.promise();
 
   Proc(World world, Host host, String id, int rank, SpawnProcs request) {
     this.world = world;
@@ -47,36 +55,42 @@ final class Proc implements SimulatedHostAgent.Child {
     this.request = request;
     this.jvm = new Jvm(world.timeline, id);
     this.transport = new SimulatedTransport(world.network, jvm, host.member, 0, true);
-    this.fence = new Fence(jvm, this::kill);
+    this.fence = new Fence(jvm, this::onFenced);
     Version version = Version.named(request.classPath().get(0));
     this.instance = new Instance(this, request, rank, version);
-    this.record =
-        new ProcRecord(
-            id,
-            request.mesh(),
-            rank,
-            request.incarnation(),
-            host.machine.name,
-            host.member.localNode() + "/" + id,
-            Addresses.proc(id),
-            0,
-            world.timeline.instant(),
-            version.name());
+    this.record = record();
     this.agent = new FakeProcAgent(this);
     instance.enter(Status.INITIALIZING);
     jvm.after(world.timeline.between(500, 2_000), this::boot);
   }
 
+  private ProcRecord record() {
+    String node = host.member.localNode();
+    return new ProcRecord(
+        id,
+        request.mesh(),
+        instance.rank,
+        request.incarnation(),
+        host.machine.name,
+        request.isStandalone() ? node : node + "/" + id,
+        Addresses.proc(id),
+        0,
+        world.timeline.instant(),
+        instance.version.name());
+  }
+
   private void boot() {
     Defect defect = instance.version.defect();
-    if (defect == Defect.PROC_FAILS_AT_START) {
+    if (instance.cannotStart()) {
       exit(1);
       return;
     }
     if (defect == Defect.PROC_CRASHES) {
       jvm.after(TIME_TO_CRASH, () -> exit(1));
     }
-    agent.open();
+    if (!request.isStandalone()) {
+      agent.open();
+    }
     instance.enter(Status.RUNNING);
     host.jvm.execute(ready::complete);
   }
@@ -92,7 +106,34 @@ final class Proc implements SimulatedHostAgent.Child {
     host.jvm.after(UNREGISTRATION, this::unregister);
   }
 
-  void onHostGone() {
+  /** A standalone replica that serves waits so long for the next run of its host. */
+  void onHostGone(Duration detachedTimeout) {
+    Host gone = host;
+    if (request.isStandalone() && instance.isRunning() && !detachedTimeout.isZero()) {
+      jvm.after(
+          detachedTimeout,
+          () -> {
+            if (host == gone) {
+              endWithHost();
+            }
+          });
+    } else {
+      endWithHost();
+    }
+  }
+
+  boolean isAdoptable() {
+    return request.isStandalone() && instance.isRunning() && !instance.endsWithHost;
+  }
+
+  void adoptBy(Host successor) {
+    host = successor;
+    record = record();
+    exited = Promise.promise();
+  }
+
+  private void endWithHost() {
+    instance.endsWithHost = true;
     jvm.execute(() -> agent.stopSilently("its host is gone"));
     jvm.after(world.settings.get(MeshSettings.LIFELINE_CLOSE_GRACE), this::kill);
   }
@@ -109,8 +150,10 @@ final class Proc implements SimulatedHostAgent.Child {
 
   @Override
   public Future<?> register() {
-    host.member.attached.add(record.node());
-    announce(MembershipChange.Kind.JOINED);
+    if (!request.isStandalone()) {
+      host.member.attached.add(record.node());
+      announce(MembershipChange.Kind.JOINED);
+    }
     return host.storage()
         .procs()
         .put(record)
@@ -118,12 +161,16 @@ final class Proc implements SimulatedHostAgent.Child {
             written -> {
               if (!jvm.isAlive()) {
                 host.jvm.after(UNREGISTRATION, this::unregister);
+              } else if (written.failed() && request.isStandalone()) {
+                host.jvm.after(
+                    world.settings.get(MeshSettings.REGISTRY_RECONCILE_INTERVAL), this::register);
               }
             });
   }
 
   private void unregister() {
     agent.close();
+    replica.ifPresent(FakeStandaloneReplica::close);
     host.member.side.procs.remove(record);
     if (host.member.attached.remove(record.node())) {
       announce(MembershipChange.Kind.LEFT);
@@ -137,18 +184,37 @@ final class Proc implements SimulatedHostAgent.Child {
   }
 
   @Override
+  public void connect(boolean adopted) {
+    replica = Optional.of(new FakeStandaloneReplica(this, adopted));
+  }
+
+  @Override
   public void send(QuorumLease lease) {
-    jvm.execute(() -> onLease(lease));
+    replica.ifPresentOrElse(own -> own.onLease(lease), () -> jvm.execute(() -> onLease(lease)));
+  }
+
+  /** The Java agent of a standalone replica gets the deadline of its lease. */
+  void extendLease(Duration deadline) {
+    jvm.execute(() -> extendFence(deadline));
+  }
+
+  private void extendFence(Duration deadline) {
+    boolean isFirst = fence.check().isEmpty();
+    fence.extend(deadline);
+    if (isFirst) {
+      watchFence();
+    }
+  }
+
+  void onFenced() {
+    instance.isOrphaned |= request.isStandalone();
+    destroy();
   }
 
   private void onLease(QuorumLease lease) {
     Duration left = lease.deadline().minus(jvm.now());
     if (request.fastFailover().orElse(false)) {
-      boolean isFirst = fence.check().isEmpty();
-      fence.extend(lease.deadline());
-      if (isFirst) {
-        watchFence();
-      }
+      extendFence(lease.deadline());
     }
     if (!left.isNegative()) {
       lease.failingOver().forEach(agent.leases::renew);
@@ -170,11 +236,18 @@ final class Proc implements SimulatedHostAgent.Child {
 
   @Override
   public void terminate() {
+    instance.isSignalled = true;
     jvm.execute(() -> exit(TERMINATED));
   }
 
   @Override
-  public void kill() {
+  public void destroy() {
+    instance.isSignalled = true;
+    kill();
+  }
+
+  /** Ends it as a fault does. */
+  void kill() {
     exit(KILLED);
   }
 

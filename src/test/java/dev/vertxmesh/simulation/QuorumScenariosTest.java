@@ -220,6 +220,25 @@ class QuorumScenariosTest {
   }
 
   @Test
+  @DisplayName("nor is one whose voter list names only itself, if each start takes two hosts")
+  void restartsWithTheListOfItsOwn() {
+    start("a");
+    requireTwoHostsToFound();
+    start("a");
+    run(60);
+    assertThat(world.host("a").quorumTerms).isZero();
+    assertThat(at("a").reason()).contains("1 of the 2 hosts that mesh.quorum.initial-hosts");
+
+    start("b");
+    run(4);
+    assertConverged();
+
+    world.host("b").shutDown();
+    run(60);
+    assertThat(withQuorum()).as("the setting applies only at the start").containsExactly("a");
+  }
+
+  @Test
   @DisplayName("of two hosts the older one continues alone, unless it has restarted")
   void twoHosts() {
     start("a", "b");

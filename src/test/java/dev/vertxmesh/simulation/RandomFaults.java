@@ -4,6 +4,7 @@ import dev.vertxmesh.simulation.Network.Block;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -11,6 +12,7 @@ import java.util.stream.Stream;
 final class RandomFaults {
 
   private static final List<String> SPARE_HOSTS = List.of("d", "e");
+  private static final List<Integer> GAPS = List.of(1, 2_000, 15_000);
   private static final Duration QUORUM_PATIENCE = Duration.ofSeconds(40);
 
   private final World world;
@@ -18,6 +20,7 @@ final class RandomFaults {
   private final Faults faults;
   private final boolean persistent;
   private final Consumer<Host> script;
+  private boolean services;
 
   /**
    * Creates the faults of one run.
@@ -33,9 +36,15 @@ final class RandomFaults {
     this.faults = world.faults;
   }
 
+  /** Adds what matters only to services: reloads, and jars that are missing. */
+  void includeServices() {
+    services = true;
+  }
+
   /** A failure of a proc or an actor, or a planned change of the hosts. */
   void injectMild() {
-    switch (timeline.random.nextInt(6)) {
+    switch (timeline.random.nextInt(services ? 8 : 6)) {
+      case 6, 7 -> any(world.hostsUp(), host -> faults.reload(host, timeline.between(500, 8_000)));
       case 0, 1 -> any(procs(), faults::kill);
       case 2 -> any(world.actors(), faults::fail);
       case 3, 4 -> remove(faults::shutDown);
@@ -50,7 +59,7 @@ final class RandomFaults {
     if (timeline.chance(0.1)) {
       faults.delayAgreement(timeline.between(20_000, 50_000));
     }
-    switch (timeline.random.nextInt(persistent ? 22 : 16)) {
+    switch (timeline.random.nextInt(services ? 25 : persistent ? 22 : 16)) {
       case 0, 1 -> remove(faults::crash);
       case 2, 3 -> remove(faults::powerOff);
       case 4 -> any(world.hostsUp(), host -> faults.freezeMachine(host, time));
@@ -65,6 +74,8 @@ final class RandomFaults {
       case 14 -> faults.failRegistryCalls(timeline.pick(List.of(0.1, 0.5)), time);
       case 15 -> partitionInSteps(machine, time);
       case 16, 17 -> restartAll();
+      case 22, 23 -> faults.refuseJars(machine, time.multipliedBy(2));
+      case 24 -> leaveHostWithoutJarsAlone(machine, time.multipliedBy(2));
       default ->
           faults.failDisk(machine, timeline.pick(List.of(SimulatedDisk.Fault.values())), time);
     }
@@ -76,11 +87,20 @@ final class RandomFaults {
     timeline.after(timeline.between(0, 900), () -> faults.partition(machine, Block.DROP, time));
   }
 
-  /** Takes all hosts down and starts them again, in any order. A script spawns meanwhile. */
-  private void restartAll() {
+  /** The commands that follow cannot bring their jars to a host that is soon the last one. */
+  private void leaveHostWithoutJarsAlone(Machine machine, Duration time) {
+    faults.refuseJars(machine, time);
+    timeline.after(
+        timeline.between(0, time.toMillis()),
+        () ->
+            world.hostsUp().stream()
+                .filter(host -> host.machine != machine)
+                .forEach(faults::shutDown));
+  }
+
+  private void stopAll(int gap) {
     Consumer<Host> method =
         timeline.pick(List.<Consumer<Host>>of(faults::shutDown, faults::crash, faults::powerOff));
-    int gap = timeline.pick(List.of(1, 2_000, 15_000));
     for (Host host : shuffled(world.hostsUp())) {
       if (host.isUp()) {
         method.accept(host);
@@ -88,6 +108,33 @@ final class RandomFaults {
       }
     }
     awaitStartsAndExits();
+  }
+
+  /**
+   * Takes the hosts down, resets one disk, and lets its host run for a while before the cluster
+   * recovers. Returns that host if there was a disk to reset. No command is on its way meanwhile.
+   */
+  Optional<Host> startFromOutdatedDisk() {
+    if (timeline.chance(0.8)) {
+      stopAll(timeline.pick(GAPS));
+    } else {
+      any(world.hostsUp(), faults::powerOff);
+    }
+    world.await(
+        "the answers to all commands",
+        () -> world.operator.commands().stream().allMatch(Command::isAnswered));
+    Optional<Host> outdated = world.snapshots.restoreOne().map(one -> world.launch(one.name));
+    if (timeline.chance(0.4)) {
+      restart(timeline.pick(world.hosts()));
+    }
+    world.run(timeline.between(0, timeline.pick(List.of(2_000, 30_000, 120_000))));
+    return outdated;
+  }
+
+  /** Takes all hosts down and starts them again, in any order. A script spawns meanwhile. */
+  private void restartAll() {
+    int gap = timeline.pick(GAPS);
+    stopAll(gap);
     for (Host host : shuffled(world.hosts())) {
       restart(host, 0.05);
       world.run(timeline.between(0, gap));
@@ -214,15 +261,24 @@ final class RandomFaults {
     return SPARE_HOSTS.stream().filter(name -> world.host(name) == null);
   }
 
-  /** Starts {@code host} again, with or without its disk, if it has exited. */
+  /**
+   * Starts {@code host} again if it has exited, perhaps without its disk or with a damaged file.
+   */
   private void restart(Host host) {
     restart(host, 0.2);
   }
 
   private void restart(Host host, double diskLoss) {
     if (!host.jvm.isAlive() && world.host(host.machine.name) == host) {
-      if (timeline.chance(diskLoss)) {
-        faults.loseDisk(host.machine);
+      if (!world.losses.hadOutdatedDisk()) {
+        if (timeline.chance(diskLoss)) {
+          faults.loseDisk(host.machine);
+        } else if (timeline.chance(diskLoss)) {
+          faults.damageFile(host.machine);
+        }
+      }
+      if (host.procs().isEmpty() && timeline.chance(0.3)) {
+        faults.loseUploadedJars(host.machine);
       }
       world.launch(host.machine.name);
     }

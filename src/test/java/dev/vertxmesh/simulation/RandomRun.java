@@ -2,11 +2,15 @@ package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.SettingsLayer;
 import dev.vertxmesh.simulation.Coverage.Check;
 import dev.vertxmesh.simulation.Version.Defect;
 import dev.vertxmesh.simulation.Violation.Invariant;
+import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -14,31 +18,33 @@ import java.util.function.Supplier;
 
 /**
  * One seed: a random setup, random commands and faults, a recovery, convergence, and a last
- * failover. Every fifth seed deploys a service instead of commanding meshes.
+ * failover. Of ten seeds, six command meshes, three deploy a service, and one reuses a stopped
+ * name.
  */
 final class RandomRun {
 
   private static final int MOST_STEPS = 10;
   private static final double DISK_LOSS = 0.1;
+  private static final double OUTDATED_DISK = 0.25;
 
   final World world;
   private final Timeline timeline;
-  private final boolean deploys;
+  private final long seed;
   private int latestVersion = 1;
 
   RandomRun(long seed, boolean traced) {
     this.world = new World(seed, traced);
     this.timeline = world.timeline;
-    this.deploys = seed % 5 == 0;
+    this.seed = seed;
   }
 
   /** Runs until the first violation, if there is any. */
   Optional<Violation> run() {
     try {
-      if (deploys) {
-        deployService();
-      } else {
-        commandMeshes();
+      switch (Math.floorMod(seed, 10)) {
+        case 0, 5, 7 -> deployService();
+        case 3 -> reuseName();
+        default -> commandMeshes();
       }
       return Optional.empty();
     } catch (Violation violation) {
@@ -52,6 +58,9 @@ final class RandomRun {
     RandomFaults faults = new RandomFaults(world, persistent, this::spawnAgain);
     RandomCommands commands = new RandomCommands(world);
     mix(faults, () -> commands.issue()::isAnswered);
+    if (persistent && timeline.chance(OUTDATED_DISK)) {
+      faults.startFromOutdatedDisk();
+    }
     faults.recover(DISK_LOSS);
     Convergence.await(world);
 
@@ -66,7 +75,7 @@ final class RandomRun {
         }
       }
     }
-    if (anyFailed || timeline.chance(0.1)) {
+    if (anyFailed || timeline.chance(persistent ? 0.3 : 0.1)) {
       Settlement.check(world, persistent ? faults::cutPower : () -> crashControllers(faults));
     }
   }
@@ -87,16 +96,85 @@ final class RandomRun {
         .forEach(faults::crashAndRecover);
   }
 
+  /** Returns whether b and c are still to be started. */
+  private boolean startHosts(boolean standalone) {
+    if (standalone && timeline.chance(0.7)) {
+      world.settings =
+          world.settings.with(
+              SettingsLayer.commandLine(Map.of(MeshSettings.HOST_DETACHED_TIMEOUT.name(), "1h")));
+    }
+    boolean grows = timeline.chance(0.4);
+    world.start(grows ? new String[] {"a"} : new String[] {"a", "b", "c"});
+    return grows;
+  }
+
+  private void reuseName() {
+    ReusedName.Kind kind = timeline.pick(List.of(ReusedName.Kind.values()));
+    boolean isService = kind != ReusedName.Kind.ACTORS;
+    boolean persistent = isService || timeline.chance(0.5);
+    boolean grows = startHosts(kind == ReusedName.Kind.STANDALONE);
+    int replicas = timeline.random.nextInt(1, 4);
+    if (!isService) {
+      Spec pool = Spec.pool(0).with("replicas", replicas).with("restart", "always");
+      world.spawn("a", pool.with("persistent", persistent));
+    }
+    ReusedName name = new ReusedName(world, kind, replicas);
+    world.await("the first start", name.start(world.host("a")));
+    if (grows) {
+      world.start("b", "c");
+    }
+    RandomFaults faults = new RandomFaults(world, persistent, host -> {});
+    if (isService) {
+      faults.includeServices();
+    }
+    mix(faults, () -> stopOrStart(name));
+    faults.recover(DISK_LOSS);
+    name.awaitConvergence();
+    if (persistent) {
+      faults.cutPower();
+      name.awaitConvergence();
+    }
+  }
+
+  /** A start often follows at once, while the stopped instances may still run. */
+  private BooleanSupplier stopOrStart(ReusedName name) {
+    List<Host> hosts = world.hostsUp().stream().filter(Host::isInFirstCluster).toList();
+    if (hosts.isEmpty()) {
+      return () -> true;
+    }
+    Host host = timeline.pick(hosts);
+    if (name.isStarted()) {
+      BooleanSupplier stopped = name.stop(host);
+      if (timeline.chance(0.3) || !timeline.runUntil(stopped, Duration.ofMinutes(1))) {
+        return stopped;
+      }
+    }
+    return name.start(host);
+  }
+
   private void deployService() {
-    world.start("a", "b", "c");
+    boolean standalone = timeline.chance(0.5);
+    boolean grows = startHosts(standalone);
     Deployments service = new Deployments(world);
+    JsonObject runtime = JsonObject.of("runtime", standalone ? "standalone" : "clustered");
     Deployments.Deployment first =
-        service.deploy(world.host("a"), Optional.of(Version.good(1)), Optional.of(2));
+        service.deploy(world.host("a"), Optional.of(Version.good(1)), Optional.of(2), runtime);
     world.await("the first deployment", first::isOver);
+    world.snapshots.take();
+    if (grows) {
+      world.start("b", "c");
+    }
     Consumer<Host> repeat =
         host -> service.deploy(host, Optional.of(Version.good(1)), Optional.empty());
     RandomFaults faults = new RandomFaults(world, true, repeat);
+    faults.includeServices();
     mix(faults, () -> deploy(service));
+    if (timeline.chance(OUTDATED_DISK)) {
+      faults
+          .startFromOutdatedDisk()
+          .filter(host -> host.isUp() && timeline.chance(0.3))
+          .ifPresent(host -> service.diverge(host, Version.good(++latestVersion)));
+    }
     faults.recover(DISK_LOSS);
     Optional<Long> shown = service.awaitConvergence().map(RandomRun::generation);
     service.count();
@@ -154,6 +232,9 @@ final class RandomRun {
         faults.injectSevere();
       } else {
         faults.injectMild();
+      }
+      if (timeline.chance(0.2)) {
+        world.snapshots.take();
       }
       world.run(timeline.between(0, timeline.pick(List.of(50, 1_000, 4_000, 20_000))));
     }

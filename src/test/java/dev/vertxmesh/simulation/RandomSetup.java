@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * Starts three hosts, perhaps an application, a proc mesh and one or two actor meshes, with random
- * properties.
+ * properties. Some clusters have only one host until their meshes run.
  */
 final class RandomSetup {
 
@@ -24,16 +24,20 @@ final class RandomSetup {
 
   void apply() {
     HOSTS.forEach(name -> limit(world.machine(name)));
-    HOSTS.forEach(world::start);
+    boolean grows = timeline.chance(0.2);
+    (grows ? HOSTS.subList(0, 1) : HOSTS).forEach(world::start);
     if (timeline.chance(0.25)) {
       world.startApplication();
     }
     boolean allStartFirst = timeline.chance(0.2);
-    spawn(allStartFirst && timeline.chance(0.5) ? pool().startFirst() : pool());
+    Spec pool = grows ? Spec.pool(0).with("replicas", timeline.random.nextInt(2, 4)) : pool();
+    spawn(allStartFirst && timeline.chance(0.5) ? pool.startFirst() : pool);
     spawn(actors("shop", allStartFirst || timeline.chance(0.15)));
     if (timeline.chance(0.3)) {
       spawn(actors("cart", allStartFirst));
     }
+    world.snapshots.take();
+    HOSTS.stream().filter(name -> world.host(name) == null).forEach(world::start);
   }
 
   private void limit(Machine machine) {
@@ -76,7 +80,7 @@ final class RandomSetup {
 
   private void spawn(Spec spec) {
     world.spawn(
-        timeline.pick(HOSTS),
+        timeline.pick(world.hosts()).machine.name,
         (persistent ? spec.persistent() : spec).with("lease-ms", leaseMillis));
   }
 }

@@ -36,7 +36,9 @@ final class Settlement {
 
   private void compare(Intent intent, Optional<MeshState> before) {
     Optional<MeshState> after = state(intent);
-    if (before.isEmpty() && after.isPresent() && !world.losses.mayInclude(intent)) {
+    // A mesh that has ended without quorum is taken over once more, to store its tombstone.
+    boolean runs = after.filter(state -> !state.status().isTerminated()).isPresent();
+    if (before.isEmpty() && runs && !world.losses.mayInclude(intent)) {
       throw new Violation(Invariant.SETTLED, "a mesh that was gone returns", intent.mesh);
     }
     if (before.isEmpty() || after.isEmpty()) {

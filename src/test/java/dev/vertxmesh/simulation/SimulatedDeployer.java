@@ -3,6 +3,7 @@ package dev.vertxmesh.simulation;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
+import dev.vertxmesh.protocol.ServiceMessages.ServiceRuntime;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.service.Deployer;
 import dev.vertxmesh.service.Services;
@@ -11,7 +12,10 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
 
-/** A simulated host as the shipped {@link Deployer} uses it. Every jar has a clustered verticle. */
+/**
+ * A simulated host as the shipped {@link Deployer} uses it. Every jar has a verticle and a main
+ * class.
+ */
 record SimulatedDeployer(Host host) implements Deployer.Host {
 
   Services services() {
@@ -34,6 +38,13 @@ record SimulatedDeployer(Host host) implements Deployer.Host {
       String jar,
       Optional<String> previous,
       Optional<ServiceDefinition> current) {
-    return Future.succeededFuture(new Resolved(request.applyTo(current, "Web"), List.of()));
+    boolean standalone =
+        request
+            .runtime()
+            .map(ServiceRuntime.STANDALONE::equals)
+            .orElseGet(() -> current.flatMap(ServiceDefinition::standalone).isPresent());
+    String type = standalone ? ServiceDefinition.NO_VERTICLE : "Web";
+    return host.provideJars(List.of(jar))
+        .map(present -> new Resolved(request.applyTo(current, type), List.of()));
   }
 }

@@ -4,7 +4,7 @@ import dev.vertxmesh.quorum.Roster;
 import dev.vertxmesh.quorum.Voter;
 import dev.vertxmesh.quorum.VoterStore;
 import dev.vertxmesh.storage.Disk;
-import dev.vertxmesh.storage.JarCache;
+import dev.vertxmesh.storage.StoredFiles;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
@@ -14,12 +14,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
@@ -40,7 +40,10 @@ final class SimulatedDisk {
     FAILING_SYNCS
   }
 
+  static final String NO_SPACE = "No space left on device";
+
   private final Timeline timeline;
+  private final Path directory;
   private final Map<Path, byte[]> files = new TreeMap<>();
 
   /** Undoes the changes that are not synced, latest first. */
@@ -51,8 +54,10 @@ final class SimulatedDisk {
   private boolean sparesVoters;
   private Fault fault = Fault.SLOW;
   private long faultUntil = Long.MIN_VALUE;
+  private long noRoomForJarsUntil = Long.MIN_VALUE;
 
-  SimulatedDisk(Timeline timeline) {
+  SimulatedDisk(Timeline timeline, Path directory) {
+    this.directory = directory;
     this.timeline = timeline;
   }
 
@@ -72,6 +77,19 @@ final class SimulatedDisk {
     faultUntil = timeline.now() + time.toMillis();
   }
 
+  /** Leaves room for state files, but for no further jar. */
+  void refuseJars(Duration time) {
+    noRoomForJarsUntil = timeline.now() + time.toMillis();
+  }
+
+  boolean hasRoomForJars() {
+    return timeline.now() >= noRoomForJarsUntil;
+  }
+
+  boolean exists(Path file) {
+    return files.containsKey(file);
+  }
+
   private boolean is(Fault kind) {
     return fault == kind && timeline.now() < faultUntil;
   }
@@ -81,6 +99,60 @@ final class SimulatedDisk {
     unsynced.clear();
     voters = Optional.empty();
     wasErased = true;
+  }
+
+  /** The content of a disk at one moment. */
+  record Snapshot(Map<Path, byte[]> files, Optional<VoterStore.Stored> voters) {
+
+    /** What the manual's backup has: everything but the voter list. */
+    Snapshot withoutVoters() {
+      return new Snapshot(files, Optional.empty());
+    }
+  }
+
+  Snapshot snapshot() {
+    return new Snapshot(new TreeMap<>(files), voters);
+  }
+
+  /** Replaces the whole content. */
+  void restore(Snapshot snapshot) {
+    restoreFiles(snapshot);
+    voters = snapshot.voters();
+  }
+
+  /** Replaces all but the voter list. The snapshot may be that of another host. */
+  void restoreFiles(Snapshot snapshot) {
+    unsynced.clear();
+    files.clear();
+    snapshot
+        .files()
+        .forEach(
+            (file, content) ->
+                files.put(directory.resolve(file.subpath(2, file.getNameCount())), content));
+  }
+
+  /** The files of the meshes and tombstones that are in use. */
+  List<Path> meshFiles() {
+    return files.keySet().stream()
+        .filter(file -> file.getParent().equals(directory.resolve("meshes")))
+        .filter(file -> file.toString().endsWith(".json"))
+        .toList();
+  }
+
+  /** Whether this disk has every command in that file of {@code other}, with the jars. */
+  boolean covers(SimulatedDisk other, Path file) {
+    byte[] original = other.files.get(file);
+    byte[] copy = files.get(directory.resolve(other.directory.relativize(file)));
+    return copy != null
+        && StoredFiles.covers(copy, original)
+        && StoredFiles.jars(copy).stream()
+            .allMatch(jar -> exists(directory.resolve("jars").resolve(jar)));
+  }
+
+  /** Truncates a file to half of its length. */
+  void damage(Path file) {
+    unsynced.clear();
+    files.compute(file, (same, content) -> Arrays.copyOf(content, content.length / 2));
   }
 
   boolean wasErased() {
@@ -124,7 +196,7 @@ final class SimulatedDisk {
 
   private void requireWritable() throws IOException {
     if (is(Fault.FULL) || is(Fault.READ_ONLY)) {
-      throw new IOException(is(Fault.FULL) ? "No space left on device" : "Read-only file system");
+      throw new IOException(is(Fault.FULL) ? NO_SPACE : "Read-only file system");
     }
   }
 
@@ -135,8 +207,8 @@ final class SimulatedDisk {
     }
   }
 
-  /** The disk as one run of a host uses it. Any uploaded jar can be obtained. */
-  final class Mount implements Disk, VoterStore, JarCache {
+  /** The disk as one run of a host uses it. */
+  final class Mount implements Disk, VoterStore {
 
     private final Jvm jvm;
     private final Function<String, Optional<Host>> neighbours;
@@ -220,6 +292,9 @@ final class SimulatedDisk {
 
     @Override
     public void copy(Path source, Path target) throws IOException {
+      if (!hasRoomForJars()) {
+        throw new IOException(NO_SPACE);
+      }
       write(target, files.getOrDefault(source, new byte[0]));
     }
 
@@ -233,9 +308,10 @@ final class SimulatedDisk {
 
     @Override
     public Path setAside(Path file) throws IOException {
-      Path copy = file.resolveSibling(file.getFileName() + ".damaged");
-      copy(file, copy);
+      Path copy = file.resolveSibling(file.getFileName() + ".damaged-" + timeline.now());
+      byte[] content = read(file);
       delete(file);
+      files.put(copy, content);
       return copy;
     }
 
@@ -283,13 +359,5 @@ final class SimulatedDisk {
     public Future<Void> close() {
       return lastVoters.<Void>mapEmpty().otherwiseEmpty();
     }
-
-    @Override
-    public Future<Path> obtain(String jar, Path backup) {
-      return Future.succeededFuture(Path.of("/cache", jar));
-    }
-
-    @Override
-    public void retain(Set<String> jars) {}
   }
 }

@@ -113,7 +113,11 @@ class StoreScenariosTest extends Scenario {
     List.of("a", "c")
         .forEach(name -> world.machine(name).disk.failMeshes(Fault.SLOW, ofSeconds(30)));
 
+    Requests requests = new Requests(world.network);
     Command stop = operator.terminate(POOL);
+    world.await(
+        "the request",
+        () -> !requests.received(Requests.withAction(Action.STOP), Object.class).isEmpty());
     world.run(ofMillis(delay));
     shutDown(world.host("b"));
 

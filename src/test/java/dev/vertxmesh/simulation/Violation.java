@@ -15,6 +15,8 @@ final class Violation extends AssertionError {
     CONVERGENCE("6. The mesh converges, or states what blocks it"),
     DURABLE("7. A confirmed command survives whatever keeps a majority of the disks"),
     SETTLED("8. A refused command is soon either in force and shown, or gone for good"),
+    KEEPS_SERVING(
+        "9. A healthy start-first replica is ended only by a command, a drain or a ready replacement"),
     NO_EXCEPTION("No exception escapes");
 
     final String text;

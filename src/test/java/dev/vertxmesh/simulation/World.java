@@ -32,6 +32,8 @@ final class World {
 
   final Coverage coverage = new Coverage();
   final Migrations migrations = new Migrations(this);
+  final Snapshots snapshots = new Snapshots(this);
+  final Rollbacks rollbacks = new Rollbacks(this);
   final Timeline timeline;
   final History history;
   final Network network;
@@ -69,7 +71,8 @@ final class World {
     InstanceCheck starts = new InstanceCheck(this);
     BudgetCheck budgets = new BudgetCheck(this);
     network.onSent = starts::onSent;
-    network.onSent = network.onSent.andThen(budgets::onSent);
+    network.onSent = network.onSent.andThen(budgets::onSent).andThen(rollbacks::onSent);
+    instances.watch(rollbacks::onChange);
     check(starts::onChange);
     check(budgets::onChange);
   }
@@ -78,7 +81,7 @@ final class World {
   private void check(BiConsumer<Instance, Status> check) {
     instances.watch(
         (instance, before) -> {
-          if (intents.containsKey(instance.mesh)) {
+          if (intents.containsKey(instance.mesh) && !losses.hadOutdatedDisk()) {
             check.accept(instance, before);
           }
         });
@@ -118,8 +121,11 @@ final class World {
     Machine machine = machine(name);
     history.step(
         "start host " + name + (machine.disk.voters().isEmpty() ? " with an empty disk" : ""));
-    Optional.ofNullable(hosts.get(name)).ifPresent(Host::powerOff);
+    Optional<Host> earlier = Optional.ofNullable(hosts.get(name));
+    earlier.filter(running -> running.jvm.isAlive()).ifPresent(Host::powerOff);
+    earlier.ifPresent(exited -> machine.disk.losePower());
     Host host = new Host(this, machine, name + ++runs);
+    earlier.ifPresent(host::succeed);
     hosts.put(name, host);
     host.start();
     return host;

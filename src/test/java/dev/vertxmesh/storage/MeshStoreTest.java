@@ -105,7 +105,7 @@ class MeshStoreTest {
     put(1);
     awaitOnDisk(2, 1);
     stop(2);
-    await(registry(0).controllers().remove(controller(name, true, 1)));
+    await(registry(0).controllers().remove(controller(name, true, 1), List.of()));
     stopAll();
 
     start(1, 2);
@@ -202,7 +202,7 @@ class MeshStoreTest {
   @Test
   void deletedMeshStaysListedWhileItsControllerAnswers() {
     put(1);
-    await(registry(0).controllers().remove(controller(name, true, 1)));
+    await(registry(0).controllers().remove(controller(name, true, 1), List.of()));
     Awaitility.await().until(() -> await(registry(1).meshes().get(name)).isEmpty());
     AtomicInteger stops = new AtomicInteger();
     ActionConsumer ended =

@@ -22,7 +22,7 @@ final class Samples {
 
   /** Files that the test reads and writes on its own thread. */
   static MeshFiles files(Path directory) {
-    return new MeshFiles(new LocalDisk(null), directory);
+    return new MeshFiles(new LocalDisk(null, directory), directory);
   }
 
   static MeshRecord listing(String name) {

@@ -142,7 +142,13 @@ public final class ProcFollower {
     Ranks held = held();
     for (Placed placed : assignments.instances()) {
       Member proc = placed.instance().member();
+      // An actor that has kept serving on a lost host stops with its proc.
+      boolean kept =
+          mesh.policy().keepsReplicas()
+              && placed.instance().stop().isEmpty()
+              && assignments.leftovers().contains(placed);
       if (!mesh.isLost(proc)
+          && !kept
           && !held.containsAll(placed.ranks())
           && procs.targets().stream().noneMatch(target -> target.member().equals(proc))) {
         busy.add(proc.rank());

@@ -8,6 +8,8 @@ import dev.vertxmesh.controller.port.PlanLoop.Intent;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Secrets;
+import dev.vertxmesh.protocol.ServiceSecrets;
 import dev.vertxmesh.reconciler.Assignments.Assignment;
 import dev.vertxmesh.reconciler.Change.Stage;
 import dev.vertxmesh.reconciler.Desired;
@@ -128,8 +130,17 @@ record MonitoredService(MeshView mesh, PlanLoop loop, EventPublisher publisher, 
     Ranks rank = Ranks.of(replica.rank());
     Desired.RestartRequest restart =
         new Desired.RestartRequest(rank, replica.incarnation(), reason, 0);
+    // The names of threads may hold the URL of a database.
+    Secrets secrets =
+        mesh.versions()
+            .get(replica.version())
+            .spec()
+            .service()
+            .map(service -> ServiceSecrets.of(mesh.scope().mesh(), service))
+            .orElse(Secrets.NONE);
     events.explainRestart(
-        rank, Optional.of(Cause.of(Cause.DetectedBy.PING, reason).printed(evidence)));
+        rank,
+        Optional.of(Cause.of(Cause.DetectedBy.PING, reason).printed(evidence).masked(secrets)));
     return edit(
             desired ->
                 desired.shape().ranks().minus(desired.stopped()).containsAll(rank)

@@ -19,6 +19,7 @@ import dev.vertxmesh.reconciler.Desired;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed.Drain;
 import dev.vertxmesh.reconciler.Observed.Takeover;
+import dev.vertxmesh.reconciler.Plan.Obstacle;
 import dev.vertxmesh.reconciler.Plan.Waiting;
 import dev.vertxmesh.reconciler.Policy;
 import dev.vertxmesh.reconciler.Shape;
@@ -26,9 +27,11 @@ import dev.vertxmesh.reconciler.Stop;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Setting;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -60,6 +63,15 @@ public final class CurrentMesh implements MeshView {
 
   /** How many requests are being stored. */
   int edits;
+
+  /** Why a spawn may not start its ranks yet. */
+  Optional<String> startObstacle = Optional.empty();
+
+  /** The last desired state that a majority has confirmed as durable to this controller. */
+  Optional<Desired> durable = Optional.empty();
+
+  /** Why the latest state is in memory only. */
+  Optional<String> diskFailure = Optional.empty();
 
   private Phase phase;
   private boolean up;
@@ -102,7 +114,8 @@ public final class CurrentMesh implements MeshView {
         scope.settings().get(MeshSettings.REBALANCE),
         scope.settings().get(stopDeadline).toMillis(),
         scope.pollInterval().toMillis(),
-        Set.of());
+        Set.of(),
+        scope.service().isPresent());
   }
 
   /** The state of a new mesh. */
@@ -123,6 +136,11 @@ public final class CurrentMesh implements MeshView {
   public void enter(Phase next) {
     phase = next;
     up |= next == Phase.RUNNING;
+  }
+
+  /** Keeps the ranks of a spawn from starting for that reason; without one, lets them start. */
+  public void holdBack(Optional<String> reason) {
+    startObstacle = reason;
   }
 
   public void setExhausted(boolean now) {
@@ -161,8 +179,22 @@ public final class CurrentMesh implements MeshView {
 
   // Saving
 
+  /** The instances that may run, with those that a predecessor may have restarted in place. */
+  List<Placed> possibleInstances() {
+    List<Placed> all = new ArrayList<>(assignments.instances());
+    for (Assignments.Assignment one : assignments.slots()) {
+      if (!one.slot().current().isAlive() && one.ranks().intersects(unverified())) {
+        all.add(new Placed(one.ranks().intersect(unverified()), one.slot().current()));
+      }
+    }
+    return all;
+  }
+
+  /** A spawn does not fail over: a successor stops what it has started. */
   SavedMesh.Plan save() {
-    return save(new Intent(desired, versions));
+    return up
+        ? save(new Intent(desired, versions))
+        : save(new Stop("its spawn was interrupted", policy().stopDeadline(), false, false), false);
   }
 
   /** The state with which every successor stops the mesh. */
@@ -223,7 +255,10 @@ public final class CurrentMesh implements MeshView {
 
   @Override
   public List<Waiting> waiting() {
-    return waiting;
+    // A service has no ranks until its before-update has run.
+    return startObstacle
+        .map(reason -> List.of(new Waiting(assignments.ranks(), reason, Obstacle.TEMPORARY)))
+        .orElse(waiting);
   }
 
   @Override
@@ -239,6 +274,16 @@ public final class CurrentMesh implements MeshView {
   @Override
   public boolean isStored() {
     return holds == 0;
+  }
+
+  @Override
+  public boolean isDurable(Predicate<Desired> fact) {
+    return !scope.resident() || durable.filter(fact).isPresent();
+  }
+
+  @Override
+  public Optional<String> diskFailure() {
+    return diskFailure;
   }
 
   @Override

@@ -255,6 +255,11 @@ public record DeploymentCommands(
     if (deployment.isFirst() && deployment.stage() == Deployment.Stage.FAILED) {
       return mesh.phase() == Phase.ENDED;
     }
+    if (isUnstoredFailure(deployment)
+        && mesh.diskFailure().isEmpty()
+        && mesh.phase() != Phase.ENDED) {
+      return false;
+    }
     if (deployment.stage() == Deployment.Stage.SUPERSEDED
         || !all.get(all.size() - 1).equals(deployment)) {
       return true;
@@ -267,6 +272,12 @@ public record DeploymentCommands(
         && mesh.assignments().leftovers().stream()
             .map(Placed::instance)
             .allMatch(old -> mesh.isLost(old.member()));
+  }
+
+  private boolean isUnstoredFailure(Deployment deployment) {
+    return deployment.stage() == Deployment.Stage.FAILED
+        && !mesh.isDurable(
+            stored -> stored.terminating() || stored.deployments().contains(deployment));
   }
 
   private boolean isOwn(Deployment deployment) {
@@ -282,6 +293,9 @@ public record DeploymentCommands(
   }
 
   private String explain(Deployment failed) {
+    if (isUnstoredFailure(failed)) {
+      return "the deployment has failed: " + mesh.notStored(failed.failure());
+    }
     Rollout rollout = mesh.rollout();
     if (failed.update() == 0) {
       return failed.failure();

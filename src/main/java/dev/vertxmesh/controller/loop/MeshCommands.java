@@ -222,8 +222,16 @@ public record MeshCommands(
         .map(
             over -> {
               requireRunning();
+              if (mesh.hasUnstoredFailure()) {
+                throw unstoredFailure();
+              }
               return null;
             });
+  }
+
+  private RuntimeException unstoredFailure() {
+    return ErrorCode.FAILED.because(
+        "the update has failed: " + mesh.notStored(mesh.rollout().failure()));
   }
 
   private void requireEarlierVersion(Rollout rollout) {
@@ -299,6 +307,12 @@ public record MeshCommands(
                 .anyMatch(slot -> slot.is(Reason.UPDATE) || slot.is(Reason.RESTORE));
     if (busy && mesh.waiting().stream().allMatch(one -> one.obstacle() == Obstacle.TEMPORARY)) {
       return false;
+    }
+    if (mesh.hasUnstoredFailure()) {
+      if (mesh.diskFailure().isEmpty()) {
+        return false;
+      }
+      throw unstoredFailure();
     }
     String state =
         rollout.state() == Rollout.State.COMPLETE

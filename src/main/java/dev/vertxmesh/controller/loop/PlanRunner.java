@@ -129,7 +129,7 @@ public final class PlanRunner {
     return new Observed(
         news,
         lost.nodes(),
-        mesh.noQuorum(),
+        mesh.startObstacle.or(mesh::noQuorum),
         mesh.takeover,
         observer.hosts(),
         mesh.drains,

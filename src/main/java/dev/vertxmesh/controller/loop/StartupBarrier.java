@@ -2,7 +2,6 @@ package dev.vertxmesh.controller.loop;
 
 import dev.vertxmesh.controller.member.MemberSteps;
 import dev.vertxmesh.controller.port.ControllerContext;
-import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.Reports;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
@@ -31,7 +30,7 @@ public final class StartupBarrier {
 
   private static final int MOST_CAUSES = 10;
 
-  private final MeshView mesh;
+  private final CurrentMesh mesh;
   private final MemberSteps members;
   private final ControllerContext scope;
 
@@ -41,7 +40,7 @@ public final class StartupBarrier {
   private long idleTimer = -1;
   private boolean prepared;
 
-  public StartupBarrier(MeshView mesh, MemberSteps members) {
+  public StartupBarrier(CurrentMesh mesh, MemberSteps members) {
     this.mesh = mesh;
     this.members = members;
     this.scope = mesh.scope();
@@ -165,7 +164,9 @@ public final class StartupBarrier {
 
   private void onIdle() {
     boolean sent = mesh.waiting().isEmpty();
-    if (!mesh.mayJudge() || (sent && scope.kind() != Policy.Kind.ACTORS)) {
+    if (!mesh.mayJudge()
+        || mesh.startObstacle.isPresent()
+        || (sent && scope.kind() != Policy.Kind.ACTORS)) {
       restartIdleTimer();
       return;
     }

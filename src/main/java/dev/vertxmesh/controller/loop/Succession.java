@@ -9,6 +9,8 @@ import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.reconciler.Stop;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.ControllerStore.Durability;
+import dev.vertxmesh.registry.Lineage;
+import dev.vertxmesh.registry.Remnant;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
@@ -59,11 +61,16 @@ public final class Succession {
   /** The highest revision that a write may have left somewhere. */
   private long revision;
 
+  private Lineage lineage = Lineage.upTo(0);
+
   /** Whether some hosts may have a change that was refused. */
   private boolean unsettled;
 
   /** Whether a majority has stored that the mesh terminates, so that it cannot return. */
   private boolean stopStored;
+
+  /** Whether a spawn has begun to write, although the mesh is not up yet. */
+  private boolean spawning;
 
   /** Whether the mesh has ended, and only its deletion is left to write. */
   private boolean ended;
@@ -82,18 +89,44 @@ public final class Succession {
     this.revision = revision;
   }
 
-  private ControllerRecord nextRecord(SavedMesh.Plan plan) {
-    return snapshot.with(++revision, plan).toRecord(scope.term());
+  /** Continues the lineage of the record that this controller has taken over. */
+  public void inherit(Lineage predecessor) {
+    lineage = predecessor;
   }
 
-  /** A mesh that is still being spawned does not fail over. */
+  private ControllerRecord nextRecord(SavedMesh.Plan plan) {
+    SavedMesh saved = snapshot.with(++revision, plan);
+    return mesh.policy().persistent()
+        ? saved.toRecord(scope.term(), lineage)
+        : saved.toRecord(scope.term());
+  }
+
   private boolean isStored() {
-    return scope.resident() && mesh.isUp() && !closed && !ended;
+    return scope.resident() && (mesh.isUp() || spawning) && !closed && !ended;
+  }
+
+  /** Stores a new mesh durably, before anything of it starts. */
+  public Future<Void> create() {
+    if (!scope.resident()) {
+      return Future.succeededFuture();
+    }
+    return inTurn(
+        () ->
+            withQuorum(
+                    () -> {
+                      spawning = true;
+                      return put(mesh.save(), Durability.DISK);
+                    })
+                .recover(
+                    failure -> {
+                      spawning &= !ErrorCode.CONFLICT.matches(failure);
+                      return notStored(failure, ". Nothing was started");
+                    }));
   }
 
   /** Something has changed that a successor should know; completes once it would. */
   public Future<?> changed() {
-    if (!isStored()) {
+    if (!isStored() || !mesh.isUp()) {
       return lastWrite;
     }
     if (timer == Scheduler.NO_TIMER) {
@@ -141,7 +174,12 @@ public final class Succession {
                 return Future.failedFuture(failure);
               }
               warn(failure);
-              return put(state.get(), Durability.MEMORY);
+              return put(state.get(), Durability.MEMORY)
+                  .onSuccess(
+                      written -> {
+                        mesh.diskFailure = Optional.of(EventBusClient.describe(failure));
+                        settleLater();
+                      });
             });
   }
 
@@ -157,6 +195,10 @@ public final class Succession {
               .map(
                   written -> {
                     apply.run();
+                    if (mesh.policy().persistent()) {
+                      // Only the next record can say that this one is confirmed.
+                      write();
+                    }
                     return null;
                   });
         });
@@ -167,7 +209,12 @@ public final class Succession {
         .quorum()
         .require()
         .recover(failure -> notStored(failure, UNCHANGED))
-        .compose(holds -> put(state, Durability.DISK).recover(this::withdraw));
+        .compose(
+            holds -> {
+              lineage =
+                  lineage.propose(new Lineage.Command(registration.latest().node(), revision + 1));
+              return put(state, Durability.DISK).recover(this::withdraw);
+            });
   }
 
   /** Even without quorum the first attempt helps: it overwrites the hosts that are in reach. */
@@ -205,8 +252,13 @@ public final class Succession {
     return ErrorCode.STALE_EPOCH.matches(failure) || ErrorCode.NOT_FOUND.matches(failure);
   }
 
+  /** Whether the disks may have another state than this controller. */
+  private boolean isUnconfirmed() {
+    return unsettled || mesh.diskFailure.isPresent();
+  }
+
   private void settleLater() {
-    if (closed || retryTimer != Scheduler.NO_TIMER || !(unsettled || ended)) {
+    if (closed || retryTimer != Scheduler.NO_TIMER || !(isUnconfirmed() || ended)) {
       return;
     }
     retryTimer =
@@ -216,7 +268,7 @@ public final class Succession {
               retryTimer = Scheduler.NO_TIMER;
               if (ended) {
                 inTurn(this::delete);
-              } else if (unsettled) {
+              } else if (isUnconfirmed()) {
                 write().onComplete(done -> settleLater());
               }
             });
@@ -246,6 +298,7 @@ public final class Succession {
     if (scope.quorum().isForeign()) {
       return scope.quorum().require();
     }
+    boolean isOfSpawn = !mesh.isUp();
     return scope
         .registry()
         .controllers()
@@ -262,19 +315,23 @@ public final class Succession {
         .onSuccess(
             confirmed -> {
               if (durability == Durability.DISK) {
-                onDurable(plan);
+                onDurable(plan, isOfSpawn);
               }
             });
   }
 
-  private void onDurable(SavedMesh.Plan plan) {
+  private void onDurable(SavedMesh.Plan plan, boolean isOfSpawn) {
     if (unsettled) {
       LOG.info("mesh {}: the refused change is withdrawn for good", scope.mesh());
     }
+    lineage = lineage.confirm();
     unsettled = false;
     failing = false;
     retry = FIRST_RETRY;
-    stopStored |= plan.desired().terminating();
+    // What a spawn has stored terminates the mesh only if the spawn does not complete.
+    stopStored |= plan.desired().terminating() && !isOfSpawn;
+    mesh.durable = Optional.of(plan.desired());
+    mesh.diskFailure = Optional.empty();
   }
 
   private void onRefused(Throwable failure) {
@@ -297,7 +354,7 @@ public final class Succession {
   Future<Void> stop(Stop stop, boolean byOwner) {
     Promise<Void> stopped = Promise.promise();
     Runnable apply = () -> lifecycle.stop(stop, byOwner).onComplete(stopped);
-    if (stopStored || !isStored()) {
+    if (stopStored || !isStored() || !mesh.isUp()) {
       apply.run();
       return stopped.future().compose(over -> awaitStopStored());
     }
@@ -334,7 +391,7 @@ public final class Succession {
 
   /** The desired state now terminates the mesh. */
   void onTerminating() {
-    if (!stopStored) {
+    if (!stopStored && mesh.isUp()) {
       write();
     }
   }
@@ -349,15 +406,19 @@ public final class Succession {
     return lastWrite;
   }
 
-  /** A tombstone outranks every term, so it may only follow a stop that a majority has stored. */
+  /**
+   * A tombstone outranks every term, so it may only follow a stop that a majority has stored, or a
+   * spawn, all of whose records terminate the mesh.
+   */
   private Future<Void> delete() {
     Stop stop = new Stop("it has ended", mesh.stopDeadline().toMillis(), false, false);
     Supplier<SavedMesh.Plan> last = () -> mesh.save(stop, true);
+    stopStored |= !mesh.isUp();
     return (stopStored ? Future.<Void>succeededFuture() : putAnyhow(last))
         .compose(
             written ->
                 stopStored
-                    ? scope.registry().controllers().remove(nextRecord(last.get()))
+                    ? scope.registry().controllers().remove(nextRecord(last.get()), remnants())
                     : Future.failedFuture("the disks of a majority do not have its end"))
         .onFailure(
             failure -> {
@@ -367,6 +428,10 @@ public final class Succession {
               }
             })
         .mapEmpty();
+  }
+
+  private List<Remnant> remnants() {
+    return Remnants.of(scope, mesh.spec(), mesh.possibleInstances());
   }
 
   private void cancelChanged() {

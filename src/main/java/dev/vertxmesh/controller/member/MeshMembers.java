@@ -46,7 +46,15 @@ public record MeshMembers(
                 any -> new ServiceActors(mesh, loop, parts.lifecycle(), parts.events().meters()));
         yield new MeshMembers(
             new ProcShape(mesh, survey, check, actors),
-            new ProcObserver(mesh, loop, reader, survey, check, actors, health),
+            new ProcObserver(
+                mesh,
+                loop,
+                reader,
+                survey,
+                check,
+                actors,
+                health,
+                service.map(name -> new ReplicaReviewer(mesh, loop, name))),
             new ProcSteps(mesh, survey, actors),
             gate,
             health,

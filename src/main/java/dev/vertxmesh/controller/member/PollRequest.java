@@ -8,6 +8,7 @@ import dev.vertxmesh.reconciler.Member;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * What a round asks one agent.
@@ -17,6 +18,7 @@ import java.util.Map;
  *     counts
  * @param decides whether the ranks are unreachable if it does not answer; not for the host of a
  *     proc, which is asked itself
+ * @param keep for the procs of a service, whether the one that is asked is start-first
  */
 public record PollRequest(
     String agent,
@@ -26,7 +28,26 @@ public record PollRequest(
     boolean states,
     boolean decides,
     Ranks ranks,
-    Duration timeout) {
+    Duration timeout,
+    Optional<Boolean> keep) {
+
+  /** Creates a request that does not concern the procs of a service. */
+  public PollRequest(
+      String agent,
+      String address,
+      String mesh,
+      boolean renews,
+      boolean states,
+      boolean decides,
+      Ranks ranks,
+      Duration timeout) {
+    this(agent, address, mesh, renews, states, decides, ranks, timeout, Optional.empty());
+  }
+
+  PollRequest keeping(Optional<Boolean> startFirst) {
+    return new PollRequest(
+        agent, address, mesh, renews, states, decides, ranks, timeout, startFirst);
+  }
 
   /** Asks a host about the procs of {@code procMesh}. */
   static PollRequest ofHost(String host, String procMesh, Ranks ranks, Duration timeout) {

@@ -14,6 +14,7 @@ import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ProcListing;
+import dev.vertxmesh.protocol.ReplicaReview;
 import dev.vertxmesh.reconciler.Assignments.Assignment;
 import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Instance;
@@ -36,7 +37,8 @@ record ProcObserver(
     HostSurvey survey,
     ActorCheck actors,
     Optional<ServiceActors> service,
-    Optional<ServiceHealth> health)
+    Optional<ServiceHealth> health,
+    Optional<ReplicaReviewer> reviewer)
     implements MemberObserver {
 
   private static final Duration SURVEY_RETRY = Duration.ofSeconds(1);
@@ -46,6 +48,8 @@ record ProcObserver(
     endpoint
         .on(Action.LIST_PROCS, ProcListing.Query.class, actors.publisher()::onQuery)
         .on(Action.LEAVE_HOST, LeaveHost.class, new ProcDrains(mesh, loop, survey)::onLeaveHost);
+    reviewer.ifPresent(
+        own -> endpoint.on(Action.REVIEW_REPLICAS, ReplicaReview.class, own::onReview));
   }
 
   @Override
@@ -80,6 +84,7 @@ record ProcObserver(
 
     service.ifPresent(ServiceActors::onPlan);
     health.ifPresent(ServiceHealth::onPlan);
+    reviewer.ifPresent(ReplicaReviewer::onPlan);
     if (plan.needsHosts() && !survey.hosts().fresh() && !survey.isPending()) {
       survey
           .refresh(mesh.spec(), mesh::now)
@@ -100,7 +105,9 @@ record ProcObserver(
     PollRequest.pollable(mesh)
         .forEach(
             (host, ranks) ->
-                polls.add(PollRequest.ofHost(host.name(), mesh.scope().mesh(), ranks, timeout)));
+                polls.add(
+                    PollRequest.ofHost(host.name(), mesh.scope().mesh(), ranks, timeout)
+                        .keeping(service.map(any -> mesh.policy().startFirst()))));
     // A lease begins with the JVM, which a host of an earlier release reports late.
     long overdue = mesh.now() - mesh.scope().lease().toMillis() / 3;
     for (Assignment one : mesh.assignments().slots()) {
@@ -132,19 +139,21 @@ record ProcObserver(
   private void renew(
       Ranks ranks, Instance proc, boolean decides, boolean always, List<PollRequest> polls) {
     boolean up = proc.status() == Status.RUNNING || proc.status() == Status.STOPPING;
-    if (!proc.isAlive() || !(up || always)) {
+    // The wait for a lost host counts from its loss, so a host that has restarted must first adopt.
+    if (!proc.isAlive() || !(up || always) || mesh.isLost(proc.member())) {
       return;
     }
     for (int rank : ranks.stream().toArray()) {
       String id = mesh.scope().procId(rank, proc.incarnation());
       polls.add(
           PollRequest.ofProc(
-              id,
-              mesh.scope().mesh(),
-              false,
-              decides,
-              Ranks.of(rank),
-              mesh.scope().stateTimeout()));
+                  id,
+                  mesh.scope().mesh(),
+                  false,
+                  decides,
+                  Ranks.of(rank),
+                  mesh.scope().stateTimeout())
+              .keeping(service.map(any -> mesh.serviceRules().isKept(proc))));
     }
   }
 
@@ -159,5 +168,6 @@ record ProcObserver(
     service.ifPresent(ServiceActors::close);
 
     health.ifPresent(ServiceHealth::close);
+    reviewer.ifPresent(ReplicaReviewer::close);
   }
 }

@@ -51,7 +51,7 @@ final class ProcSteps extends AgentSteps {
 
   private Future<List<Report>> launch(Placed placed) {
     Instance proc = placed.instance();
-    SpawnProcs request =
+    SpawnProcs leased =
         SpawnProcs.of(
             specOf(proc),
             scope.epoch(),
@@ -61,6 +61,8 @@ final class ProcSteps extends AgentSteps {
             placed.ranks(),
             proc.incarnation(),
             settings());
+    SpawnProcs request =
+        scope.isService() ? leased.keeping(mesh.serviceRules().isKept(proc)) : leased;
     String host = scope.addressOf(proc.member());
     List<Report> accepted = List.of(Reports.of(placed, Status.INITIALIZING));
     Optional<Slot> replaced = replacedBy(placed);

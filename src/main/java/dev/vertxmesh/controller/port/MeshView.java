@@ -63,6 +63,29 @@ public interface MeshView {
   /** Whether the latest plan may be acted on. */
   boolean isStored();
 
+  /** Whether {@code fact} holds for the state that a restart of all hosts would find. */
+  boolean isDurable(Predicate<Desired> fact);
+
+  /** Why the latest state is only in the memory of the hosts. */
+  Optional<String> diskFailure();
+
+  /** Whether the latest update has failed, and a restart of all hosts would continue it. */
+  default boolean hasUnstoredFailure() {
+    long update = rollout().terms().id();
+    return !rollout().failure().isEmpty()
+        && !isDurable(
+            stored ->
+                stored.terminating()
+                    || (stored.rollout().terms().id() == update
+                        && !stored.rollout().failure().isEmpty()));
+  }
+
+  /** Describes a failure that has been acted on, but is not on the disks. */
+  default String notStored(String cause) {
+    return "%s. That is not stored yet, so the change is tried again if all hosts restart first: %s"
+        .formatted(cause, diskFailure().orElse("a majority of the hosts has not confirmed it"));
+  }
+
   /** Whether a command is being stored. */
   boolean isEditing();
 

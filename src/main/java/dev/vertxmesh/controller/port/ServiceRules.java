@@ -53,6 +53,14 @@ public record ServiceRules(Versions versions, Rollout rollout) {
         rollout.target(), rollout.hasControl() ? rollout.previous() : rollout.lastGood());
   }
 
+  /** Whether {@code proc} has a start-first version, which no lease ends. */
+  public boolean isKept(Instance proc) {
+    return versions.all().stream()
+        .filter(version -> version.number() == proc.version())
+        .anyMatch(
+            version -> version.spec().serviceName().isPresent() && version.spec().startsFirst());
+  }
+
   public boolean isStandalone(Instance proc) {
     return isStandalone(proc.version());
   }

@@ -14,6 +14,7 @@ import dev.vertxmesh.reconciler.Deployment;
 import dev.vertxmesh.reconciler.Desired;
 import dev.vertxmesh.reconciler.Observed.Target;
 import dev.vertxmesh.registry.ControllerRecord;
+import dev.vertxmesh.registry.Lineage;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.stream.Stream;
@@ -100,6 +101,15 @@ public record SavedMesh(State state, List<Subscriber> subscribers, SavedLog even
   }
 
   public ControllerRecord toRecord(Term term) {
+    return toRecord(term, new JsonObject());
+  }
+
+  /** The record of a persistent mesh. */
+  public ControllerRecord toRecord(Term term, Lineage lineage) {
+    return toRecord(term, ControllerRecord.listing(lineage));
+  }
+
+  private ControllerRecord toRecord(Term term, JsonObject lineage) {
     Plan plan = state.plan;
     ReleasedState released =
         ReleasedState.of(
@@ -109,11 +119,11 @@ public record SavedMesh(State state, List<Subscriber> subscribers, SavedLog even
             state.members.procEpoch,
             state.exhausted);
     JsonObject format = JsonObject.of("format", FORMAT);
-    JsonObject jars = ControllerRecord.listing(plan.jars());
+    JsonObject forStore = ControllerRecord.listing(plan.jars()).mergeIn(lineage);
     JsonObject json =
         Json.deferred(
-            new JsonObject().mergeIn(format).mergeIn(jars),
-            () -> List.of(Twins.copy(this, Format2.class), format, released, jars));
+            new JsonObject().mergeIn(format).mergeIn(forStore),
+            () -> List.of(Twins.copy(this, Format2.class), format, released, forStore));
     SpawnMesh spec = spec();
     return new ControllerRecord(
         spec.mesh(), term.epoch(), term.takeovers(), spec, json, state.revision);

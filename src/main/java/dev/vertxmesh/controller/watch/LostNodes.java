@@ -26,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -37,6 +38,9 @@ import java.util.stream.Stream;
  *
  * <p>Time in which this node was frozen or had no quorum does not count, because another controller
  * may have renewed the leases meanwhile.
+ *
+ * <p>No lease ends a start-first replica of a service, and a standalone replica can outlive its
+ * host. For those the answer of the restarted host is the proof, or that it was forgotten.
  */
 public final class LostNodes {
 
@@ -49,6 +53,9 @@ public final class LostNodes {
   /** Start-first instances may keep serving; they are stopped if their host returns within this. */
   private static final Duration START_FIRST_MEMORY = Duration.ofHours(1);
 
+  /** How long the standalone replicas of a host that is reloading stay assigned to it. */
+  private static final Duration RELOAD_LIMIT = Duration.ofMinutes(2);
+
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   private final MeshView mesh;
@@ -57,6 +64,7 @@ public final class LostNodes {
   private final Poller poller;
   private final ControllerContext scope;
   private final Quorum quorum;
+  private final RestartedHosts restarted;
 
   private final Map<String, Duration> since = new LinkedHashMap<>();
   private long timer = Scheduler.NO_TIMER;
@@ -68,6 +76,14 @@ public final class LostNodes {
     this.poller = poller;
     this.scope = mesh.scope();
     this.quorum = scope.node().quorum();
+    this.restarted = new RestartedHosts(scope, this::onRestarted);
+  }
+
+  private void onRestarted() {
+    if (mesh.phase() != Phase.ENDED) {
+      loop.run();
+      poller.pollNow(address -> true);
+    }
   }
 
   private Duration memory() {
@@ -101,6 +117,7 @@ public final class LostNodes {
     Set<String> used = used().collect(Collectors.toCollection(LinkedHashSet::new));
     boolean returned = since.keySet().removeIf(node -> isPresent(node) && !isFenced(node));
     since.keySet().retainAll(used);
+    restarted.retain(since.keySet());
     used.stream().filter(this::isFenced).forEach(this::add);
     if (returned) {
       poller.pollNow(address -> true);
@@ -132,19 +149,25 @@ public final class LostNodes {
     }
     Assignments assignments = mesh.assignments();
     List<Report> reports = new ArrayList<>();
+    List<Placed> assigned = new ArrayList<>();
     for (Assignment one : assignments.slots()) {
       Instance current = one.slot().current();
       Ranks ranks = current.isAlive() ? one.ranks() : one.ranks().intersect(mesh.unverified());
-      one.slot().replacement().ifPresent(next -> addLost(new Placed(one.ranks(), next), reports));
-      addLost(new Placed(ranks, current), reports);
+      one.slot().replacement().ifPresent(next -> assigned.add(new Placed(one.ranks(), next)));
+      assigned.add(new Placed(ranks, current));
     }
-    boolean waits = !reports.isEmpty();
+    assigned.removeIf(one -> !contains(one.instance().member()) || one.ranks().isEmpty());
+    assigned.forEach(placed -> addLost(placed, reports));
+    boolean waits = !assigned.isEmpty();
     for (Placed leftover : assignments.leftovers()) {
-      Member member = leftover.instance().member();
-      if (contains(member) && isOver(member)) {
-        reports.add(Reports.vanished(leftover, mesh.subjectOf(leftover), "its host was lost"));
+      if (!contains(leftover.instance().member())) {
+        continue;
+      }
+      Placed rest = withoutAdopted(leftover, reports);
+      if (!rest.ranks().isEmpty() && isOver(rest.instance())) {
+        reports.add(Reports.vanished(rest, mesh.subjectOf(rest), "its host was lost"));
       } else {
-        waits |= contains(member);
+        waits = true;
       }
     }
     if (waits && timer == Scheduler.NO_TIMER && mesh.phase() != Phase.ENDED) {
@@ -156,28 +179,58 @@ public final class LostNodes {
   private void check() {
     timer = Scheduler.NO_TIMER;
     review();
+    if (scope.isService()) {
+      mesh.members(List.of()).filter(this::contains).toList().forEach(restarted::lookFor);
+    }
     loop.run();
   }
 
-  private void addLost(Placed placed, List<Report> reports) {
+  /** Reports the ranks that the restarted host has adopted, and returns the others. */
+  private Placed withoutAdopted(Placed placed, List<Report> reports) {
+    Optional<Placed> adopted = restarted.adopted(placed).filter(any -> placed.instance().isAlive());
+    adopted.ifPresent(
+        one ->
+            reports.add(
+                Reports.of(one, one.instance().status(), Optional.empty(), Evidence.ADOPTED)));
+    return new Placed(
+        placed.ranks().minus(adopted.map(Placed::ranks).orElse(Ranks.none())), placed.instance());
+  }
+
+  /** A host that shuts down reports its replicas as stopped before it leaves; this one has not. */
+  private boolean isReloading(Instance instance) {
+    Member host = instance.member();
+    return mesh.serviceRules().isStandalone(instance)
+        && quorum.hasStopped(host.node())
+        && !restarted.hasAnswered(host)
+        && scope.now().minus(since.get(host.node())).compareTo(RELOAD_LIMIT) < 0;
+  }
+
+  private void addLost(Placed all, List<Report> reports) {
+    Placed placed = withoutAdopted(all, reports);
     Member member = placed.instance().member();
-    if (!contains(member) || placed.ranks().isEmpty()) {
+    if (placed.ranks().isEmpty() || isReloading(placed.instance())) {
       return;
     }
     boolean external = member.host().isEmpty();
     Subject subject = external ? Reports.proc(member.name()) : Reports.host(member.host());
     String message = external ? "its JVM left the cluster" : "it left the cluster unexpectedly";
-    Evidence evidence = isOver(member) ? Evidence.REPORTED : Evidence.LOST;
+    Evidence evidence = isOver(placed.instance()) ? Evidence.REPORTED : Evidence.LOST;
     reports.add(
         Reports.failed(placed, subject, Cause.of(DetectedBy.MEMBER_LEFT, message), evidence));
   }
 
-  private boolean isOver(Member member) {
+  private boolean isOver(Instance instance) {
+    Member member = instance.member();
     String node = member.node();
-    if (observer.isGone(member) || quorum.isDead(node)) {
+    boolean kept = mesh.serviceRules().isKept(instance);
+    boolean answered = restarted.hasAnswered(member);
+    boolean mayOutlive =
+        mesh.serviceRules().isStandalone(instance) && !answered && !quorum.isForgotten(node);
+    // Only a host that has the state directory of its predecessor can speak for a stop-first rank.
+    if (observer.isGone(member) || (quorum.isDead(node) && !mayOutlive) || (kept && answered)) {
       return true;
     }
-    Duration wait = memory();
+    Duration wait = kept ? START_FIRST_MEMORY : memory();
     Duration lost = scope.now().minus(since.get(node));
     if (!quorum.fencesItself(node)) {
       return !scope.lease().isZero() && lost.compareTo(wait) >= 0;

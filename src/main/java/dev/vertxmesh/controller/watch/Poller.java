@@ -134,10 +134,12 @@ public final class Poller {
   public void pollNow(Predicate<String> test) {
     for (PollRequest request : rounds.isRunning() ? requests.get() : List.<PollRequest>of()) {
       if (test.test(request.address())) {
+        // The time identifies the poll, so that its failure is matched with it.
+        Duration now = scope.now();
         agents.retry(request.agent());
-        agents.ask(request.agent(), scope.now());
+        agents.ask(request.agent(), now);
         streamAgain(request);
-        ask(request, scope.now());
+        ask(request, now);
       }
     }
   }
@@ -186,7 +188,8 @@ public final class Poller {
     GetStates message =
         new GetStates(
             request.mesh(),
-            Optional.of(scope.renewal()).filter(own -> request.renews() || fences(request)),
+            Optional.of(scope.renewal().keeping(request.keep()))
+                .filter(own -> request.renews() || fences(request)),
             Optional.of(listener.ended(request)).filter(ranks -> !ranks.isEmpty()));
     scope
         .client()

@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ProtocolFamily;
 import java.security.ProtectionDomain;
+import java.util.function.IntConsumer;
 
 /** What instrumented classes call. The agent connects to it before it instruments any. */
 public final class Hooks {
@@ -60,6 +61,7 @@ public final class Hooks {
   private static volatile Classes classes;
   private static volatile Sockets sockets;
   private static volatile Observer observer;
+  private static volatile IntConsumer haltObserver;
   private static volatile boolean draining;
   private static volatile boolean followsTraffic;
 
@@ -69,6 +71,15 @@ public final class Hooks {
     classes = newClasses;
     sockets = newSockets;
     observer = newObserver;
+  }
+
+  /** Sets what receives the exit status of the JVM; it never throws. */
+  public static void observeHalt(IntConsumer newObserver) {
+    haltObserver = newObserver;
+  }
+
+  public static void onHalt(int status) {
+    haltObserver.accept(status);
   }
 
   /** Passes on reads and writes from now on; a server on Netty never needs that. */

@@ -2,6 +2,7 @@ package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Secrets;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ServiceDefinition;
@@ -36,6 +37,7 @@ public final class SpawnEndpoints {
   private final Vertx vertx;
   private final Optional<String> healthPath;
   private final Duration startTimeout;
+  private final Secrets secrets;
   private final BiConsumer<Integer, Throwable> reporter;
   private final Map<Integer, Endpoints> endpoints = new ConcurrentHashMap<>();
   private final Map<Integer, HealthProbe> probes = new HashMap<>();
@@ -47,12 +49,14 @@ public final class SpawnEndpoints {
       Vertx vertx,
       Settings settings,
       Optional<ServiceDefinition> service,
+      Secrets secrets,
       BiConsumer<Integer, Throwable> reporter) {
     this.vertx = vertx;
     this.healthPath = service.flatMap(ServiceDefinition::health);
     // The cause must reach the controller before it gives up on the spawn.
     Duration byDefault = Deadlines.forAnswers(settings.get(MeshSettings.ACTOR_SPAWN_MAX_IDLE));
     this.startTimeout = service.flatMap(ServiceDefinition::startTimeout).orElse(byDefault);
+    this.secrets = secrets;
     this.reporter = reporter;
   }
 
@@ -164,20 +168,28 @@ public final class SpawnEndpoints {
     long requests = totals.stream().mapToLong(Totals::requests).sum();
     Stream<String> notListening =
         actors.stream().flatMap(actor -> actor.listenFailure().stream()).map(Throwable::toString);
+    // All spawns of a mesh in one proc run the same version of its service.
+    Secrets secrets =
+        spawns.keySet().stream().map(spawn -> spawn.secrets).findAny().orElse(Secrets.NONE);
     return new Traffic(
-        mesh,
-        ports,
-        addresses,
-        Math.max(requests, failures),
-        failures,
-        Stream.concat(
-                spawns.keySet().stream().flatMap(spawn -> spawn.unhealthy().stream()), notListening)
-            .findFirst(),
-        Optional.empty(),
-        withEvidence
-            ? recorders.stream().map(Recorder::evidence).reduce(Evidence::plus)
-            : Optional.empty(),
-        Heap.live(),
-        recorders.stream().map(blocked).flatMap(Optional::stream).max(Comparator.naturalOrder()));
+            mesh,
+            ports,
+            addresses,
+            Math.max(requests, failures),
+            failures,
+            Stream.concat(
+                    spawns.keySet().stream().flatMap(spawn -> spawn.unhealthy().stream()),
+                    notListening)
+                .findFirst(),
+            Optional.empty(),
+            withEvidence
+                ? recorders.stream().map(Recorder::evidence).reduce(Evidence::plus)
+                : Optional.empty(),
+            Heap.live(),
+            recorders.stream()
+                .map(blocked)
+                .flatMap(Optional::stream)
+                .max(Comparator.naturalOrder()))
+        .masked(secrets);
   }
 }

@@ -1,0 +1,81 @@
+package dev.vertxmesh.controller.loop;
+
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.watch.LostNodes;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.reconciler.Policy;
+import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.registry.Remnant;
+import dev.vertxmesh.settings.MeshSettings;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Derives what a tombstone says about the instances that were not seen to stop. */
+final class Remnants {
+
+  /** How long instances count that no lease stops. */
+  private static final Duration WITHOUT_LEASE = Duration.ofHours(1);
+
+  private Remnants() {}
+
+  /** The remnants of the mesh of {@code scope}, if it ends now with these instances. */
+  static List<Remnant> of(ControllerContext scope, SpawnMesh spec, List<Placed> instances) {
+    if (scope.kind() == Policy.Kind.EXTERNAL) {
+      return List.of();
+    }
+    Quorum quorum = scope.node().quorum();
+    Map<Member, List<String>> procs = new LinkedHashMap<>();
+    for (Placed placed : instances) {
+      Member member = placed.instance().member();
+      if (member.exists() && !hasExited(quorum, member.node(), spec.isStandalone())) {
+        procsOf(scope, placed)
+            .forEach(procs.computeIfAbsent(member, any -> new ArrayList<>())::add);
+      }
+    }
+    List<Remnant> remnants = new ArrayList<>();
+    procs.forEach(
+        (member, ids) ->
+            remnants.add(
+                new Remnant(
+                    member.host(),
+                    member.node(),
+                    ids.stream().distinct().toList(),
+                    scope.kind() == Policy.Kind.ACTORS,
+                    spec.isStandalone(),
+                    spec.fastFailover().orElse(false) && quorum.fencesItself(member.node()),
+                    timeLeft(scope, spec, member.node()))));
+    return Remnant.after(Duration.ZERO, remnants);
+  }
+
+  /** Whether the exit of the host on {@code node} proves that of its instances. */
+  static boolean hasExited(Quorum quorum, String node, boolean standalone) {
+    return quorum.isDead(node) && (!standalone || quorum.isForgotten(node));
+  }
+
+  private static Stream<String> procsOf(ControllerContext scope, Placed placed) {
+    return scope.kind() == Policy.Kind.ACTORS
+        ? Stream.of(placed.instance().member().name())
+        : placed.ranks().stream()
+            .mapToObj(rank -> scope.procId(rank, placed.instance().incarnation()));
+  }
+
+  /** A host may renew the leases of its ranks for as long as it has quorum. */
+  private static Duration timeLeft(ControllerContext scope, SpawnMesh spec, String node) {
+    if (spec.startsFirst() || scope.lease().isZero()) {
+      return WITHOUT_LEASE;
+    }
+    Quorum quorum = scope.node().quorum();
+    Duration wait = LostNodes.waitAfter(scope.lease());
+    return quorum
+        .fencedFor(node)
+        .filter(any -> quorum.fencesItself(node))
+        .map(wait::minus)
+        .orElseGet(() -> wait.plus(scope.settings().get(MeshSettings.QUORUM_TIMEOUT)));
+  }
+}

@@ -1,0 +1,169 @@
+package dev.vertxmesh.controller.member;
+
+import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.port.PlanLoop;
+import dev.vertxmesh.controller.port.Reports;
+import dev.vertxmesh.model.Phase;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.AgentMessages.GetStates;
+import dev.vertxmesh.protocol.AgentMessages.StateReport;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.ReplicaReview;
+import dev.vertxmesh.protocol.ReplicaReview.Replica;
+import dev.vertxmesh.protocol.ReplicaReview.Verdict;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Instance;
+import dev.vertxmesh.reconciler.Observed.Evidence;
+import dev.vertxmesh.reconciler.Slot;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Finds out when the replicas of a service that serve no rank are no longer needed. The reconciler
+ * learns that of the replicas that it knows, and a host of those that only the host knows.
+ */
+final class ReplicaReviewer {
+
+  private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+  private final MeshView mesh;
+  private final PlanLoop loop;
+  private final ControllerContext scope;
+  private final String service;
+  private long timer = Scheduler.NO_TIMER;
+
+  ReplicaReviewer(MeshView mesh, PlanLoop loop, String service) {
+    this.mesh = mesh;
+    this.loop = loop;
+    this.scope = mesh.scope();
+    this.service = service;
+  }
+
+  void onPlan() {
+    if (timer == Scheduler.NO_TIMER && !returned().isEmpty()) {
+      timer = scope.after(PAUSE, this::checkReturned);
+    }
+  }
+
+  private List<Placed> returned() {
+    return mesh.assignments().leftovers().stream()
+        .filter(one -> mesh.policy().keepsReplicas() && one.instance().stop().isEmpty())
+        .filter(one -> !mesh.isLost(one.instance().member()))
+        .toList();
+  }
+
+  private void checkReturned() {
+    timer = Scheduler.NO_TIMER;
+    for (Placed leftover : returned()) {
+      leftover.ranks().stream().forEach(rank -> checkReturned(rank, leftover.instance()));
+    }
+    onPlan();
+  }
+
+  private void checkReturned(int rank, Instance replica) {
+    isServed(rank)
+        .onSuccess(
+            served -> {
+              if (served) {
+                Placed placed = new Placed(Ranks.of(rank), replica);
+                loop.observe(
+                    List.of(
+                        Reports.of(placed, replica.status(), Optional.empty(), Evidence.REPLACED)));
+              }
+            });
+  }
+
+  /** Whether the assigned replica of {@code rank} is ready, and is to stay. */
+  private Future<Boolean> isServed(int rank) {
+    Optional<Instance> proc = settled(rank);
+    if (proc.isEmpty() || mesh.serviceRules().isStandalone(proc.get())) {
+      return Future.succeededFuture(proc.isPresent());
+    }
+    String address = Addresses.proc(scope.procId(rank, proc.get().incarnation()));
+    GetStates query = new GetStates(service, Optional.empty());
+    return scope
+        .client()
+        .ask(address, Action.GET_STATES, query, StateReport.class, TIMEOUT)
+        .map(
+            actors ->
+                settled(rank).equals(proc)
+                    && actors.states().stream()
+                        .anyMatch(one -> one.state().status() == Status.RUNNING))
+        .otherwise(false);
+  }
+
+  private Optional<Instance> settled(int rank) {
+    return mesh.assignments()
+        .slotOf(rank)
+        .filter(
+            slot -> slot.change().isEmpty() && !mesh.unverified().contains(rank) && mesh.isStored())
+        .map(Slot::current)
+        .filter(proc -> proc.isServing() && !mesh.isLost(proc.member()));
+  }
+
+  /** Refused unless this controller could restart a replica: the host then does so itself. */
+  Future<Verdict> onReview(ReplicaReview review) {
+    mesh.requireOwn(review.mesh(), Ranks.none());
+    Optional<String> obstacle =
+        mesh.noQuorum()
+            .or(
+                () ->
+                    Optional.of("its controller has stopped")
+                        .filter(
+                            why -> mesh.phase() == Phase.ENDED && !mesh.desired().terminating()));
+    if (obstacle.isPresent()) {
+      throw ErrorCode.UNAVAILABLE.because(
+          "cannot review the replicas of %s: %s".formatted(service, obstacle.get()));
+    }
+    List<String> assigned = new ArrayList<>();
+    List<String> startFirst = new ArrayList<>();
+    List<String> unwanted = new ArrayList<>();
+    List<Future<?>> checks = new ArrayList<>();
+    for (Replica replica : review.replicas()) {
+      Optional<Instance> known = instanceOf(replica);
+      if (known.isPresent() && !replica.standIn()) {
+        assigned.add(replica.proc());
+        known.filter(mesh.serviceRules()::isKept).ifPresent(kept -> startFirst.add(replica.proc()));
+      } else if (known.isEmpty() && replica.epoch() <= scope.epoch()) {
+        checks.add(
+            isUnwanted(replica.rank())
+                .onSuccess(
+                    surplus -> {
+                      if (surplus) {
+                        unwanted.add(replica.proc());
+                      }
+                    }));
+      }
+    }
+    return Future.join(checks).map(checked -> new Verdict(assigned, startFirst, unwanted));
+  }
+
+  private Optional<Instance> instanceOf(Replica replica) {
+    return mesh.assignments().instances().stream()
+        .filter(one -> mesh.phase() != Phase.ENDED && replica.epoch() == scope.epoch())
+        .filter(one -> one.ranks().contains(replica.rank()))
+        .map(Placed::instance)
+        .filter(one -> one.incarnation() == replica.incarnation())
+        .findFirst();
+  }
+
+  /** Whether {@code rank} needs no replica beside the assigned ones, or must not have any. */
+  private Future<Boolean> isUnwanted(int rank) {
+    boolean resting = mesh.assignments().slotOf(rank).map(Slot::isResting).orElse(true);
+    boolean exclusive = !mesh.policy().startFirst() && !mesh.unverified().contains(rank);
+    return resting || exclusive ? Future.succeededFuture(true) : isServed(rank);
+  }
+
+  void close() {
+    scope.scheduler().cancel(timer);
+  }
+}

@@ -1,0 +1,71 @@
+package dev.vertxmesh.process;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+import java.util.function.LongConsumer;
+
+/** Rotates a log that a process appends to. Its host does so, or a replica without a host. */
+public final class LogRotation {
+
+  /** What the name of the older copy ends in. */
+  public static final String COPY = ".1";
+
+  /** How often a rotation checks for what was written meanwhile. */
+  private static final int MOST_PASSES = 8;
+
+  private LogRotation() {}
+
+  public static Path copyOf(Path file) {
+    return file.resolveSibling(file.getFileName() + COPY);
+  }
+
+  /**
+   * Moves what the file holds, at most its last {@code limit} bytes, to the copy, if it is longer
+   * than that. The process that writes does not notice; what it writes in the instant between the
+   * last check and the rotation is lost. If the disk has no room for the copy, that is lost too, so
+   * that the limit is kept. Blocks.
+   *
+   * @param onTruncate receives the length of the file just before it is truncated
+   * @return whether it was rotated
+   * @throws IOException if the file, or the copy, could not be written
+   */
+  public static boolean rotate(Path file, long limit, LongConsumer onTruncate) throws IOException {
+    if (file.toFile().length() <= limit) {
+      return false;
+    }
+    try (FileChannel source =
+        FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      try {
+        copyEnd(source, copyOf(file), limit);
+      } catch (IOException failure) {
+        Files.deleteIfExists(copyOf(file));
+        throw failure;
+      } finally {
+        onTruncate.accept(source.size());
+        source.truncate(0);
+      }
+    }
+    return true;
+  }
+
+  private static void copyEnd(FileChannel source, Path copy, long limit) throws IOException {
+    try (FileChannel target =
+        FileChannel.open(
+            copy,
+            Set.of(
+                StandardOpenOption.CREATE,
+                StandardOpenOption.TRUNCATE_EXISTING,
+                StandardOpenOption.WRITE),
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+      long at = source.size() - limit;
+      for (int pass = 0; pass < MOST_PASSES && at < source.size(); pass++) {
+        at += source.transferTo(at, source.size() - at, target);
+      }
+    }
+  }
+}

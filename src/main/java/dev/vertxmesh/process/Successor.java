@@ -1,0 +1,103 @@
+package dev.vertxmesh.process;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Runs the installed version of a host in place of this JVM. A JVM cannot replace its own process,
+ * so a supervisor does that: a parent that starts the host again when it exits with {@link
+ * #RELOAD}. A host without one stays as the idle supervisor of its successors, so that the shell or
+ * service manager that started it keeps its process.
+ */
+public final class Successor {
+
+  /** The exit code with which a host asks its supervisor to start it again. */
+  public static final int RELOAD = 75;
+
+  /** A supervisor sets this to its own pid. Processes further down inherit it, and ignore it. */
+  private static final String SUPERVISOR = "VERTX_MESH_SUPERVISOR";
+
+  /** In a checkout, the launcher may have to build first. */
+  private static final Duration CHECK_LIMIT = Duration.ofMinutes(4);
+
+  private static final int LINES = 5;
+
+  private final List<String> command;
+
+  /** The launcher is the installed one, and the arguments start the host. */
+  public Successor(String launcher, List<String> arguments) {
+    this.command = Stream.concat(Stream.of(launcher), arguments.stream()).toList();
+  }
+
+  /** The parent of this JVM, if it starts the host again. */
+  public static Optional<ProcessHandle> supervisor() {
+    return ProcessHandle.current()
+        .parent()
+        .filter(parent -> Long.toString(parent.pid()).equals(System.getenv(SUPERVISOR)));
+  }
+
+  /**
+   * Runs the command with an option that makes it only check whether it could start. Blocks.
+   *
+   * @throws LaunchException with its last output, if it could not
+   */
+  public void check(String option) throws IOException, InterruptedException {
+    List<String> words = new ArrayList<>(command);
+    words.add(option);
+    Path output = Files.createTempFile("mesh-reload-", ".txt");
+    try {
+      Process process =
+          new ProcessBuilder(words)
+              .redirectErrorStream(true)
+              .redirectOutput(output.toFile())
+              .start();
+      process.getOutputStream().close();
+      if (!process.waitFor(CHECK_LIMIT.toSeconds(), TimeUnit.SECONDS)) {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        process.destroyForcibly();
+        throw new LaunchException(
+            command.get(0) + " has not answered within " + CHECK_LIMIT.toMinutes() + " minutes");
+      }
+      if (process.exitValue() != 0) {
+        List<String> lines = Files.readAllLines(output);
+        throw new LaunchException(
+            "%s exited with code %s: %s"
+                .formatted(
+                    command.get(0),
+                    process.exitValue(),
+                    String.join(
+                        " ", lines.subList(Math.max(0, lines.size() - LINES), lines.size()))));
+      }
+    } finally {
+      Files.deleteIfExists(output);
+    }
+  }
+
+  /**
+   * Runs the host, again after each reload, and returns its last exit code. Blocks.
+   *
+   * @param stopping when it completes, the host gets SIGTERM
+   */
+  public int supervise(CompletableFuture<?> stopping) throws IOException, InterruptedException {
+    ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
+    builder.environment().put(SUPERVISOR, Long.toString(ProcessHandle.current().pid()));
+    int code = RELOAD;
+    while (code == RELOAD && !stopping.isDone()) {
+      Process host = builder.start();
+      // The heap of the host that this JVM has been goes back to the operating system.
+      System.gc();
+      CompletableFuture.anyOf(host.onExit(), stopping).join();
+      host.toHandle().destroy();
+      code = host.waitFor();
+    }
+    return code == RELOAD ? 0 : code;
+  }
+}

@@ -1,0 +1,70 @@
+package dev.vertxmesh.quorum;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides which cluster a host belongs to: it founds one, joins one, or changes to another. */
+final class ClusterFormation {
+
+  private final Voter self;
+  private final int initialHosts;
+  private final FailureDetector peers;
+  private final LocalRoster roster;
+  private final HostLease lease;
+
+  /** It takes {@code initialHosts} hosts without a roster to found one. */
+  ClusterFormation(
+      Voter self, int initialHosts, FailureDetector peers, LocalRoster roster, HostLease lease) {
+    this.self = self;
+    this.initialHosts = initialHosts;
+    this.peers = peers;
+    this.roster = roster;
+    this.lease = lease;
+  }
+
+  /** Founds a cluster if no member has a roster, and this host has started first. */
+  void found() {
+    List<Peer> others =
+        peers.otherMembers().stream().map(peers::peer).filter(p -> !p.abstains).toList();
+    List<Voter> founders = new ArrayList<>(List.of(self));
+    others.stream()
+        .filter(peer -> peer.digest.isEmpty())
+        .forEach(peer -> peer.answeredSince(peers.recently()).ifPresent(founders::add));
+    founders.sort(Comparator.comparing(Voter::startedAt).thenComparing(Voter::node));
+    if (founders.size() > others.size()
+        && founders.size() >= initialHosts
+        && founders.get(0).equals(self)) {
+      roster.adopt(Roster.foundedBy(self, founders));
+    }
+  }
+
+  /** Handles the roster of another host, which may belong to another cluster. */
+  void learn(Roster theirs, boolean theyHaveQuorum) {
+    if (roster.merge(theirs)) {
+      return;
+    }
+    Optional<Roster> ours = roster.get();
+    if (ours.isEmpty() || yields(ours.get(), theirs, theyHaveQuorum)) {
+      // A host that is cut off from its majority cannot know who the other voters are by now.
+      roster.replace(theirs, ours.filter(old -> lease.holds() || isAlone(old)).isPresent());
+      lease.onClusterChanged();
+    }
+  }
+
+  /**
+   * Of two clusters that were founded separately, the older one prevails. The exception keeps an
+   * obsolete disk from taking the quorum of a working cluster away.
+   */
+  private boolean yields(Roster ours, Roster theirs, boolean theyHaveQuorum) {
+    if (theirs.isOlderThan(ours)) {
+      return isAlone(ours) || (lease.holds() ? theyHaveQuorum : lease.isFenced());
+    }
+    return theyHaveQuorum && theirs.newest().voters().size() > 1 && lease.isFenced();
+  }
+
+  private boolean isAlone(Roster ours) {
+    return ours.listed().stream().map(Voter::seat).allMatch(self.seat()::equals);
+  }
+}

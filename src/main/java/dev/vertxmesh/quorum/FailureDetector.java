@@ -1,0 +1,185 @@
+package dev.vertxmesh.quorum;
+
+import dev.vertxmesh.registry.Members;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+
+/** The members that one host sees, when each has last answered, and the time of that host. */
+final class FailureDetector {
+
+  static final Duration NEVER = Duration.ofSeconds(Long.MIN_VALUE);
+
+  private static final Duration PEER_RETENTION = Duration.ofDays(1);
+
+  private final Voter self;
+  private final Duration timeout;
+
+  /** For how long an answer counts as recent. */
+  private final Duration recent;
+
+  private final Duration fencedAfter;
+  private final Map<String, Peer> peers = new LinkedHashMap<>();
+  private List<String> view = List.of();
+  private Set<String> members = Set.of();
+  private List<String> otherMembers = List.of();
+  private Duration now;
+
+  FailureDetector(Voter self, Duration now) {
+    this.self = self;
+    this.timeout = self.timeout();
+    this.recent = timeout.dividedBy(3);
+    this.fencedAfter = Voter.fencedAfter(timeout);
+    this.now = now;
+  }
+
+  /** Sets the time, and the hosts that share a registry with this one. */
+  void update(Duration time, List<String> hosts) {
+    now = time;
+    if (!view.equals(hosts)) {
+      hosts.stream().filter(node -> !isMember(node)).map(this::peer).forEach(this::onJoined);
+      view = List.copyOf(hosts);
+      members = new HashSet<>(hosts);
+      otherMembers = hosts.stream().filter(node -> !isSelf(node)).sorted().toList();
+    }
+  }
+
+  private void onJoined(Peer peer) {
+    peer.seenAt = now;
+    peer.steadySince = now;
+  }
+
+  /** Records a reply, unless a later request was answered already. Returns whether it did. */
+  boolean onReply(Heartbeat reply, Duration askedAt) {
+    Peer peer = peer(reply.from().node());
+    if (askedAt.compareTo(peer.askedAt) < 0) {
+      return false;
+    }
+    peer.reply = Optional.of(reply);
+    peer.askedAt = askedAt;
+    if (peer.isUnseenFor(recent, now)) {
+      peer.steadySince = now;
+    }
+    peer.seenAt = now;
+    peer.abstains = false;
+    return true;
+  }
+
+  /** Discards all observations, because this host changes to another cluster. */
+  void reset() {
+    peers.clear();
+    members.stream().sorted().forEach(this::peer);
+  }
+
+  /** Discards the nodes that have long been neither members nor in {@code roster}. */
+  void prune(Roster roster) {
+    peers
+        .keySet()
+        .removeIf(
+            node ->
+                !isMember(node)
+                    && !roster.isListed(node)
+                    && hasPassed(peers.get(node).fencedAt.plus(PEER_RETENTION)));
+  }
+
+  Peer peer(String node) {
+    return peers.computeIfAbsent(node, unknown -> new Peer(now, fencedAfter));
+  }
+
+  boolean isKnown(String node) {
+    return peers.containsKey(node);
+  }
+
+  void forEach(BiConsumer<String, Peer> action) {
+    peers.forEach(action);
+  }
+
+  List<String> knownNodes() {
+    return new ArrayList<>(peers.keySet());
+  }
+
+  boolean isSelf(String node) {
+    return self.node().equals(node);
+  }
+
+  boolean isMember(String node) {
+    return isSelf(node) || members.contains(node);
+  }
+
+  List<String> otherMembers() {
+    return otherMembers;
+  }
+
+  boolean isLarge() {
+    return members.size() > Members.SMALL_CLUSTER;
+  }
+
+  boolean isReachable(String node) {
+    return isSelf(node) || (isMember(node) && !peer(node).isUnseenFor(timeout, now));
+  }
+
+  boolean answers(String node) {
+    return isSelf(node) || peer(node).answeredSince(recently()).isPresent();
+  }
+
+  /** For a member, Hazelcast gets the time to resolve a partial partition first. */
+  boolean isLost(Voter voter) {
+    Duration wait = Voter.fencedAfter(voter.timeout());
+    return !isSelf(voter.node())
+        && peer(voter.node()).isUnseenFor(isMember(voter.node()) ? wait.plus(wait) : wait, now);
+  }
+
+  /** The voters, and former ones, that have missed their last heartbeats. */
+  List<String> suspects() {
+    Duration missed = Voter.heartbeatInterval(timeout).multipliedBy(2);
+    List<String> suspects = new ArrayList<>();
+    peers.forEach(
+        (node, peer) -> {
+          boolean isSilent = peer.deadAt.isEmpty() && peer.isUnseenFor(missed, now);
+          if (!isSelf(node) && peer.wasListed && (!isMember(node) || isSilent)) {
+            suspects.add(node);
+          }
+        });
+    return suspects;
+  }
+
+  /** The peers that have answered, with that digest, a request sent after {@code time}. */
+  List<Peer> agreeingAfter(Duration time, String digest) {
+    List<Peer> agreeing = new ArrayList<>();
+    for (Peer peer : peers.values()) {
+      if (peer.askedAt.compareTo(time) > 0 && peer.hasAnsweredWith(digest)) {
+        agreeing.add(peer);
+      }
+    }
+    return agreeing;
+  }
+
+  /** This host, and then those of {@code agreeing}. */
+  List<Voter> hostsOf(List<Peer> agreeing) {
+    List<Voter> hosts = new ArrayList<>(List.of(self));
+    agreeing.forEach(peer -> hosts.add(peer.reply.orElseThrow().from()));
+    return hosts;
+  }
+
+  Duration now() {
+    return now;
+  }
+
+  Duration recently() {
+    return now.minus(recent);
+  }
+
+  boolean hasPassed(Duration time) {
+    return now.compareTo(time) >= 0;
+  }
+
+  static Duration latest(Duration one, Duration other) {
+    return one.compareTo(other) > 0 ? one : other;
+  }
+}

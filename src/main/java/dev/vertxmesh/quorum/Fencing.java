@@ -1,0 +1,70 @@
+package dev.vertxmesh.quorum;
+
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** What one host can prove about absent hosts: that they are dead, or have lost their quorum. */
+final class Fencing {
+
+  private final FailureDetector peers;
+  private final LocalRoster roster;
+  private final Set<String> unsynced = new LinkedHashSet<>();
+
+  Fencing(FailureDetector peers, LocalRoster roster) {
+    this.peers = peers;
+    this.roster = roster;
+  }
+
+  boolean wasListed(String node) {
+    return peers.isKnown(node) && peers.peer(node).wasListed;
+  }
+
+  /** Whether the host on {@code node} has exited; its procs may still be exiting. */
+  boolean hasExited(String node) {
+    return peers.peer(node).deadAt.isPresent();
+  }
+
+  boolean isDead(String node) {
+    return !peers.isMember(node) && peers.peer(node).deadAt.filter(peers::hasPassed).isPresent();
+  }
+
+  /** Counts until the last confirmation: the majority may have added the host again since. */
+  Optional<Duration> fencedFor(String node, Optional<Duration> confirmedAt) {
+    if (hasExited(node)) {
+      return peers.peer(node).deadAt.filter(any -> isDead(node)).map(peers.now()::minus);
+    }
+    boolean isPresent = wasListed(node) ? peers.isReachable(node) : peers.isMember(node);
+    if (isPresent || roster.isListed(node)) {
+      return Optional.empty();
+    }
+    return confirmedAt
+        .map(time -> time.minus(peers.peer(node).fencedAt))
+        .filter(time -> !time.isNegative());
+  }
+
+  /** The nodes that are dead or fenced. */
+  List<String> fencedNodes(Optional<Duration> confirmedAt) {
+    List<String> fenced = peers.knownNodes();
+    fenced.removeIf(node -> fencedFor(node, confirmedAt).isEmpty());
+    return fenced;
+  }
+
+  /** Without quorum, this host misses what the unreachable ones decide. */
+  void noteOutage() {
+    roster.unreachableVoters().forEach(voter -> unsynced.add(voter.node()));
+  }
+
+  /** This host has missed nothing that a host with the same roster and registry has not. */
+  void onVote(Heartbeat vote) {
+    unsynced.retainAll(vote.unsynced());
+  }
+
+  /** The voters that this host has missed, unless it shares a registry with one that has not. */
+  List<String> unsynced() {
+    unsynced.removeIf(node -> peers.isReachable(node) || isDead(node) || !peers.isKnown(node));
+    return List.copyOf(unsynced);
+  }
+}

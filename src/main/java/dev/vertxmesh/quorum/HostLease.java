@@ -1,0 +1,137 @@
+package dev.vertxmesh.quorum;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The quorum of one host. It lasts for the timeout after the host <em>sent</em> heartbeats that a
+ * majority answered with its own roster. The first one also needs the initial hosts to agree.
+ */
+final class HostLease {
+
+  private final Voter self;
+  private final Duration timeout;
+  private final FailureDetector peers;
+  private final LocalRoster roster;
+  private final Fencing fencing;
+  private Duration deadline;
+
+  /** How many hosts must agree on the roster before the first quorum; 0 once they have. */
+  private int initialHosts;
+
+  HostLease(
+      Voter self, int initialHosts, FailureDetector peers, LocalRoster roster, Fencing fencing) {
+    this.self = self;
+    this.timeout = self.timeout();
+    this.initialHosts = initialHosts;
+    this.peers = peers;
+    this.roster = roster;
+    this.fencing = fencing;
+    this.deadline = peers.now();
+  }
+
+  /** Only counts the votes, after a reply that changes nothing else. */
+  void recount() {
+    Roster current = roster.get().orElseThrow();
+    if (current.isMajority(
+        peers.hostsOf(peers.agreeingAfter(deadline.minus(timeout), roster.digest())))) {
+      confirm(current);
+    }
+  }
+
+  /** Returns since when a majority has voted. */
+  Optional<Duration> confirm(Roster current) {
+    if (awaitsInitialHosts() && agreeingHosts() >= initialHosts) {
+      initialHosts = 0;
+    }
+    Optional<Duration> confirmed = awaitsInitialHosts() ? Optional.empty() : confirmedAt(current);
+    if (isFenced()) {
+      roster.releaseAbandoned();
+    }
+    if (roster.isVoter(self.node()) && !roster.awaitsAbandoned()) {
+      confirmed.ifPresent(this::extend);
+    }
+    return confirmed;
+  }
+
+  /** Whether too few hosts have agreed since the start, so that the roster may be outdated. */
+  boolean awaitsInitialHosts() {
+    return initialHosts > 1;
+  }
+
+  /** How many hosts have the roster of this one, including itself. Each counts once. */
+  long agreeingHosts() {
+    return peers.hostsOf(peers.agreeingAfter(FailureDetector.NEVER, roster.digest())).stream()
+        .map(Voter::name)
+        .distinct()
+        .count();
+  }
+
+  /** The latest time since which a majority has voted for this host. */
+  private Optional<Duration> confirmedAt(Roster current) {
+    List<Peer> agreeing = peers.agreeingAfter(FailureDetector.NEVER, roster.digest());
+    agreeing.sort((one, other) -> other.askedAt.compareTo(one.askedAt));
+    List<Voter> votes = peers.hostsOf(agreeing);
+    // Bisects for the fewest peers that make a majority.
+    int fewest = 0;
+    for (int enough = votes.size(); fewest < enough; ) {
+      int middle = (fewest + enough) / 2;
+      if (current.isMajority(votes.subList(0, middle + 1))) {
+        enough = middle;
+      } else {
+        fewest = middle + 1;
+      }
+    }
+    return fewest == votes.size()
+        ? Optional.empty()
+        : Optional.of(fewest == 0 ? peers.now() : agreeing.get(fewest - 1).askedAt);
+  }
+
+  private void extend(Duration confirmed) {
+    if (peers.hasPassed(deadline)) {
+      fencing.noteOutage();
+      // Removed hosts may have returned, and been lost again, while this host could not know.
+      peers.forEach(
+          (node, peer) -> peer.fencedAt = FailureDetector.latest(peer.fencedAt, peers.now()));
+    }
+    deadline = FailureDetector.latest(deadline, confirmed.plus(timeout));
+    Peer own = peers.peer(self.node());
+    own.votedAt = FailureDetector.latest(own.votedAt, confirmed);
+  }
+
+  /** Restarts the time after which this host has fenced itself. */
+  void onClusterChanged() {
+    deadline = FailureDetector.latest(deadline, peers.now());
+  }
+
+  /** When the quorum of this host expires, or has expired. */
+  Duration deadline() {
+    return deadline;
+  }
+
+  /** False before the deadline too, as soon as the majority is known to have another registry. */
+  boolean holds() {
+    if (peers.hasPassed(deadline) || !(roster.isLeaving() || roster.isVoter(self.node()))) {
+      return false;
+    }
+    List<Voter> present = roster.listed(peers::isMember);
+    if (present.size() == roster.listed().size() && roster.get().isPresent()) {
+      return true;
+    }
+    present.add(self);
+    peers.forEach((node, peer) -> peer.reply.map(Heartbeat::from).ifPresent(present::add));
+    present.removeIf(voter -> !peers.isMember(voter.node()));
+    return roster.get().orElseThrow().isMajority(present);
+  }
+
+  /** Whether the quorum has expired so long ago that the procs which depend on it have exited. */
+  boolean isFenced() {
+    return peers.hasPassed(deadline.plus(timeout));
+  }
+
+  /** When a majority has last confirmed this host; empty without quorum. */
+  Optional<Duration> lastConfirmation() {
+    return holds() ? Optional.of(deadline.minus(timeout)) : Optional.empty();
+  }
+}

@@ -1,0 +1,170 @@
+package dev.vertxmesh.quorum;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Changes the voter list: proposes the next one, and settles it once that is safe. */
+final class Reconfiguration {
+
+  /** The wait of a flapping host doubles up to 2^this timeouts. */
+  private static final int MOST_DOUBLINGS = 3;
+
+  private final Voter self;
+  private final Duration timeout;
+  private final FailureDetector peers;
+  private final LocalRoster roster;
+  private Duration proposedAt = FailureDetector.NEVER;
+
+  /** When the newest list was last found not ready to be settled. */
+  private Duration pendingAt = FailureDetector.NEVER;
+
+  private boolean hasReplica;
+  private boolean diskFails;
+
+  /** The digest under which the replica of this host has last caught up. */
+  private String caughtUp = "";
+
+  Reconfiguration(Voter self, FailureDetector peers, LocalRoster roster) {
+    this.self = self;
+    this.timeout = self.timeout();
+    this.peers = peers;
+    this.roster = roster;
+  }
+
+  /** Sets whether changes of the voter list wait for {@link #onCaughtUp}. */
+  void useReplica(boolean present) {
+    hasReplica = present;
+  }
+
+  void onCaughtUp(String under) {
+    caughtUp = under;
+  }
+
+  void onDiskState(boolean failing) {
+    diskFails = failing;
+  }
+
+  boolean isBehind() {
+    return hasReplica
+        && roster.isVoter(self.node())
+        && roster.get().orElseThrow().lists().size() > 1
+        && !caughtUp.equals(roster.digest());
+  }
+
+  /** {@code confirmed} is the time since which a majority has voted for this host. */
+  void advance(Roster current, Optional<Duration> confirmed) {
+    if (current.lists().size() > 1
+        && current.isMajority(votes(settles(current), Heartbeat::settles))
+        && current.newest().isMajority(upToDate(), current::isExcused)) {
+      if (roster.isSpeaker() || pendingAt.compareTo(peers.recently()) <= 0) {
+        roster.adopt(current.settle());
+      }
+      return;
+    }
+    pendingAt = peers.now();
+    if (!roster.isLeaving()
+        && (!peers.isLarge() || peers.hasPassed(proposedAt.plus(Voter.heartbeatInterval(timeout))))
+        && !isComplete(current)
+        && confirmed.filter(time -> time.compareTo(peers.recently()) >= 0).isPresent()) {
+      nextVoters(current)
+          .ifPresent(
+              next -> {
+                proposedAt = peers.now();
+                roster.adopt(current.propose(self.node(), next));
+              });
+    }
+  }
+
+  /** The hosts whose vote passes {@code test}, with this one if {@code own}. */
+  private List<Voter> votes(boolean own, Predicate<Heartbeat> test) {
+    List<Peer> agreeing = peers.agreeingAfter(FailureDetector.NEVER, roster.digest());
+    agreeing.removeIf(peer -> !test.test(peer.reply.orElseThrow()));
+    return peers.hostsOf(agreeing).subList(own ? 0 : 1, agreeing.size() + 1);
+  }
+
+  private List<Voter> upToDate() {
+    return votes(
+        roster.isVoter(self.node()) && !isBehind(),
+        reply -> roster.isVoter(reply.from().node()) && !reply.behind().orElse(false));
+  }
+
+  /** Whether the votes of this host for all hosts that the newest list removes have expired. */
+  boolean settles(Roster current) {
+    return current.lists().size() == 1
+        || roster.listed(node -> !roster.isVoter(node) && !current.isDead(node)).stream()
+            .allMatch(
+                voter ->
+                    peers.hasPassed(
+                        peers.peer(voter.node()).votedAt.plus(Voter.fencedAfter(voter.timeout()))));
+  }
+
+  /** Whether there is no host to add to the newest list, and none to remove. */
+  private boolean isComplete(Roster current) {
+    for (Voter voter : current.newest().voters()) {
+      if (current.isDead(voter.node()) || peers.isLost(voter)) {
+        return false;
+      }
+    }
+    return roster.areAllMembersVoters();
+  }
+
+  /** The list that this host should propose, if any. */
+  private Optional<List<Voter>> nextVoters(Roster current) {
+    Map<String, Voter> reachable = new LinkedHashMap<>();
+    roster.reachablePeers(current).stream()
+        .filter(this::isEligible)
+        .forEach(voter -> reachable.put(voter.seat(), voter));
+    reachable.put(self.seat(), self);
+    List<Voter> newest = current.newest().voters();
+    List<String> seats = newest.stream().map(Voter::seat).filter(reachable::containsKey).toList();
+    if (!seats.isEmpty() && !seats.get(0).equals(self.seat())) {
+      return Optional.empty();
+    }
+    // Hosts that were lost together are removed together: each change restarts the wait.
+    boolean removes = newest.stream().anyMatch(peers::isLost);
+    Stream<Voter> awaited =
+        newest.stream()
+            .filter(voter -> !reachable.containsKey(voter.seat()) && !current.isDead(voter.node()))
+            .filter(
+                voter ->
+                    !(removes
+                        && peers.peer(voter.node()).isUnseenFor(voter.timeout(), peers.now())));
+    Stream<Voter> present =
+        Stream.concat(seats.stream().map(reachable::get), reachable.values().stream())
+            .sorted(Comparator.comparing(this::hasFailingDisk));
+    List<Voter> next = Stream.concat(present, awaited).distinct().toList();
+    boolean isSame =
+        next.size() == newest.size() && next.stream().allMatch(v -> roster.isVoter(v.node()));
+    return isSame ? Optional.empty() : Optional.of(next);
+  }
+
+  boolean hasFailingDisk(Voter host) {
+    return peers.isSelf(host.node())
+        ? diskFails
+        : peers.peer(host.node()).reply.flatMap(Heartbeat::diskFails).orElse(false);
+  }
+
+  /** A removed host stays out during a partial partition, so that its ranks can be replaced. */
+  private boolean isEligible(Voter host) {
+    Peer peer = peers.peer(host.node());
+    return roster.isVoter(host.node())
+        || !peer.wasListed
+        || (roster.hasVote(host.node())
+            && isSteady(peer)
+            && peer.reply.orElseThrow().unreachable().stream().noneMatch(peers::answers));
+  }
+
+  /** A host that is lost again and again waits longer each time. It gets no ranks meanwhile. */
+  private boolean isSteady(Peer peer) {
+    return peer.removals < 2
+        || peers.hasPassed(
+            peer.steadySince.plus(
+                timeout.multipliedBy(1L << Math.min(peer.removals - 2, MOST_DOUBLINGS))));
+  }
+}

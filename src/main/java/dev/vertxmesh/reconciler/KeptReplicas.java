@@ -1,0 +1,164 @@
+package dev.vertxmesh.reconciler;
+
+import dev.vertxmesh.model.MeshEvent.Kind;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Change.Reason;
+import dev.vertxmesh.reconciler.Observed.Evidence;
+import dev.vertxmesh.reconciler.Observed.Report;
+import dev.vertxmesh.reconciler.Observed.Target;
+import dev.vertxmesh.reconciler.Slot.Outcome;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The rules for start-first replicas of a service that have kept serving while their host was lost.
+ * When the host returns, such a replica gets its rank back if that is down, or runs on a host with
+ * more replicas. Otherwise it is drained once its replacement is ready. The actor of a clustered
+ * replica shares the fate of its proc.
+ */
+final class KeptReplicas {
+
+  private static final String RETURNED = "its host is back, and it has kept running";
+
+  private final Draft draft;
+
+  KeptReplicas(Draft draft) {
+    this.draft = draft;
+  }
+
+  /** Whether these rules apply to {@code leftover}. */
+  boolean covers(Instance leftover) {
+    return draft.policy.keepsReplicas() && leftover.stop().isEmpty();
+  }
+
+  /** Applies a report that does not prove the termination of {@code ranks} of {@code leftover}. */
+  void apply(Placed leftover, Ranks ranks, Report report) {
+    Instance replica = leftover.instance();
+    if (draft.isLost(replica.member())) {
+      return;
+    }
+    if (report.evidence() == Evidence.UNCONFIRMED) {
+      draft.forget(leftover, ranks);
+      draft.retire(ranks, replica, Stop.killed("it did not start in time"));
+    } else if (report.evidence() == Evidence.REPLACED) {
+      Ranks surplus = ranks.minus(wantedBack(leftover));
+      if (!surplus.isEmpty()) {
+        draft.forget(leftover, surplus);
+        draft.retire(surplus, replica, replaced());
+      }
+    } else if (!report.status().isTerminated()
+        && report.status().compareTo(replica.status()) >= 0) {
+      Placed current = new Placed(ranks, replica.with(report.status()));
+      draft.forget(leftover, ranks);
+      draft.leftovers.add(current);
+      if (report.evidence() == Evidence.CURRENT) {
+        reinstate(current, wantedBack(current));
+      }
+    }
+  }
+
+  /** Actors that have moved return to a proc that has got its rank back. */
+  void followProcs() {
+    for (Placed leftover : List.copyOf(draft.leftovers)) {
+      Instance actor = leftover.instance();
+      if (draft.hasActors() && covers(actor) && !draft.isLost(actor.member())) {
+        Ranks moved = draft.ranks(slot -> slot.current().incarnation() != actor.incarnation());
+        reinstate(leftover, wantedBack(leftover).intersect(moved));
+      }
+    }
+  }
+
+  /** The ranks of {@code leftover} that it gets back if it runs. */
+  Ranks wantedBack(Placed leftover) {
+    Instance replica = leftover.instance();
+    if (replica.status().isTerminating()) {
+      return Ranks.none();
+    }
+    Ranks.Builder wanted = Ranks.builder();
+    for (int rank : leftover.ranks().stream().toArray()) {
+      Ranks one = Ranks.of(rank);
+      Ranks fitting =
+          draft.ranks(
+              slot ->
+                  !slot.isResting()
+                      && slot.version() == replica.version()
+                      && (draft.hasProcs()
+                          ? isBetter(replica, slot)
+                          : isOnItsProc(one, replica, slot)));
+      wanted.addAll(one.intersect(fitting));
+    }
+    return wanted.build();
+  }
+
+  /** A replica from before a requested restart does not return. */
+  private boolean isBetter(Instance proc, Slot slot) {
+    if (proc.incarnation() < slot.renewedAt()) {
+      return false;
+    }
+    if (slot.hasFailed() || slot.is(Reason.FAILURE)) {
+      return true;
+    }
+    return slot.change().isEmpty()
+        && slot.current().isServing()
+        && draft.policy.rebalances()
+        && !draft.rollout().isRunning()
+        && !draft.isDraining(proc.member())
+        && ranksOn(slot.current().member()) > ranksOn(proc.member());
+  }
+
+  private int ranksOn(Member host) {
+    return draft
+        .ranks(
+            slot -> {
+              Instance latest = slot.replacement().orElse(slot.current());
+              return latest.isAlive() && latest.member().name().equals(host.name());
+            })
+        .size();
+  }
+
+  private boolean isOnItsProc(Ranks ranks, Instance actor, Slot slot) {
+    String proc = actor.member().name();
+    return !(slot.current().isAlive() && slot.current().member().name().equals(proc))
+        && draft
+            .targetOf(ranks)
+            .filter(Target::isUsable)
+            .filter(target -> target.member().name().equals(proc))
+            .isPresent();
+  }
+
+  private void reinstate(Placed leftover, Ranks back) {
+    Instance replica = leftover.instance();
+    if (back.isEmpty() || replica.status() != Status.RUNNING) {
+      return;
+    }
+    draft.forget(leftover, back);
+    draft.durable = true;
+    draft.update(
+        back,
+        slot -> true,
+        (ranks, slot) ->
+            draft.hasProcs() && slot.change().isEmpty() && slot.current().isServing()
+                ? migrateTo(replica, ranks, slot)
+                : replaceBy(replica, ranks, slot));
+  }
+
+  /** The proc that serves stays until the actor of the other one is known to serve. */
+  private Slot migrateTo(Instance proc, Ranks ranks, Slot slot) {
+    draft.announce(Kind.MOVING, ranks, RETURNED);
+    Change back = Change.of(Reason.REBALANCE, RETURNED, slot.version(), 0, draft.now);
+    return slot.with(back.replacing(proc.incarnation() - 1).with(Optional.of(proc)));
+  }
+
+  private Slot replaceBy(Instance replica, Ranks ranks, Slot slot) {
+    draft.announce(slot.current().isServing() ? Kind.MOVED : Kind.RESTARTED, ranks, RETURNED);
+    draft.retire(ranks, slot.current(), replaced());
+    slot.replacement().ifPresent(next -> draft.retire(ranks, next, replaced()));
+    return slot.with(replica).settled(Outcome.NONE);
+  }
+
+  private Stop replaced() {
+    return Stop.replaced("another replica serves in its place", draft.policy.stopDeadline());
+  }
+}

@@ -1,0 +1,47 @@
+package dev.vertxmesh.registry;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The instances of a deleted mesh on one host or proc, which nobody has seen stop.
+ *
+ * @param host the name of their host; empty on a proc that an application has started
+ * @param procs the ids of the procs that they are, or that they run on
+ * @param actors whether they are actors
+ * @param standalone whether they are standalone replicas, which can outlive their host
+ * @param fenced whether they are killed when their host loses its quorum
+ * @param left for how long they may still run. Each holder counts this on its own monotonic clock,
+ *     from when it has learned it, so no two clocks are compared
+ */
+public record Remnant(
+    String host,
+    String node,
+    List<String> procs,
+    boolean actors,
+    boolean standalone,
+    boolean fenced,
+    @JsonProperty("left-ms") Duration left) {
+
+  public Remnant {
+    procs = List.copyOf(procs);
+  }
+
+  /** Those of {@code remnants} that may still run after {@code elapsed}, with the time left. */
+  public static List<Remnant> after(Duration elapsed, List<Remnant> remnants) {
+    return remnants.stream()
+        .filter(one -> one.left.compareTo(elapsed) > 0)
+        .map(
+            one ->
+                new Remnant(
+                    one.host,
+                    one.node,
+                    one.procs,
+                    one.actors,
+                    one.standalone,
+                    one.fenced,
+                    one.left.minus(elapsed)))
+        .toList();
+  }
+}

@@ -1,0 +1,150 @@
+package dev.vertxmesh.reconciler;
+
+import static dev.vertxmesh.reconciler.MeshFixture.STOP_DEADLINE;
+import static dev.vertxmesh.reconciler.MeshFixture.nodeOf;
+import static dev.vertxmesh.reconciler.MeshFixture.procShape;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Restart;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Observed.Evidence;
+import dev.vertxmesh.reconciler.Observed.Report;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A start-first service on hosts a and b, of which b is lost while its replica keeps serving. */
+class KeptReplicasTest {
+
+  private static final Ranks RANK = Ranks.of(1);
+
+  private final MeshFixture service = MeshFixture.procs(Restart.always(), "a", "b");
+  private final Instance kept = service.slot(1).current();
+
+  @BeforeEach
+  void makeItAService() {
+    service.policy = service.policy.forService(Set.of(), true, STOP_DEADLINE);
+  }
+
+  private void loseHost() {
+    service.hosts.remove("b");
+    service.lose("b");
+  }
+
+  private void replace() {
+    loseHost();
+    service.after(60_000);
+    service.settle();
+    assertThat(service.placement()).containsExactly("a", "a");
+  }
+
+  private void hostReturns() {
+    service.lostNodes.remove(nodeOf("b"));
+    service.put(MeshFixture.host("b", 0));
+    service.reconcile();
+  }
+
+  private void report(Status status, Evidence evidence) {
+    service.reconcile(
+        List.of(
+            new Report(
+                RANK, kept.member(), kept.incarnation(), status, Optional.empty(), evidence)));
+  }
+
+  private List<Long> stopped() {
+    return service.plan.steps().stream()
+        .map(Placed::instance)
+        .filter(step -> step.stop().isPresent())
+        .map(Instance::incarnation)
+        .toList();
+  }
+
+  @Test
+  void itIsReplacedWithoutAWaitAndIsNotStopped() {
+    replace();
+
+    assertThat(service.assignments.leftovers()).containsExactly(new Placed(RANK, kept));
+  }
+
+  @Test
+  void rankThatIsDownWaitsForTheAnswerOfItsHostAndGetsItBack() {
+    service.noQuorum = Optional.of("no quorum");
+    loseHost();
+    hostReturns();
+    service.noQuorum = Optional.empty();
+    service.after(60_000);
+    assertThat(service.starts()).isEqualTo(Ranks.none());
+
+    report(Status.RUNNING, Evidence.CURRENT);
+
+    assertThat(service.slot(1).current()).isEqualTo(kept);
+    assertThat(service.plan.steps()).isEmpty();
+  }
+
+  @Test
+  void itGetsItsRankBackFromAHostWithMoreReplicas() {
+    replace();
+    hostReturns();
+
+    report(Status.RUNNING, Evidence.CURRENT);
+    service.settle();
+
+    assertThat(service.slot(1).current()).isEqualTo(kept);
+    assertThat(service.serving()).isEqualTo(Ranks.of(0, 1));
+  }
+
+  @Test
+  void outdatedReplicaIsDrainedOnlyOnceItsReplacementIsKnownToServe() {
+    replace();
+    service.roll(2, 1);
+    service.settle();
+    hostReturns();
+
+    report(Status.RUNNING, Evidence.CURRENT);
+    assertThat(stopped()).doesNotContain(kept.incarnation());
+
+    report(Status.RUNNING, Evidence.REPLACED);
+    assertThat(stopped()).contains(kept.incarnation());
+    assertThat(service.versions()).containsExactly(2, 2);
+  }
+
+  @Test
+  void replicaFromBeforeARequestedRestartDoesNotReturn() {
+    replace();
+    service.restart(RANK);
+    service.settle();
+    hostReturns();
+
+    report(Status.RUNNING, Evidence.CURRENT);
+    report(Status.RUNNING, Evidence.REPLACED);
+
+    assertThat(stopped()).contains(kept.incarnation());
+  }
+
+  @Test
+  void replicaOfARemovedRankIsStoppedWithoutAReplacement() {
+    replace();
+    service.scale(procShape("a"));
+    service.settle();
+
+    hostReturns();
+
+    assertThat(stopped()).containsExactly(kept.incarnation());
+  }
+
+  @Test
+  void stopFirstVersionWaitsForItAndLeavesItsReplacementRunning() {
+    replace();
+    service.policy = service.policy.forService(Set.of(2), false, STOP_DEADLINE);
+
+    service.roll(2, 1);
+    service.settle();
+
+    assertThat(service.versions().get(1)).isEqualTo(1);
+    assertThat(service.waiting()).anyMatch(reason -> reason.contains("mesh hosts forget b"));
+  }
+}

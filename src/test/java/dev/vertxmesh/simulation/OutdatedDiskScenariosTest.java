@@ -1,0 +1,223 @@
+package dev.vertxmesh.simulation;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.SettingsLayer;
+import dev.vertxmesh.simulation.SimulatedDisk.Fault;
+import dev.vertxmesh.simulation.SimulatedDisk.Snapshot;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** A takeover from an outdated disk never destroys a later confirmed state. */
+class OutdatedDiskScenariosTest extends Scenario {
+
+  private final Deployments service = new Deployments(world);
+  private final SimulatedDisk disk = world.machine("a").disk;
+
+  private void deploy(String host, Version version) {
+    Deployments.Deployment deployment =
+        service.deploy(world.host(host), Optional.of(version), Optional.of(2));
+    world.await("the deployment", deployment::isOver);
+    assertThat(deployment.result()).isIn("created", "updated");
+  }
+
+  private Snapshot deployAlone() {
+    world.start("a");
+    deploy("a", V1);
+    return disk.snapshot();
+  }
+
+  private void growUpdateAndCutPower() {
+    world.start("b", "c");
+    world.run(ofSeconds(10));
+    deploy("b", V2);
+    cutPower();
+  }
+
+  private void cutPower() {
+    world.hostsUp().forEach(faults::powerOff);
+    world.run(faults.remaining().plusSeconds(30));
+  }
+
+  private List<Version> versions() {
+    return running(Deployments.PROCS).stream().map(proc -> proc.version).toList();
+  }
+
+  private void startOutdatedHost() {
+    world.losses.onOutdatedDisk();
+    world.start("a");
+    world.run(ofMinutes(2));
+    assertThat(versions()).containsExactly(V1, V1);
+  }
+
+  private void assertUpdateReturnsWith(String... hosts) {
+    world.start(hosts);
+    service.awaitConvergence();
+    assertThat(versions()).containsExactly(V2, V2);
+    assertThat(world.machines()).allMatch(machine -> machine.disk.replaced().isEmpty());
+
+    cutPower();
+    world.machines().forEach(machine -> world.launch(machine.name));
+    service.awaitConvergence();
+    assertThat(versions()).containsExactly(V2, V2);
+  }
+
+  @Test
+  void updateSurvivesASnapshotOfTheOnlyHost() {
+    Snapshot alone = deployAlone();
+    growUpdateAndCutPower();
+    disk.restore(alone);
+
+    startOutdatedHost();
+
+    assertUpdateReturnsWith("b", "c");
+  }
+
+  @Test
+  void snapshotOfTheOnlyHostRunsNothingIfEachStartTakesTwoHosts() {
+    Snapshot alone = deployAlone();
+    growUpdateAndCutPower();
+    disk.restore(alone);
+    world.settings =
+        world.settings.with(
+            SettingsLayer.commandLine(Map.of(MeshSettings.QUORUM_INITIAL_HOSTS.name(), "2")));
+
+    world.start("a");
+    world.run(ofMinutes(2));
+
+    assertThat(versions()).isEmpty();
+    assertUpdateReturnsWith("b", "c");
+  }
+
+  @Test
+  void updateSurvivesADiskThatWasFullWhileTheClusterGrew() {
+    deployAlone();
+    world.start("b");
+    shutDown(world.host("b"));
+    faults.failDisk(world.machine("a"), Fault.FULL, ofMinutes(5));
+    world.start("b", "c");
+    world.run(ofSeconds(30));
+    deploy("b", V2);
+    cutPower();
+
+    startOutdatedHost();
+
+    assertUpdateReturnsWith("b", "c");
+  }
+
+  @Test
+  void updateSurvivesABackupWithoutAVoterList() {
+    Snapshot backup = deployAlone().withoutVoters();
+    growUpdateAndCutPower();
+    disk.restore(backup);
+
+    startOutdatedHost();
+
+    assertUpdateReturnsWith("b", "c");
+  }
+
+  @Test
+  void updateReturnsWithForgottenHosts() {
+    world.start("a", "b", "c");
+    deploy("a", V1);
+    faults.failDisk(world.machine("a"), Fault.READ_ONLY, ofMinutes(3));
+    deploy("b", V2);
+    cutPower();
+    world.losses.onOutdatedDisk();
+    world.start("a");
+    List.of("b", "c").forEach(world.host("a")::forget);
+    world.run(ofMinutes(3));
+    assertThat(versions()).containsExactly(V1, V1);
+
+    assertUpdateReturnsWith("b", "c");
+  }
+
+  @Test
+  void hostWithADamagedFileGrantsNoTakeoverUntilItHasCaughtUp() {
+    world.start("a", "b", "c");
+    deploy("a", V1);
+    faults.failDisk(world.machine("b"), Fault.READ_ONLY, ofMinutes(3));
+    deploy("a", V2);
+    cutPower();
+    disk.meshFiles().forEach(disk::damage);
+
+    world.start("a", "b");
+    world.run(ofMinutes(3));
+
+    assertThat(versions()).isEmpty();
+    assertUpdateReturnsWith("c");
+  }
+
+  @Test
+  void hostWithADamagedFileStopsWaitingForAForgottenHost() {
+    world.start("a", "b", "c");
+    deploy("a", V1);
+    cutPower();
+    disk.meshFiles().forEach(disk::damage);
+    world.start("a", "b");
+    world.run(ofMinutes(1));
+
+    world.host("b").forget("c");
+
+    service.awaitConvergence();
+    assertThat(versions()).containsExactly(V1, V1);
+  }
+
+  @Test
+  void loserOfTwoDivergedStatesIsKept() {
+    Snapshot alone = deployAlone();
+    growUpdateAndCutPower();
+    disk.restore(alone);
+    startOutdatedHost();
+    deploy("a", V3);
+
+    world.start("b", "c");
+    service.awaitConvergence();
+
+    assertThat(versions()).containsExactly(V3, V3);
+    assertUpdateIsKept();
+  }
+
+  @Test
+  void stateThatAStopHasMissedIsKept() {
+    Snapshot alone = deployAlone();
+    growUpdateAndCutPower();
+    disk.restore(alone);
+    startOutdatedHost();
+    StopMesh stop = new StopMesh(Deployments.PROCS, Ranks.none(), "test", null, true);
+    world
+        .host("a")
+        .jvm
+        .execute(
+            () ->
+                world
+                    .host("a")
+                    .transport(0)
+                    .tell(
+                        Addresses.controller(Deployments.PROCS), Action.STOP, stop, ofMinutes(1)));
+    world.run(ofMinutes(1));
+
+    world.start("b", "c");
+    world.run(ofMinutes(2));
+
+    assertThat(versions()).isEmpty();
+    assertUpdateIsKept();
+  }
+
+  private void assertUpdateIsKept() {
+    assertThat(world.machine("b").disk.replaced().values())
+        .anyMatch(file -> new String(file, StandardCharsets.UTF_8).contains(V2.jar()));
+    assertThat(world.machine("b").disk.replaced().keySet())
+        .anyMatch(file -> file.endsWith(V2.jar()));
+  }
+}

@@ -1,0 +1,140 @@
+package dev.vertxmesh.simulation;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.simulation.Network.Block;
+import dev.vertxmesh.simulation.SimulatedDisk.Fault;
+import dev.vertxmesh.simulation.Version.Defect;
+import io.vertx.core.json.JsonObject;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A mesh is stored before it starts, and a rollback before it is reported. */
+class StoreEdgeScenariosTest extends Scenario {
+
+  private static final Version BAD = new Version(2, Defect.FAILS_AT_START);
+
+  private final Deployments service = new Deployments(world);
+
+  private Deployments.Deployment deploy(Version version) {
+    return service.deploy(world.host("a"), Optional.of(version), Optional.of(1));
+  }
+
+  private String outcome(Deployments.Deployment deployment) {
+    world.await("the deployment", deployment::isOver);
+    return deployment.result();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"FULL", "READ_ONLY"})
+  void firstDeploymentStartsNothingUnlessItIsStored(Fault fault) {
+    world.start("a");
+    faults.failDisk(world.machine("a"), fault, ofMinutes(10));
+
+    assertThat(outcome(deploy(V1))).contains("host a cannot write", "Nothing was started");
+    assertThat(outcome(deploy(V1))).contains("host a cannot write", "Nothing was started");
+
+    assertThat(world.instances.of(Deployments.PROCS)).isEmpty();
+    world.run(faults.remaining());
+    JsonObject env = JsonObject.of("env", JsonObject.of(Deployments.SECRET, "kept"));
+    assertThat(outcome(service.deploy(world.host("a"), Optional.of(V2), Optional.of(1), env)))
+        .isEqualTo("created");
+  }
+
+  @Test
+  void successorStopsWhatAnInterruptedSpawnHasStarted() {
+    world.start("a", "b", "c");
+    world.host("a").spawn(Spec.pool(3).persistent().build());
+    world.await("the launches", () -> world.instances.live(POOL).size() == 3);
+
+    faults.partition(world.machine("a"), Block.DROP, ofMinutes(5));
+    world.run(ofSeconds(40));
+
+    assertThat(world.instances.live(POOL)).allMatch(proc -> proc.machine().name.equals("a"));
+    assertThat(world.await(world.host("b").spawn(Spec.pool(2).build())).cause()).isNull();
+    assertThat(world.instances.live(POOL)).noneMatch(proc -> proc.machine().name.equals("a"));
+  }
+
+  /** Returns the outcome of an update that fails while the only disk does. */
+  private String updateUntilTheDiskFails(Fault fault) {
+    world.start("a");
+    assertThat(outcome(deploy(V1))).isEqualTo("created");
+    Deployments.Deployment update = deploy(BAD);
+    world.await("the new version", () -> !reachedBy(Deployments.PROCS, BAD).isEmpty());
+    faults.failDisk(world.machine("a"), fault, ofMinutes(2));
+    return outcome(update);
+  }
+
+  private String outcomeOfVersion2() {
+    return state(Deployments.PROCS).desired().orElseThrow().versions().get(1).outcome();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"FULL", "READ_ONLY"})
+  void rollbackIsReportedOnlyOnceItIsStored(Fault fault) {
+    assertThat(updateUntilTheDiskFails(fault))
+        .doesNotContain("rolled back")
+        .contains("is not stored yet", "host a cannot write");
+    assertThat(outcomeOfVersion2()).isNotEqualTo("rolled back");
+    assertThat(running(Deployments.SERVICE)).singleElement().matches(one -> !one.isDoomed());
+
+    world.run(faults.remaining().plusSeconds(10));
+    assertThat(outcomeOfVersion2()).isEqualTo("rolled back");
+    faults.powerOff(world.host("a"));
+    world.start("a");
+    service.awaitConvergence();
+
+    assertThat(world.instances.of(Deployments.PROCS).filter(one -> one.version.equals(BAD)))
+        .hasSize(1);
+  }
+
+  @Test
+  void refusedVersionStaysRefusedAfterARestartOnAFullDisk() {
+    world.start("a");
+    assertThat(outcome(deploy(V1))).isEqualTo("created");
+    assertThat(outcome(deploy(BAD))).contains("the update was rolled back");
+    faults.failDisk(world.machine("a"), Fault.FULL, ofMinutes(2));
+
+    faults.powerOff(world.host("a"));
+    world.start("a");
+    world.run(faults.remaining());
+    service.awaitConvergence();
+
+    assertThat(world.instances.of(Deployments.PROCS).filter(one -> one.version.equals(BAD)))
+        .hasSize(1);
+  }
+
+  @Test
+  void hostThatHasTheJarStaysListedWhileTheLastOneHasNoRoomForIt() {
+    world.start("a", "b", "c");
+    faults.refuseJars(world.machine("c"), ofMinutes(10));
+    assertThat(outcome(deploy(V1))).isEqualTo("created");
+
+    shutDown(world.host("a"));
+    shutDown(world.host("b"));
+    world.run(ofMinutes(2));
+
+    assertThat(world.host("c").quorum().unreachableHosts()).containsExactly("b");
+    world.start("b");
+    service.awaitConvergence();
+    assertThat(hostsOf(Deployments.PROCS)).containsExactly("b");
+  }
+
+  @Test
+  void rollOfAMeshDoesNotReportARollbackThatIsNotStored() {
+    world.start("a");
+    world.spawn("a", Spec.pool(1).persistent());
+    Version broken = new Version(2, Defect.PROC_FAILS_AT_START);
+    Command roll = operator.roll(POOL, broken);
+    world.await("the new version", () -> !reachedBy(POOL, broken).isEmpty());
+    faults.failDisk(world.machine("a"), Fault.FULL, ofMinutes(1));
+
+    fails(roll);
+
+    assertThat(roll.toString()).doesNotContain("rolled back").contains("is not stored yet");
+  }
+}

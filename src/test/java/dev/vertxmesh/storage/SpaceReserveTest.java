@@ -1,0 +1,51 @@
+package dev.vertxmesh.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SpaceReserveTest {
+
+  @TempDir private Path directory;
+  private SpaceReserve reserve;
+  private int written;
+
+  @BeforeEach
+  void reserveSpace() throws IOException {
+    reserve = new SpaceReserve(directory.resolve("reserve"));
+    reserve.cover(() -> {});
+  }
+
+  private void writeToFullDisk() throws IOException {
+    if (Files.exists(reserve.file())) {
+      throw new IOException("No space left on device");
+    }
+    written++;
+  }
+
+  @Test
+  void everyWriteToAFullDiskGetsTheReserve() throws IOException {
+    reserve.cover(this::writeToFullDisk);
+    reserve.cover(this::writeToFullDisk);
+
+    assertThat(written).isEqualTo(2);
+    assertThat(reserve.file()).hasSize(SpaceReserve.BYTES);
+  }
+
+  @Test
+  void writeThatFailsAgainIsReportedAndKeepsTheReserve() {
+    SpaceReserve.Write broken =
+        () -> {
+          throw new IOException("Input/output error");
+        };
+
+    assertThatThrownBy(() -> reserve.cover(broken)).hasMessage("Input/output error");
+    assertThat(reserve.file()).hasSize(SpaceReserve.BYTES);
+  }
+}

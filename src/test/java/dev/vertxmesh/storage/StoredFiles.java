@@ -1,0 +1,30 @@
+package dev.vertxmesh.storage;
+
+import dev.vertxmesh.protocol.Json;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.util.Set;
+
+/** Reads the files of meshes for the simulation. */
+public final class StoredFiles {
+
+  private StoredFiles() {}
+
+  /** Whether the file {@code copy} has every command that {@code original} has, or a later end. */
+  public static boolean covers(byte[] copy, byte[] original) {
+    StoredMesh theirs = read(copy);
+    StoredMesh ours = read(original);
+    return (ours.isTombstone() || theirs.isTombstone() || ours.epoch() != theirs.epoch())
+        ? !ours.revision().isAfter(theirs.revision())
+        : !ours.isDisplacedBy(theirs);
+  }
+
+  public static Set<String> jars(byte[] file) {
+    return read(file).jars();
+  }
+
+  private static StoredMesh read(byte[] file) {
+    JsonObject mesh = new JsonObject(Buffer.buffer(file)).getJsonObject("mesh");
+    return Json.readNews(StoredMesh.class, mesh.encode());
+  }
+}
