@@ -1,0 +1,456 @@
+package dev.vertxmesh.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.FreePorts;
+import dev.vertxmesh.process.UserDirectory;
+import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionEvaluationListener;
+import org.awaitility.core.ConditionFactory;
+import org.awaitility.core.EvaluatedCondition;
+import org.awaitility.core.TimeoutEvent;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Standalone replicas outlive the JVM of their host, and its next run adopts them. */
+final class AdoptionIT {
+
+  private static final String WAITS = "--set=mesh.host.detached-timeout=10m";
+  private static final long LOG_LIMIT = 5 << 20;
+  private static final String SOURCE =
+      """
+      package com.acme;
+
+      import com.sun.net.httpserver.HttpServer;
+      import java.io.File;
+      import java.net.InetSocketAddress;
+
+      public class Shop {
+        public static void main(String[] arguments) throws Exception {
+          long pid = ProcessHandle.current().pid();
+          new File(System.getenv("FOLDER"), "started/" + pid).mkdirs();
+          String word = System.getenv("WORD");
+          while (word.equals("held") && !new File(System.getenv("FOLDER"), "released").exists()) {
+            Thread.sleep(50);
+          }
+          int port = Integer.parseInt(System.getenv("PORT"));
+          HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0);
+          server.createContext("/", exchange -> {
+            byte[] answer = (word + " " + pid).getBytes();
+            exchange.sendResponseHeaders(200, answer.length);
+            exchange.getResponseBody().write(answer);
+            exchange.close();
+            switch (exchange.getRequestURI().getPath()) {
+              case "/exit" -> new Thread(() -> System.exit(7)).start();
+              case "/flood" -> new Thread(Shop::flood).start();
+              default -> {}
+            }
+          });
+          server.start();
+        }
+
+        /** Writes 100 MB, and pauses after the first ten until the test has killed the host. */
+        static void flood() {
+          for (int line = 0; line < 100_000; line++) {
+            System.out.println("x".repeat(999));
+            if (line == 10_000) {
+              new File(System.getenv("FOLDER"), "flooding").mkdir();
+            }
+            while (line == 10_000 && !new File(System.getenv("FOLDER"), "released").exists()) {
+              System.out.println("y".repeat(999));
+              java.util.concurrent.locks.LockSupport.parkNanos(1_000_000);
+            }
+          }
+          new File(System.getenv("FOLDER"), "flooded").mkdir();
+        }
+      }
+      """;
+
+  private final String cluster = "adoption-" + UUID.randomUUID();
+  private final int port = FreePorts.one();
+  private final List<MeshProcess> hosts = new ArrayList<>();
+
+  @TempDir private Path folder;
+  private Path jar;
+  private Path config;
+
+  @BeforeEach
+  void build() throws IOException {
+    Path classes = UserJar.compile(folder.resolve("Shop.java"), SOURCE, folder.resolve("classes"));
+    jar = UserJar.pack(classes, folder.resolve("shop.jar"));
+    int clusterPort = FreePorts.one();
+    config =
+        Files.writeString(
+            folder.resolve("mesh.properties"),
+            """
+            mesh.host.name = alpha
+            mesh.host.directory = %s
+            mesh.host.log-limit = %sB
+            mesh.admin.enabled = false
+            mesh.cluster.members = 127.0.0.1:%s
+            mesh.cluster.port = %3$s
+            """
+                .formatted(folder.resolve("alpha"), LOG_LIMIT, clusterPort));
+  }
+
+  @AfterEach
+  void killAll() {
+    List<ProcessHandle> all = new ArrayList<>();
+    hosts.forEach(host -> all.addAll(host.handle().descendants().toList()));
+    hosts.forEach(MeshProcess::close);
+    all.forEach(ProcessHandle::destroyForcibly);
+    await().until(() -> all.stream().noneMatch(AdoptionIT::runs));
+    replicas().forEach(ProcessHandle::destroyForcibly);
+    await().until(() -> replicas().isEmpty());
+  }
+
+  @Test
+  void adoptsAReplicaThatWritesMuchWhileItsHostIsKilled() throws IOException {
+    MeshProcess host = up(WAITS);
+    String answer = deploy("first");
+
+    try (HttpLoad load = new HttpLoad(port)) {
+      HttpLoad.once(port, "/flood");
+      await().until(() -> Files.exists(folder.resolve("flooding")));
+      kill(host);
+      Files.createFile(folder.resolve("released"));
+      await().until(() -> Files.exists(folder.resolve("flooded")));
+      // The older copy also gets what is written during a rotation, so it may exceed the limit.
+      await().until(() -> logSize(".out") <= LOG_LIMIT);
+      assertThat(logSize(".out.1")).isPositive();
+      assertThat(doctor())
+          .containsPattern("replicas +warning: running without a host: .*\\(pid " + pid(answer));
+
+      up(WAITS);
+      awaitRunning(answer);
+      assertThat(load.answers()).containsExactly(answer);
+    }
+    assertThat(mesh("logs", "shop")).contains("xxxx");
+    assertThat(doctor()).contains("no replica runs without a host");
+
+    HttpLoad.once(port, "/exit");
+    awaitReplacement(answer);
+    assertThat(mesh("describe", "shop"))
+        .contains("exited with non-zero code 7")
+        .doesNotContain("its host crashed");
+  }
+
+  @Test
+  void recordsAndRestartsAReplicaThatHasExitedWithoutAHost() {
+    MeshProcess host = up(WAITS);
+    String answer = deploy("first");
+    kill(host);
+    await().until(() -> doctor().contains("running without a host"));
+    HttpLoad.once(port, "/exit");
+    await().until(() -> replicas().isEmpty());
+
+    up(WAITS);
+
+    awaitReplacement(answer);
+    assertThat(mesh("describe", "shop")).contains("exited with non-zero code 7");
+  }
+
+  @Test
+  void reloadsWithoutAFailedRequest() throws IOException {
+    MeshProcess host = up();
+    String answer = deploy("first");
+    String settings = Files.readString(config);
+
+    try (HttpLoad load = new HttpLoad(port)) {
+      Files.writeString(config, settings + "mesh.host.max-procs = many\n");
+      try (MeshProcess refused = launch("reload")) {
+        assertThat(refused.exitCode()).isEqualTo(ExitCode.CONFLICT.number());
+        assertThat(refused.remarks()).contains("keeps running unchanged", "mesh.host.max-procs");
+      }
+      assertThat(hostRow().getLong("pid")).isEqualTo(host.handle().pid());
+
+      Files.writeString(config, settings + "mesh.host.max-procs = 17\n");
+      assertThat(mesh("reload")).contains("Replicas adopted: 1.");
+      long second = hostRow().getLong("pid");
+      assertThat(hostRow().getInteger("max-procs")).isEqualTo(17);
+      assertThat(mesh("reload", "alpha")).contains("Replicas adopted: 1.");
+      assertThat(hostRow().getLong("pid")).isNotIn(second, host.handle().pid());
+      assertThat(load.answers()).containsExactly(answer);
+    }
+    assertThat(deploy("second")).startsWith("200 second");
+    assertThat(replicas()).hasSize(1);
+
+    List<ProcessHandle> descendants = host.handle().descendants().toList();
+    assertThat(host.terminate().exitCode()).isZero();
+    assertThat(descendants).noneMatch(AdoptionIT::runs);
+    assertThat(replicas()).isEmpty();
+    assertThat(records()).isEmpty();
+  }
+
+  @Test
+  void aReplicaExitsAfterTheDetachedTimeout() {
+    String timeout = "--set=mesh.host.detached-timeout=8s";
+    MeshProcess host = up(timeout);
+    String answer = deploy("first");
+
+    long killed = System.nanoTime();
+    kill(host);
+    await().until(() -> replicas().isEmpty());
+    assertThat(Duration.ofNanos(System.nanoTime() - killed)).isGreaterThan(Duration.ofSeconds(8));
+
+    up(timeout);
+    awaitReplacement(answer);
+    assertThat(mesh("describe", "shop")).contains("none has adopted it within 8");
+  }
+
+  @Test
+  void neverSignalsAStranger() throws IOException {
+    MeshProcess host = up(WAITS);
+    String answer = deploy("first");
+
+    try (MeshProcess twin =
+        launch("up", "--config=" + config, WAITS, "--set=mesh.cluster.port=" + FreePorts.one())) {
+      hosts.add(twin);
+      assertThat(twin.exitCode()).as("a second host with this state directory").isNotZero();
+    }
+    assertThat(HttpLoad.once(port, "/")).isEqualTo(answer);
+    assertThat(records()).hasSize(1);
+
+    kill(host);
+    try (MeshProcess stranger = MeshProcess.run(folder, List.of("setsid", "sleep", "600"))) {
+      Path original = records().get(0);
+      long pid = stranger.handle().pid();
+      forge(original, 7, pid, Optional.empty());
+      forge(original, 8, pid, Optional.of("an earlier boot"));
+      Files.writeString(original, Files.readString(original).substring(0, 40));
+
+      up(WAITS);
+
+      awaitReplacement(answer);
+      await().until(() -> records().size() == 1);
+      assertThat(replicas()).hasSize(1);
+      assertThat(runs(stranger.handle())).isTrue();
+    }
+  }
+
+  /** Adds the record of a replica whose pid, and even start time, another process has now. */
+  private static void forge(Path original, int incarnation, long pid, Optional<String> bootId)
+      throws IOException {
+    JsonObject stored = new JsonObject(Files.readString(original));
+    JsonObject request = stored.getJsonObject("request").put("incarnation", incarnation);
+    String token = UUID.randomUUID().toString();
+    String startTicks = Files.readString(Path.of("/proc/" + pid + "/stat")).split(" ", -1)[21];
+    JsonObject process = stored.getJsonObject("process");
+    process.put("token", token).put("pid", pid).put("start-ticks", Long.parseLong(startTicks));
+    bootId.ifPresent(other -> process.put("boot-id", other));
+    String id = dev.vertxmesh.protocol.Json.readNews(SpawnProcs.class, request).procId(0);
+    Files.writeString(original.resolveSibling(id + "." + token + ".json"), stored.encode());
+  }
+
+  @Test
+  void finishesAnUpdateDuringWhichItsHostWasKilled() throws IOException {
+    MeshProcess host = up(WAITS);
+    String answer = deploy("first");
+
+    try (HttpLoad load = new HttpLoad(port);
+        MeshProcess update = launch("deploy", options("held"))) {
+      await().until(() -> replicas().size() == 2);
+      kill(host);
+      assertThat(update.exitCode()).isNotZero();
+
+      up(WAITS);
+
+      assertThat(replicas()).hasSize(2);
+      assertThat(load.answers()).containsExactly(answer);
+    }
+    // Without tcp_migrate_req, Linux may reset a connection when the old replica closes its port.
+    // ApplicationsIT checks that step under load, in a network namespace that has the setting.
+    Files.createFile(folder.resolve("released"));
+
+    await().until(() -> replicas().size() == 1 && HttpLoad.once(port, "/").contains("held"));
+    awaitRunning(HttpLoad.once(port, "/"));
+  }
+
+  @Test
+  void keepsServingWhileItsHostIsFrozenForTwoMinutes() {
+    MeshProcess host = up();
+    String answer = deploy("first");
+
+    try (HttpLoad load = new HttpLoad(port)) {
+      signal(host, "STOP");
+      await()
+          .atMost(Duration.ofMinutes(3))
+          .during(Duration.ofMinutes(2))
+          .until(() -> replicas().size() == 1);
+      signal(host, "CONT");
+
+      awaitRunning(answer);
+      await().during(Duration.ofSeconds(15)).until(() -> replicas().size() == 1);
+      assertThat(load.answers()).containsExactly(answer);
+    }
+  }
+
+  @Test
+  void theServiceScriptRestartsAndReloadsTheHost() throws IOException {
+    Path bin = Files.createDirectories(folder.resolve("bin"));
+    Files.createSymbolicLink(bin.resolve("mesh"), Path.of("launcher/mesh").toAbsolutePath());
+    Path script = Files.copy(Path.of("src/dist/mesh-service"), bin.resolve("mesh-service"));
+    MeshProcess service =
+        MeshProcess.start(
+            script, folder, "up", "--cluster=" + cluster, "--config=" + config, WAITS);
+    hosts.add(service);
+    service.awaitAnswer("Ctrl-C");
+    String answer = deploy("first");
+
+    try (HttpLoad load = new HttpLoad(port)) {
+      ProcessHandle.of(hostRow().getLong("pid")).orElseThrow().destroyForcibly();
+      await().until(() -> service.answers().split("Ctrl-C", -1).length == 3);
+      awaitRunning(answer);
+      assertThat(mesh("reload")).contains("Replicas adopted: 1.");
+      assertThat(service.handle().children().map(ProcessHandle::pid))
+          .containsExactly(hostRow().getLong("pid"));
+      assertThat(load.answers()).containsExactly(answer);
+    }
+
+    assertThat(service.terminate().exitCode()).isZero();
+    assertThat(replicas()).isEmpty();
+  }
+
+  private ConditionFactory await() {
+    return Awaitility.await()
+        .atMost(Duration.ofMinutes(2))
+        .pollInterval(Duration.ofMillis(250))
+        .conditionEvaluationListener(
+            new ConditionEvaluationListener<Object>() {
+              @Override
+              public void conditionEvaluated(EvaluatedCondition<Object> condition) {}
+
+              @Override
+              public void onTimeout(TimeoutEvent timeout) {
+                hosts.forEach(host -> System.err.println(host.remarks()));
+              }
+            });
+  }
+
+  private void awaitRunning(String answer) {
+    await()
+        .until(() -> mesh("procs", "--json").matches("(?s).*\"pid\" ?: ?" + pid(answer) + "\\b.*"));
+    await().until(() -> mesh("services").matches("(?s).*shop .* 1/1 .*"));
+  }
+
+  private void awaitReplacement(String answer) {
+    await()
+        .until(
+            () -> HttpLoad.once(port, "/"),
+            next -> next.startsWith("200 ") && !next.equals(answer));
+  }
+
+  private static String pid(String answer) {
+    return answer.substring(answer.lastIndexOf(' ') + 1);
+  }
+
+  private String doctor() {
+    return mesh("doctor", "--config=" + config, "--set=mesh.cluster.port=" + FreePorts.one());
+  }
+
+  private JsonObject hostRow() {
+    return new JsonArray(mesh("hosts", "--json")).getJsonObject(0);
+  }
+
+  /** The running processes of the application, whoever their parent is. */
+  private List<ProcessHandle> replicas() {
+    return files(folder.resolve("started")).stream()
+        .flatMap(file -> ProcessHandle.of(Long.parseLong(file.getFileName().toString())).stream())
+        .filter(process -> process.info().commandLine().orElse("").contains(folder.toString()))
+        .toList();
+  }
+
+  /** A process that has exited has no command line, also while nobody has reaped it. */
+  private static boolean runs(ProcessHandle process) {
+    return process.isAlive() && process.info().commandLine().isPresent();
+  }
+
+  private List<Path> records() {
+    return files(folder.resolve("alpha/state").resolve(cluster).resolve("alpha/replicas"));
+  }
+
+  private long logSize(String ending) {
+    return files(folder.resolve("alpha/logs/alpha")).stream()
+        .filter(file -> file.toString().endsWith(ending))
+        .mapToLong(file -> file.toFile().length())
+        .max()
+        .orElseThrow();
+  }
+
+  private static List<Path> files(Path directory) {
+    try {
+      return UserDirectory.list(directory);
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+
+  private void kill(MeshProcess host) {
+    host.close();
+    host.exitCode();
+  }
+
+  private void signal(MeshProcess host, String signal) {
+    List<String> command = List.of("sh", "-c", "kill -s " + signal + " " + host.handle().pid());
+    assertThat(MeshProcess.run(folder, command).exitCode()).isZero();
+  }
+
+  /** Returns the answer of the new replica. */
+  private String deploy(String word) {
+    mesh("deploy", options(word));
+    return HttpLoad.once(port, "/");
+  }
+
+  private String[] options(String word) {
+    return new String[] {
+      jar.toString(),
+      "--name=shop",
+      "--standalone",
+      "--main=com.acme.Shop",
+      "--env=PORT=" + port,
+      "--env=FOLDER=" + folder,
+      "--env=WORD=" + word
+    };
+  }
+
+  private MeshProcess up(String... options) {
+    MeshProcess host =
+        launch(
+            "up",
+            Stream.concat(Stream.of("--config=" + config), Stream.of(options))
+                .toArray(String[]::new));
+    hosts.add(host);
+    return host.awaitAnswer("Ctrl-C");
+  }
+
+  private MeshProcess launch(String command, String... arguments) {
+    return MeshProcess.start(
+        folder,
+        Stream.concat(Stream.of(command, "--cluster=" + cluster), Stream.of(arguments))
+            .toArray(String[]::new));
+  }
+
+  private String mesh(String command, String... arguments) {
+    try (MeshProcess process = launch(command, arguments)) {
+      assertThat(process.exitCode())
+          .as(() -> process.answers() + process.remarks() + hosts.get(hosts.size() - 1).remarks())
+          .isZero();
+      return process.answers();
+    }
+  }
+}

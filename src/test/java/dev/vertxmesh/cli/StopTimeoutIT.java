@@ -1,0 +1,187 @@
+package dev.vertxmesh.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.vertxmesh.FreePorts;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A host that stops leaves the requests of both runtimes their service's stop timeout. */
+final class StopTimeoutIT {
+
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final String SOURCE =
+      """
+      package com.acme;
+
+      import io.vertx.core.*;
+      import java.io.File;
+
+      public class Slow extends VerticleBase {
+        public static void main(String[] arguments) {
+          Vertx.vertx().deployVerticle(new Slow());
+        }
+
+        @Override
+        public Future<?> start() {
+          return vertx.createHttpServer()
+              .requestHandler(request -> {
+                new File(request.getParam("received")).mkdir();
+                vertx.setTimer(
+                    Long.parseLong(request.getParam("millis")), due -> request.response().end("done"));
+              })
+              .listen(Integer.parseInt(System.getenv("PORT")), "127.0.0.1");
+        }
+      }
+      """;
+
+  private final String cluster = "stop-" + UUID.randomUUID();
+  private final List<MeshProcess> hosts = new ArrayList<>();
+  private final List<ProcessHandle> replicas = new ArrayList<>();
+  private final List<Integer> ports = new ArrayList<>();
+
+  @TempDir private Path folder;
+  private int seed;
+  private MeshProcess alpha;
+
+  @BeforeEach
+  void deployBothRuntimes() throws IOException {
+    seed = FreePorts.one();
+    alpha = up("alpha", seed);
+    Path classes = UserJar.compile(folder.resolve("Slow.java"), SOURCE, folder.resolve("classes"));
+    List<String> libraries =
+        Stream.of(System.getProperty("java.class.path").split(":", -1))
+            .filter(path -> path.matches(".*/(vertx-core|netty-)[^/]*\\.jar"))
+            .toList();
+    Path lib = Files.createDirectories(folder.resolve("slow/lib"));
+    for (String library : libraries) {
+      Files.copy(Path.of(library), lib.resolve(Path.of(library).getFileName()));
+    }
+    Path jar = UserJar.pack(classes, lib.resolve("slow.jar"));
+    alpha.awaitAnswer("Ctrl-C");
+
+    deploy("standalone", lib.getParent().toString(), "--standalone", "--main=com.acme.Slow");
+    deploy("clustered", jar.toString(), "--clustered", "--verticle=com.acme.Slow");
+    replicas.addAll(alpha.handle().descendants().toList());
+  }
+
+  @AfterEach
+  void killAll() {
+    hosts.forEach(host -> replicas.addAll(host.handle().descendants().toList()));
+    hosts.forEach(MeshProcess::close);
+    replicas.forEach(ProcessHandle::destroyForcibly);
+    await().atMost(PATIENCE).until(() -> replicas.stream().noneMatch(ProcessHandle::isAlive));
+  }
+
+  @Test
+  void sigtermToTheOnlyHost() {
+    List<CompletableFuture<String>> requests = sendRequests(Duration.ofSeconds(15));
+
+    assertThat(alpha.terminate().exitCode()).isZero();
+
+    assertThat(requests).map(CompletableFuture::join).containsExactly("done", "done");
+  }
+
+  @Test
+  void sigtermWhileTheReplicasMigrate() {
+    up("beta", FreePorts.one()).awaitAnswer("Ctrl-C");
+    List<CompletableFuture<String>> requests = sendRequests(Duration.ofSeconds(33));
+
+    assertThat(alpha.terminate().exitCode()).isZero();
+
+    assertThat(requests).map(CompletableFuture::join).containsExactly("done", "done");
+  }
+
+  @Test
+  void drainWithoutADeadline() {
+    up("beta", FreePorts.one()).awaitAnswer("Ctrl-C");
+    List<CompletableFuture<String>> requests = sendRequests(Duration.ofSeconds(22));
+
+    mesh("drain", "alpha");
+
+    assertThat(requests).map(CompletableFuture::join).containsExactly("done", "done");
+  }
+
+  /** Returns once each service has received a request that takes that long. */
+  private List<CompletableFuture<String>> sendRequests(Duration duration) {
+    HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    List<CompletableFuture<String>> responses = new ArrayList<>();
+    for (int port : ports) {
+      Path received = folder.resolve("received-" + port);
+      String url =
+          "http://127.0.0.1:%s/?millis=%s&received=%s"
+              .formatted(port, duration.toMillis(), received);
+      HttpRequest request =
+          HttpRequest.newBuilder(URI.create(url))
+              .timeout(PATIENCE)
+              .POST(HttpRequest.BodyPublishers.noBody())
+              .build();
+      responses.add(
+          client
+              .sendAsync(request, BodyHandlers.ofString())
+              .thenApply(HttpResponse::body)
+              .exceptionally(Throwable::toString));
+      await().atMost(PATIENCE).until(() -> Files.exists(received));
+    }
+    return responses;
+  }
+
+  private void deploy(String name, String upload, String runtime, String entryPoint) {
+    int port = FreePorts.one();
+    ports.add(port);
+    mesh(
+        "deploy",
+        upload,
+        "--name=" + name,
+        runtime,
+        entryPoint,
+        "--env=PORT=" + port,
+        "--stop-timeout=40s");
+  }
+
+  private MeshProcess up(String name, int port) {
+    MeshProcess host =
+        launch(
+            "up",
+            "--host=" + name,
+            "--members=127.0.0.1:" + seed,
+            "--set=mesh.cluster.port=" + port,
+            "--set=mesh.admin.enabled=false",
+            "--set=mesh.rebalance=false",
+            "--set=mesh.host.directory=" + folder.resolve(name));
+    hosts.add(host);
+    return host;
+  }
+
+  private MeshProcess launch(String command, String... arguments) {
+    return MeshProcess.start(
+        folder,
+        Stream.concat(Stream.of(command, "--cluster=" + cluster), Stream.of(arguments))
+            .toArray(String[]::new));
+  }
+
+  private void mesh(String command, String... arguments) {
+    try (MeshProcess process = launch(command, arguments)) {
+      assertThat(process.exitCode())
+          .as(() -> process.answers() + process.remarks() + alpha.remarks())
+          .isZero();
+    }
+  }
+}
