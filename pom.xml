@@ -570,6 +570,20 @@
               <goal>integration-test</goal>
               <goal>verify</goal>
             </goals>
+            <configuration>
+              <excludedGroups>timed,${test.excluded.groups}</excludedGroups>
+            </configuration>
+          </execution>
+          <!-- Tests tagged "timed" compare durations, so no other test may change the load while they run. -->
+          <execution>
+            <id>timed</id>
+            <goals>
+              <goal>integration-test</goal>
+            </goals>
+            <configuration>
+              <groups>timed</groups>
+              <forkCount>1</forkCount>
+            </configuration>
           </execution>
         </executions>
       </plugin>

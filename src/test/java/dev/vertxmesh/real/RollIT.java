@@ -34,12 +34,14 @@ import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 @DisplayName("new versions and more ranks, while a client asks all the time")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("timed")
 class RollIT {
 
   private static final Duration LONG = RealCluster.GENEROUS;
