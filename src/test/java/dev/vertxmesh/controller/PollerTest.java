@@ -50,6 +50,7 @@ class PollerTest implements Poller.Listener {
   private final AtomicInteger begun = new AtomicInteger();
   private final List<String> heard = new CopyOnWriteArrayList<>();
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+  private volatile Duration perReading = Duration.ZERO;
   private FakeProc proc;
   private LocalHealthMonitor self;
   private Poller poller;
@@ -63,12 +64,16 @@ class PollerTest implements Poller.Listener {
     poller = poller(Duration.ofMillis(100));
   }
 
+  private Duration readClock() {
+    return clock.updateAndGet(now -> now.plus(perReading));
+  }
+
   private Poller poller(Duration patience) {
     ControllerContext scope =
         new ControllerContext(
             new VertxNode(
                 mesh.vertx(),
-                Scheduler.of(mesh.vertx(), clock::get),
+                Scheduler.of(mesh.vertx(), this::readClock),
                 new VertxNode(mesh.vertx()).registry()),
             new EventBusClient(mesh.vertx()),
             mesh.settings(),
@@ -83,7 +88,7 @@ class PollerTest implements Poller.Listener {
             "proc lone", "mesh.proc.lone", "scores", true, true, true, Ranks.of(0), patience);
     self =
         new LocalHealthMonitor(
-            Scheduler.of(mesh.vertx(), clock::get),
+            Scheduler.of(mesh.vertx(), this::readClock),
             "test",
             LIMITS,
             (change, reason) -> heard.add(reason));
@@ -153,6 +158,28 @@ class PollerTest implements Poller.Listener {
     }
     proc.speaks();
     awaitAskedAgain(7);
+
+    ControllerTestSupport.await("the answer").until(() -> heard.contains("states"));
+    assertThat(heard).startsWith("lost", "found", "states");
+  }
+
+  @Test
+  @DisplayName("an unanswered poll between two rounds is reported, and the agent is polled again")
+  void missBetweenRounds() {
+    perReading = Duration.ofNanos(1);
+    proc.goesMute();
+    TestCluster.await(
+        Contexts.run(
+            mesh.vertx(),
+            () -> {
+              poller.start();
+              poller.pollNow(address -> true);
+              return Future.succeededFuture();
+            }));
+    ControllerTestSupport.await("the miss").until(() -> heard.contains("lost"));
+
+    proc.speaks();
+    clock.updateAndGet(now -> now.plusSeconds(1));
 
     ControllerTestSupport.await("the answer").until(() -> heard.contains("states"));
     assertThat(heard).startsWith("lost", "found", "states");
