@@ -189,9 +189,10 @@ final class ProcRequests {
         request.incarnation() == 1
             ? "its mesh is spawned again"
             : "incarnation " + request.incarnation() + " begins";
-    // A start-first replica is the exception: it is drained once its successor is ready.
+    // A start-first replica is the exception: it is drained once its successor is ready. It may
+    // serve before it counts as ready, because that takes the registry.
     replaced.stream()
-        .filter(before -> !(request.keeps() && before.plan().request().keeps() && before.isReady()))
+        .filter(before -> !(request.keeps() && before.plan().request().keeps()))
         .forEach(before -> runner.kill(before, reason));
     admitted.forEach(runner::start);
     plans.stream()

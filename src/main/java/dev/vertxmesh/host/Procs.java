@@ -398,7 +398,8 @@ final class Procs {
                     proc.process().map(LaunchedProcess::pid),
                     proc.state().state().status(),
                     proc.process().map(LaunchedProcess::startedAt),
-                    proc.usage().filter(used -> !proc.isGone())))
+                    proc.usage().filter(used -> !proc.isGone()),
+                    Optional.of(true).filter(yes -> adopted.contains(proc))))
         .toList();
   }
 }

@@ -74,6 +74,11 @@ public final class HostMessages {
       @JsonProperty("ready-for-ms") Optional<Duration> readyFor,
       List<String> clusterIds) {
 
+    /**
+     * A proc that runs, or has exited recently.
+     *
+     * @param adopted true if an earlier run of the host has launched it; otherwise absent
+     */
     public record Proc(
         String id,
         String mesh,
@@ -82,7 +87,21 @@ public final class HostMessages {
         Optional<Long> pid,
         Status status,
         Optional<Instant> startedAt,
-        Optional<Usage> usage) {
+        Optional<Usage> usage,
+        Optional<Boolean> adopted) {
+
+      /** A proc that this run of the host has launched. */
+      public Proc(
+          String id,
+          String mesh,
+          int rank,
+          long incarnation,
+          Optional<Long> pid,
+          Status status,
+          Optional<Instant> startedAt,
+          Optional<Usage> usage) {
+        this(id, mesh, rank, incarnation, pid, status, startedAt, usage, Optional.empty());
+      }
 
       /**
        * What a process has used in the last three minutes, measured every five seconds; the newest

@@ -39,7 +39,7 @@ public record Change(
     REBALANCE;
 
     /** Whether the rank is new, and so gets no events about a restart. */
-    boolean adds() {
+    public boolean adds() {
       return this == SPAWN || this == SCALE;
     }
 

@@ -163,12 +163,14 @@ public final class Reconciler {
                 .orElse(slot));
   }
 
-  private static boolean isDisplaced(Slot slot, Target target) {
+  private boolean isDisplaced(Slot slot, Target target) {
     Member member = slot.current().member();
-    return slot.current().isServing()
-        ? !member.name().equals(target.member().name())
-        : (slot.hasFailed() || slot.is(Reason.FAILURE))
-            && member.incarnation() < target.renewedAt();
+    // A service gives an actor up only for the lack of a proc.
+    if (slot.current().isServing() || (draft.policy.service() && slot.hasFailed())) {
+      return !member.name().equals(target.member().name());
+    }
+    return (slot.hasFailed() || slot.is(Reason.FAILURE))
+        && member.incarnation() < target.renewedAt();
   }
 
   private Change migration(Slot slot, Target target) {

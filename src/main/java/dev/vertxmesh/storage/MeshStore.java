@@ -88,7 +88,8 @@ public final class MeshStore implements ControllerStore {
     this.quorum = ports.quorum();
     this.replica = new Replica(scheduler, ports.disk(), host, directory, ports.jars());
     this.replication = new Replication(replica, ports.transport(), hosts);
-    this.registry = new RegistryView(ports, replica);
+    this.registry =
+        new RegistryView(ports, replica, mesh -> replication.write(mesh, Durability.DISK));
     this.endpoint = replication.endpoint();
     this.repairs = new Sweeps(scheduler, interval, this::repair);
     this.catchUps = new Sweeps(scheduler, interval, this::catchUp);

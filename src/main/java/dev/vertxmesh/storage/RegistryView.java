@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -39,11 +40,14 @@ final class RegistryView {
   private final Records<ControllerRecord> controllers;
   private final Quorum quorum;
   private final Replica replica;
+  private final Function<StoredMesh, Future<?>> replicate;
 
   /** The meshes with a write to the registry under way, and the write that waits for it. */
   private final Map<String, Optional<Runnable>> writing = new HashMap<>();
 
-  RegistryView(MeshStore.Ports ports, Replica replica) {
+  /** {@code replicate} writes a revision to the disks of a majority. */
+  RegistryView(MeshStore.Ports ports, Replica replica, Function<StoredMesh, Future<?>> replicate) {
+    this.replicate = replicate;
     this.ports = ports;
     this.listings = ports.listings();
     this.controllers = ports.controllers();
@@ -219,10 +223,18 @@ final class RegistryView {
   private void onListing(MeshRecord listing) {
     if (isRevived(listing)) {
       // The event may be older than the deletion.
-      listings
-          .get(listing.name())
+      replicateSuccessor(listing)
+          .compose(replicated -> listings.get(listing.name()))
           .onSuccess(now -> now.filter(this::isRevived).ifPresent(this::stopAgain));
     }
+  }
+
+  /** The other hosts must learn that the mesh was replaced: they keep no copy after a stop. */
+  private Future<?> replicateSuccessor(MeshRecord listing) {
+    StoredMesh known = replica.get(listing.name()).orElseThrow();
+    return known.epoch() > listing.epoch() && quorum.roster().isPresent()
+        ? replicate.apply(known)
+        : Future.succeededFuture();
   }
 
   private boolean isRevived(MeshRecord listing) {

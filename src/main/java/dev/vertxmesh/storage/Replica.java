@@ -177,13 +177,10 @@ final class Replica {
     return isLatest ? Future.succeededFuture() : Future.failedFuture(outdated(mesh));
   }
 
-  /** Hosts that have lost their memory can grant a term twice. The writer that lags gives up. */
+  /** Of two writers in one term, the one that lags gives up. */
   private boolean hasRival(StoredMesh mesh) {
-    MeshRecord author = mesh.listing().orElseThrow();
     return get(mesh.name())
-        .filter(known -> !mesh.addsTo(known))
-        .flatMap(StoredMesh::listing)
-        .filter(known -> known.term().equals(author.term()) && !known.node().equals(author.node()))
+        .filter(known -> !mesh.addsTo(known) && known.isRivalOf(mesh))
         .isPresent();
   }
 

@@ -136,15 +136,24 @@ record StoredMesh(
   }
 
   /**
-   * Whether this has a confirmed command that {@code other} has missed, although it is no older.
+   * Whether this has a confirmed command that {@code other} has missed, although that is no older,
+   * or has another controller in the same term.
    */
   boolean overrules(StoredMesh other) {
     return persistent
         && epoch == other.epoch
         && !isTombstone()
         && !other.isTombstone()
-        && !revision().isAfter(other.revision())
+        && (!revision().isAfter(other.revision()) || isRivalOf(other))
         && controller.get().lineage().isAheadOf(other.controller.get().lineage());
+  }
+
+  /** Hosts that have lost their memory or a part of their disks can grant a term twice. */
+  boolean isRivalOf(StoredMesh other) {
+    return !isTombstone()
+        && !other.isTombstone()
+        && listing.get().term().equals(other.listing.get().term())
+        && !listing.get().node().equals(other.listing.get().node());
   }
 
   /** This state in a term after all that both know, from which the next controller continues. */

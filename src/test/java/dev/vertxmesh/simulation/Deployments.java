@@ -39,6 +39,7 @@ final class Deployments {
 
   private final World world;
   private final List<Deployment> all = new ArrayList<>();
+  private final List<SimulatedDisk> founders = new ArrayList<>();
   private final List<Future<?>> spawnsUnderLoss = new ArrayList<>();
 
   /** The versions of which one was in force when a host with an outdated disk got a deployment. */
@@ -101,7 +102,7 @@ final class Deployments {
 
   Deployments(World world) {
     this.world = world;
-    this.serving = new ServingCheck(world, () -> isJudged() && !world.losses.hadOutdatedDisk());
+    this.serving = new ServingCheck(world, this::isJudged);
     world.instances.watch(this::onChange);
     world.network.onSent = world.network.onSent.andThen(this::onSent);
   }
@@ -128,6 +129,7 @@ final class Deployments {
     }
     if (all.isEmpty()) {
       request.put("env", JsonObject.of(SECRET, "kept"));
+      world.machines().forEach(machine -> founders.add(machine.disk));
     }
     Deployment deployment = new Deployment(host, version, replicas);
     all.add(deployment);
@@ -225,7 +227,10 @@ final class Deployments {
   private void requireKept() {
     world.run(Duration.ofMinutes(1));
     List<SimulatedDisk> disks = world.machines().stream().map(machine -> machine.disk).toList();
+    boolean lostAllFounders =
+        world.losses.includeMostDisks() && founders.stream().allMatch(SimulatedDisk::wasErased);
     if (disks.stream().filter(SimulatedDisk::wasErased).count() < 2
+        && !lostAllFounders
         && disks.stream().noneMatch(disk -> disk.has(SECRET))) {
       throw new Violation(Invariant.DURABLE, "a service that was replaced is not kept", SERVICE);
     }

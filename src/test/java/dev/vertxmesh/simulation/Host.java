@@ -71,6 +71,7 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
   private boolean started;
   private boolean leaving;
   private boolean reloading;
+  private long reloadingSince;
 
   /** The standalone replicas that it has recorded, once it has exited. */
   private List<Proc> records = List.of();
@@ -274,11 +275,13 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
   /** Leaves as in a shutdown, but without its standalone replicas, and then calls {@code next}. */
   void reload(Runnable next) {
     reloading = true;
+    reloadingSince = world.timeline.now();
     leave(agent::reload, next);
   }
 
-  boolean isReloading() {
-    return reloading;
+  /** Whether a reload has begun while {@code replica} was serving. */
+  boolean isReloadingWith(Instance replica) {
+    return reloading && replica.readyAt() <= reloadingSince;
   }
 
   private void leave(Supplier<Future<Void>> endProcs, Runnable next) {

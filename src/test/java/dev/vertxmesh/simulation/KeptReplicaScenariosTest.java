@@ -98,6 +98,38 @@ class KeptReplicaScenariosTest extends ScriptedScenario {
     assertThat(serving()).contains(survivor);
   }
 
+  @Test
+  void restartedReplicaIsNotKilledForAReportThatAPartitionHasDropped() {
+    deployService(CLUSTERED, 3, "a", "b", "c");
+    Instance failed = servingOn("b").get(0);
+    faults.fail(actor(SERVICE, failed.rank));
+    world.await(
+        "the restart",
+        () -> world.instances.live(SERVICE, failed.rank).stream().anyMatch(one -> one != failed));
+    Instance restarted = world.instances.live(SERVICE, failed.rank).get(0);
+
+    faults.partition(world.machine("b"), Block.DROP_EVENT_BUS, ofSeconds(38));
+    world.run(ofSeconds(60));
+
+    assertThat(servingOn("b")).containsExactly(restarted);
+    settlesOn(3, V1);
+  }
+
+  @Test
+  void standInThatIsNotKnownAsReadyIsNotKilledByTheNextStart() {
+    Instance failed = loseFirstOfTwoHosts(STANDALONE);
+    faults.kill(failed.proc);
+    world.await("the stand-in", () -> !world.instances.live(PROCS, failed.rank).isEmpty());
+    Instance standIn = world.instances.live(PROCS, failed.rank).get(0);
+    faults.freeze(standIn.proc.jvm, ofSeconds(10));
+
+    world.start("a");
+
+    settlesOn(2, V1);
+    assertThat(servingOn("b")).extracting(replica -> replica.rank).containsExactly(failed.rank);
+    assertThat(standIn.status()).isEqualTo(Status.STOPPED);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {STANDALONE, CLUSTERED})
   void replicasKeepServingWhenOnlyHazelcastIsCut(String runtime) {

@@ -19,6 +19,7 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Sends commands as the clients do, and has each success checked. */
@@ -33,6 +34,7 @@ final class Operator {
   private final World world;
   private final Jvm jvm;
   private final List<Command> commands = new ArrayList<>();
+  private final List<Map.Entry<String, Future<?>>> secondSpawns = new ArrayList<>();
   private Optional<Host> chosen = Optional.empty();
 
   Operator(World world) {
@@ -98,14 +100,22 @@ final class Operator {
   }
 
   Command terminate(String mesh) {
-    return send(mesh, new Command.Terminate(), Action.STOP, new JsonObject());
+    Command stop = send(mesh, new Command.Terminate(), Action.STOP, new JsonObject());
+    if (secondSpawns.stream()
+        .anyMatch(spawn -> spawn.getKey().equals(mesh) && !spawn.getValue().isComplete())) {
+      // That spawn may take effect after this stop, and start ranks before it is answered.
+      world.intent(mesh).commands.forEach(command -> command.doubtSince(0));
+    }
+    return stop;
   }
 
   /** Spawns a mesh a second time, as a script would that does not know whether it exists. */
   Future<MeshState> spawnAgain(Host host, String mesh) {
     Intent intent = world.intent(mesh);
     world.history.step(mesh + ": spawn again on " + host);
-    return host.spawn(intent.spec).onSuccess(state -> world.outcomes.checkSecondSpawn(intent));
+    Future<MeshState> spawn = host.spawn(intent.spec);
+    secondSpawns.add(Map.entry(mesh, spawn));
+    return spawn.onSuccess(state -> world.outcomes.checkSecondSpawn(intent));
   }
 
   private static JsonObject naming(int... ranks) {

@@ -8,15 +8,23 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
+import dev.vertxmesh.protocol.ReplicaReview;
+import dev.vertxmesh.protocol.ReplicaReview.Replica;
+import dev.vertxmesh.protocol.ReplicaReview.Verdict;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.SettingsLayer;
 import dev.vertxmesh.simulation.SimulatedDisk.Fault;
 import dev.vertxmesh.simulation.SimulatedDisk.Snapshot;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A takeover from an outdated disk never destroys a later confirmed state. */
 class OutdatedDiskScenariosTest extends Scenario {
@@ -25,8 +33,12 @@ class OutdatedDiskScenariosTest extends Scenario {
   private final SimulatedDisk disk = world.machine("a").disk;
 
   private void deploy(String host, Version version) {
+    deploy(host, version, 2, new JsonObject());
+  }
+
+  private void deploy(String host, Version version, int replicas, JsonObject options) {
     Deployments.Deployment deployment =
-        service.deploy(world.host(host), Optional.of(version), Optional.of(2));
+        service.deploy(world.host(host), Optional.of(version), Optional.of(replicas), options);
     world.await("the deployment", deployment::isOver);
     assertThat(deployment.result()).isIn("created", "updated");
   }
@@ -81,6 +93,103 @@ class OutdatedDiskScenariosTest extends Scenario {
     startOutdatedHost();
 
     assertUpdateReturnsWith("b", "c");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"standalone", "clustered"})
+  void replicaIsNotTakenForOneOfTheLaterStateWithItsIncarnation(String runtime) {
+    world.start("a");
+    deploy("a", V1, 2, JsonObject.of("runtime", runtime));
+    Snapshot alone = disk.snapshot();
+    growUpdateAndCutPower();
+    List.of("a", "b", "c").forEach(world::launch);
+    world.run(ofMinutes(1));
+    List<Long> later = incarnationsOnA();
+    cutPower();
+    disk.restore(alone);
+
+    startOutdatedHost();
+
+    assertThat(incarnationsOnA()).containsAnyElementsOf(later);
+    assertUpdateReturnsWith("b", "c");
+  }
+
+  private List<Long> incarnationsOnA() {
+    return running(Deployments.PROCS).stream()
+        .filter(proc -> proc.machine().name.equals("a"))
+        .map(proc -> proc.incarnation)
+        .toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"standalone", "clustered"})
+  void supersededControllerCallsNoReplicaOfItsSuccessorUnwanted(String runtime) {
+    world.settings =
+        world.settings.with(
+            SettingsLayer.commandLine(Map.of(MeshSettings.REBALANCE.name(), "false")));
+    world.start("a");
+    deploy("a", V1, 2, JsonObject.of("runtime", runtime));
+    Snapshot alone = disk.snapshot();
+    world.start("b", "c");
+    world.run(ofSeconds(10));
+    deploy("b", V2, 3, new JsonObject());
+    Stream.of("c", "b", "a").map(world::host).forEach(this::shutDown);
+    disk.restoreFiles(alone);
+    startOutdatedHost();
+    world.run(ofSeconds(3));
+    world.start("b", "c");
+    world.await("the later version", () -> versions().contains(V2));
+    Instance later =
+        running(Deployments.PROCS).stream()
+            .filter(proc -> proc.version.equals(V2))
+            .findFirst()
+            .orElseThrow();
+    assertThat(world.network.listeners(Addresses.controller(Deployments.PROCS))).hasSize(2);
+
+    List<Future<Verdict>> answers = Stream.generate(() -> review(later)).limit(10).toList();
+    world.run(ofSeconds(1));
+
+    assertThat(answers)
+        .anyMatch(Future::succeeded)
+        .filteredOn(Future::succeeded)
+        .allMatch(answer -> answer.result().unwanted().isEmpty());
+    service.awaitConvergence();
+    assertThat(versions()).containsExactly(V2, V2, V2);
+  }
+
+  private Future<Verdict> review(Instance proc) {
+    Replica replica = new Replica(proc.proc.id, proc.epoch, proc.rank, proc.incarnation, false);
+    return proc.proc
+        .host
+        .transport(0)
+        .ask(
+            Addresses.controller(proc.mesh),
+            Action.REVIEW_REPLICAS,
+            new ReplicaReview(proc.mesh, List.of(replica)),
+            Verdict.class,
+            ofSeconds(1));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"start-first", "stop-first"})
+  void actorThatOnlyTheOutdatedStateHasStartedIsReplaced(String order) {
+    world.start("a");
+    deploy("a", V1, 2, JsonObject.of("runtime", "clustered", "update-order", order));
+    Snapshot alone = disk.snapshot();
+    world.start("b", "c");
+    world.run(ofSeconds(10));
+    deploy("b", V2, 3, new JsonObject());
+    cutPower();
+    disk.restore(alone);
+    startOutdatedHost();
+    deploy("a", V3);
+
+    world.start("b", "c");
+
+    service.awaitConvergence();
+    assertThat(running(Deployments.SERVICE))
+        .hasSize(2)
+        .allMatch(actor -> actor.version.equals(V3) && actor.incarnation > 200);
   }
 
   @Test
@@ -194,6 +303,7 @@ class OutdatedDiskScenariosTest extends Scenario {
     growUpdateAndCutPower();
     disk.restore(alone);
     startOutdatedHost();
+    service.serving.onStop();
     StopMesh stop = new StopMesh(Deployments.PROCS, Ranks.none(), "test", null, true);
     world
         .host("a")

@@ -182,6 +182,29 @@ class SeparateClustersTest extends Scenario {
   }
 
   @Test
+  void serviceThatAHostWithoutQuorumKnowsAsReplacedIsKept() {
+    world.start("a", "b", "c");
+    Deployments service = new Deployments(world);
+    world.await(
+        "a deployment", service.deploy(world.host("a"), Optional.of(V1), Optional.of(3))::isOver);
+    faults.partition(machines("d", "e"), Block.DROP, ofMinutes(1));
+    world.start("d", "e");
+    world.run(ofSeconds(10));
+    Version failing = new Version(2, Version.Defect.PROC_FAILS_AT_START);
+    world.await(
+        "a deployment",
+        service.deploy(world.host("d"), Optional.of(failing), Optional.of(1))::isOver);
+    faults.powerOff(world.host("d"));
+    faults.powerOff(world.host("e"));
+    world.run(faults.remaining().plusMinutes(1));
+
+    world.launch("e");
+    world.run(ofMinutes(3));
+
+    assertThat(machines("a", "b", "c")).allMatch(machine -> machine.disk.has(Deployments.SECRET));
+  }
+
+  @Test
   void newClusterThatListsHalfOfAServiceDoesNotStopIt() {
     world.start("a", "b", "c");
     Deployments service = new Deployments(world);

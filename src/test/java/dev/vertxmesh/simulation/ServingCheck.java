@@ -34,6 +34,11 @@ final class ServingCheck {
     firstRemoved = Math.min(firstRemoved, replicas);
   }
 
+  /** A command has asked to stop the service. */
+  void onStop() {
+    onScale(0);
+  }
+
   /** A command has asked for a version that never runs beside another replica of its rank. */
   void onStopFirst(Version version) {
     stopFirst.add(version);
@@ -71,7 +76,7 @@ final class ServingCheck {
   /** A reload drains what cannot be adopted. */
   private static boolean isDrained(Instance replica) {
     Host host = replica.proc.host;
-    return host.isLeaving() && (replica.isActor || !host.isReloading());
+    return host.isLeaving() && (replica.isActor || !host.isReloadingWith(replica));
   }
 
   private boolean isCommanded(Instance replica) {

@@ -4,6 +4,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Action;
@@ -74,6 +75,38 @@ class StoppedNameScenariosTest extends ScriptedScenario {
     long begun = world.timeline.now();
     result(world.host(host).spawn(spec.build()));
     return Duration.ofMillis(world.timeline.now() - begun);
+  }
+
+  @Test
+  void controllerOfAStoppedServiceDoesNotConfuseTheNextOneAfterAMerge() {
+    world.start("a", "b", "c");
+    Deployments service = new Deployments(world);
+    world.await(
+        "a deployment", service.deploy(world.host("a"), Optional.of(V1), Optional.of(2))::isOver);
+    service.serving.onStop();
+    stopThroughB(Deployments.PROCS);
+    world.run(ofSeconds(1));
+    cutOffA(ofSeconds(35));
+    world.await(
+        "a deployment",
+        service.deploy(
+                world.host("b"),
+                Optional.of(V2),
+                Optional.of(2),
+                JsonObject.of("env", JsonObject.of(Deployments.SECRET, "kept")))
+            ::isOver);
+    world.await("the merge", () -> !world.cluster.isSplit());
+
+    for (int kills = 0; kills < 3; kills++) {
+      faults.kill(instance(Deployments.PROCS, 0).proc);
+      world.run(ofSeconds(15));
+      assertThat(running(Deployments.SERVICE)).hasSize(2);
+    }
+    assertThat(world.network.events(Deployments.SERVICE))
+        .noneMatch(
+            event ->
+                event.kind() == MeshEvent.Kind.GAVE_UP
+                    && event.cause().message().contains("spawned again"));
   }
 
   @Test

@@ -10,6 +10,7 @@ import dev.vertxmesh.model.Region;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
+import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.MeshState.Place;
@@ -177,14 +178,12 @@ public final class ProcWatcher {
 
   /** Whether {@code listing} comes from a controller that has been replaced. */
   boolean isOutdated(ProcListing listing) {
-    return listing.epoch() == epoch && listing.takeovers() < takeovers;
+    return listing.epoch() < epoch || (listing.epoch() == epoch && listing.takeovers() < takeovers);
   }
 
   void apply(ProcListing listing) {
-    if (listing.epoch() != epoch) {
-      if (listing.epoch() > epoch) {
-        service = listing.service().map(any -> new ProcListing.Service(true, Optional.empty()));
-      }
+    if (listing.epoch() > epoch) {
+      service = listing.service().map(any -> new ProcListing.Service(true, Optional.empty()));
       orphan(spawnedAgain(below));
     } else if (listing.isAfter(takeovers, sequence)) {
       unlisted = false;
@@ -306,6 +305,7 @@ public final class ProcWatcher {
         .ask(Addresses.controller(below), Action.LIST_PROCS, query, ProcListing.class, TIMEOUT)
         .map(
             listing -> {
+              requireNotEarlier(listing.epoch());
               apply(listing);
               return true;
             })
@@ -314,6 +314,13 @@ public final class ProcWatcher {
               unlisted = Releases.isTooNew(failure);
               return unlisted ? askForState().map(false) : Future.failedFuture(failure);
             });
+  }
+
+  /** After a merge, the controller of an earlier mesh of that name may answer for a while. */
+  private void requireNotEarlier(long answering) {
+    if (answering < epoch) {
+      throw ErrorCode.STALE_EPOCH.because("an earlier mesh '" + below + "' has answered");
+    }
   }
 
   private Future<?> onSilence(Throwable failure) {
@@ -361,7 +368,8 @@ public final class ProcWatcher {
         .ask(Addresses.controller(below), Action.GET_STATE, query, MeshState.class, TIMEOUT)
         .compose(
             state -> {
-              if (state.epoch() != epoch) {
+              requireNotEarlier(state.epoch());
+              if (state.epoch() > epoch) {
                 orphan(spawnedAgain(below));
                 return Future.succeededFuture();
               }

@@ -13,6 +13,7 @@ import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Phase;
+import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.ErrorCode;
@@ -23,6 +24,7 @@ import dev.vertxmesh.reconciler.Observed.Evidence;
 import dev.vertxmesh.reconciler.Observed.Report;
 import dev.vertxmesh.reconciler.Policy;
 import dev.vertxmesh.settings.DurationText;
+import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -168,7 +170,9 @@ public final class StepSender {
     boolean absent = EventBusClient.isNobodyThere(failure);
     if (ErrorCode.STALE_EPOCH.matches(failure)) {
       lifecycle.onSuperseded(placed.instance().member().name() + " obeys a newer controller");
-    } else if (!answered && (!absent || step.unanswered) && !isOverdue(step)) {
+    } else if (!answered
+        && (!absent || step.unanswered)
+        && (!isOverdue(step) || (!absent && isOnlyReplica(placed)))) {
       step.unanswered = true;
       retry(step, placed, failure);
       return;
@@ -186,6 +190,19 @@ public final class StepSender {
 
   private boolean isOverdue(Step step) {
     return scope.now().minus(step.since).compareTo(members.startLimit()) >= 0 && mesh.mayJudge();
+  }
+
+  /**
+   * Whether it restarts a start-first replica. That may be serving while its member is silent, so
+   * silence is no reason to kill it.
+   */
+  private boolean isOnlyReplica(Placed placed) {
+    return mesh.policy().keepsReplicas()
+        && mesh.ranks(
+                slot ->
+                    slot.replacement().isEmpty()
+                        && slot.change().filter(change -> !change.reason().adds()).isPresent())
+            .intersects(placed.ranks());
   }
 
   private void retry(Step step, Placed placed, Throwable failure) {
@@ -241,19 +258,51 @@ public final class StepSender {
   }
 
   private void onIdle(long incarnation) {
-    batches.remove(incarnation);
+    List<Placed> late = starting(incarnation);
+    List<Future<Boolean>> certain = late.stream().map(this::isCertainlyLate).toList();
+    Future.all(certain)
+        .onSuccess(
+            asked -> {
+              Optional.ofNullable(batches.remove(incarnation))
+                  .ifPresent(batch -> scope.scheduler().cancel(batch.timer()));
+              loop.observe(
+                  starting(incarnation).stream()
+                      .filter(one -> late.contains(one) && certain.get(late.indexOf(one)).result())
+                      .filter(one -> !closed && mesh.mayJudge() && mesh.noQuorum().isEmpty())
+                      .map(this::timedOut)
+                      .toList());
+            });
+  }
+
+  private List<Placed> starting(long incarnation) {
+    return starting().stream().filter(one -> one.instance().incarnation() == incarnation).toList();
+  }
+
+  /** The report that a replica runs may have been lost, so its proc is asked. */
+  private Future<Boolean> isCertainlyLate(Placed actor) {
+    if (!isOnlyReplica(actor)) {
+      return Future.succeededFuture(true);
+    }
+    String proc = scope.addressOf(actor.instance().member());
+    return scope
+        .probe(proc, scope.stateTimeout())
+        .map(
+            report ->
+                report.all().stream()
+                    .map(RankReport::state)
+                    .filter(state -> state.incarnation() == actor.instance().incarnation())
+                    .noneMatch(state -> state.status() == Status.RUNNING))
+        .otherwise(EventBusClient::isNobodyThere);
+  }
+
+  private Report timedOut(Placed actor) {
     Cause cause =
         Cause.of(
             DetectedBy.START,
             "it did not start within "
                 + DurationText.spoken(members.startLimit())
                 + (scope.followsService() ? ": raise --start-timeout if it needs longer" : ""));
-    loop.observe(
-        starting().stream()
-            .filter(one -> one.instance().incarnation() == incarnation)
-            .filter(one -> mesh.mayJudge() && mesh.noQuorum().isEmpty())
-            .map(one -> Reports.failed(one, mesh.subjectOf(one), cause, Evidence.UNCONFIRMED))
-            .toList());
+    return Reports.failed(actor, mesh.subjectOf(actor), cause, Evidence.UNCONFIRMED);
   }
 
   void close() {

@@ -25,7 +25,9 @@ import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ProcListing;
 import dev.vertxmesh.reconciler.Assignments;
+import dev.vertxmesh.reconciler.Assignments.Assignment;
 import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Change.Reason;
 import dev.vertxmesh.reconciler.Change.Stage;
 import dev.vertxmesh.reconciler.Instance;
 import dev.vertxmesh.reconciler.Member;
@@ -175,6 +177,7 @@ final class ActorObserver implements MemberObserver {
   @Override
   public List<PollRequest> polls() {
     Map<Member, Ranks> members = PollRequest.pollable(mesh);
+    addProcsOfRestarts(members);
     Map<String, Ranks> hosts = new LinkedHashMap<>();
     members.forEach((proc, ranks) -> hosts.merge(proc.host(), ranks, Ranks::union));
     hosts.remove("");
@@ -186,6 +189,19 @@ final class ActorObserver implements MemberObserver {
         (proc, ranks) ->
             polls.add(PollRequest.ofProc(proc.name(), scope.mesh(), true, true, ranks, timeout)));
     return polls;
+  }
+
+  /** An actor that no record names would make its proc refuse every restart. */
+  private void addProcsOfRestarts(Map<Member, Ranks> members) {
+    for (Assignment one : mesh.assignments().slots()) {
+      Member proc = one.slot().current().member();
+      if (one.slot().is(Reason.FAILURE)
+          && !mesh.isLost(proc)
+          && targets().stream()
+              .anyMatch(target -> target.isUsable() && target.member().equals(proc))) {
+        members.merge(proc, one.ranks(), Ranks::union);
+      }
+    }
   }
 
   @Override

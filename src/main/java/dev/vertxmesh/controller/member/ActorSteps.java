@@ -6,6 +6,7 @@ import dev.vertxmesh.controller.port.Reports;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.reconciler.Assignments.Placed;
@@ -61,12 +62,24 @@ final class ActorSteps extends AgentSteps {
             placed.ranks(),
             actor.incarnation(),
             stopDeadline);
-    boolean replaces = stopDeadline.isPresent();
-    Action action = replaces ? Action.REPLACE_ACTORS : Action.SPAWN_ACTORS;
+    if (stopDeadline.isPresent()) {
+      return send(Action.REPLACE_ACTORS, request, placed);
+    }
+    // After a start from an outdated disk, the proc may run a replica that no record names.
+    return send(Action.SPAWN_ACTORS, request, placed)
+        .recover(
+            failure ->
+                ErrorCode.CONFLICT.matches(failure) && mesh.policy().keepsReplicas()
+                    ? send(Action.REPLACE_ACTORS, request, placed)
+                    : Future.failedFuture(failure));
+  }
+
+  private Future<List<Report>> send(Action action, SpawnActors request, Placed placed) {
+    Status accepted = action == Action.REPLACE_ACTORS ? Status.RUNNING : Status.INITIALIZING;
     return scope
         .client()
-        .tell(scope.addressOf(proc), action, request, attemptTimeout())
-        .map(List.of(Reports.of(placed, replaces ? Status.RUNNING : Status.INITIALIZING)));
+        .tell(scope.addressOf(placed.instance().member()), action, request, attemptTimeout())
+        .map(List.of(Reports.of(placed, accepted)));
   }
 
   private Optional<Slot> replacedInPlace(Placed placed) {

@@ -144,7 +144,23 @@ final class ReplicaReviewer {
                     }));
       }
     }
-    return Future.join(checks).map(checked -> new Verdict(assigned, startFirst, unwanted));
+    return Future.join(checks)
+        .compose(checked -> unwanted.isEmpty() ? Future.succeededFuture() : requireLatest())
+        .map(confirmed -> new Verdict(assigned, startFirst, unwanted));
+  }
+
+  /** A superseded controller answers until it notices, and knows no replica of its successor. */
+  private Future<Void> requireLatest() {
+    return scope
+        .registry()
+        .controllers()
+        .find(scope.mesh())
+        .compose(
+            stored ->
+                stored.filter(record -> record.term().compareTo(scope.term()) > 0).isPresent()
+                    ? Future.failedFuture(
+                        ErrorCode.STALE_EPOCH.because(service + " has a later controller"))
+                    : Future.succeededFuture());
   }
 
   private Optional<Instance> instanceOf(Replica replica) {

@@ -11,6 +11,7 @@ import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
 import dev.vertxmesh.reconciler.Assignments;
 import dev.vertxmesh.reconciler.Assignments.Assignment;
 import dev.vertxmesh.reconciler.Assignments.Placed;
@@ -166,6 +167,7 @@ public final class LostNodes {
       Placed rest = withoutAdopted(leftover, reports);
       if (!rest.ranks().isEmpty() && isOver(rest.instance())) {
         reports.add(Reports.vanished(rest, mesh.subjectOf(rest), "its host was lost"));
+        addNamesakes(rest, reports);
       } else {
         waits = true;
       }
@@ -217,6 +219,17 @@ public final class LostNodes {
     Evidence evidence = isOver(placed.instance()) ? Evidence.REPORTED : Evidence.LOST;
     reports.add(
         Reports.failed(placed, subject, Cause.of(DetectedBy.MEMBER_LEFT, message), evidence));
+    addNamesakes(placed, reports);
+  }
+
+  /** They follow the report of the termination, and so count as instances that serve no rank. */
+  private void addNamesakes(Placed terminated, List<Report> reports) {
+    restarted
+        .launchedAgain(terminated)
+        .ifPresent(
+            one ->
+                reports.add(
+                    Reports.of(one, Status.INITIALIZING, Optional.empty(), Evidence.CURRENT)));
   }
 
   private boolean isOver(Instance instance) {

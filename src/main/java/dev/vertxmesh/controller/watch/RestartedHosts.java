@@ -2,17 +2,21 @@ package dev.vertxmesh.controller.watch;
 
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
-import dev.vertxmesh.protocol.AgentMessages.StateReport;
+import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
+import dev.vertxmesh.protocol.HostMessages.HostState;
 import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.registry.HostRecord;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Asks the next run of a lost host which replicas it has adopted. A host adopts them before it
@@ -28,7 +32,7 @@ final class RestartedHosts {
 
   private final Set<String> asking = new HashSet<>();
 
-  private record Answer(Member host, StateReport report) {}
+  private record Answer(Member host, List<HostState.Proc> procs) {}
 
   RestartedHosts(ControllerContext scope, Runnable onAnswer) {
     this.scope = scope;
@@ -62,27 +66,49 @@ final class RestartedHosts {
     return scope.hasLeft(host)
         ? Future.failedFuture("its successor has left too")
         : scope
-            .probe(Addresses.host(host.name()), scope.stateTimeout())
-            .map(report -> new Answer(host, report));
+            .client()
+            .ask(
+                Addresses.host(host.name()),
+                Action.DESCRIBE_HOST,
+                new MeshQuery(scope.mesh()),
+                HostState.class,
+                scope.stateTimeout())
+            .map(state -> new Answer(host, state.procs()));
   }
 
   boolean hasAnswered(Member lost) {
     return answers.containsKey(lost.node());
   }
 
-  /** The ranks of {@code placed} that the successor of their host knows, as its instance. */
+  /** The ranks of {@code placed} that the successor of their host has adopted, as its instance. */
   Optional<Placed> adopted(Placed placed) {
+    return find(placed, proc -> proc.adopted().orElse(false));
+  }
+
+  /**
+   * The ranks of {@code placed} that the successor runs with the same incarnation, although it has
+   * launched them itself. After a start from an outdated disk, those may have another version.
+   */
+  Optional<Placed> launchedAgain(Placed placed) {
+    return find(placed, proc -> proc.adopted().isEmpty() && !proc.status().isTerminated());
+  }
+
+  private Optional<Placed> find(Placed placed, Predicate<HostState.Proc> test) {
     Answer answer = answers.get(placed.instance().member().node());
-    if (answer == null || !answer.report().isOf(scope.epoch())) {
+    if (answer == null) {
       return Optional.empty();
     }
-    Ranks known =
-        answer.report().all().stream()
-            .filter(one -> one.state().incarnation() == placed.instance().incarnation())
-            .map(one -> one.ranks().intersect(placed.ranks()))
-            .reduce(Ranks.none(), Ranks::union);
-    return Optional.of(new Placed(known, placed.instance().on(answer.host())))
-        .filter(any -> !known.isEmpty());
+    long incarnation = placed.instance().incarnation();
+    Ranks found =
+        Ranks.of(
+            answer.procs().stream()
+                .filter(proc -> proc.id().equals(scope.procId(proc.rank(), incarnation)))
+                .filter(test)
+                .mapToInt(HostState.Proc::rank)
+                .filter(placed.ranks()::contains)
+                .toArray());
+    return Optional.of(new Placed(found, placed.instance().on(answer.host())))
+        .filter(any -> !found.isEmpty());
   }
 
   /** Forgets the answers about all but these nodes. */
