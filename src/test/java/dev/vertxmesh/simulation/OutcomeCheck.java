@@ -1,5 +1,6 @@
 package dev.vertxmesh.simulation;
 
+import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Status;
@@ -212,6 +213,16 @@ final class OutcomeCheck {
                     || world.faults.hasIsolated(one, command.issuedAt));
   }
 
+  /** A partition that isolates the controller makes a proc count as failed, like one of its own. */
+  private boolean isTakenForLost(Instance proc, Command command) {
+    return world.hosts().stream().anyMatch(host -> world.faults.hasIsolated(host, command.issuedAt))
+        && world.network.events(proc.mesh).stream()
+            .anyMatch(
+                event ->
+                    event.ranks().contains(proc.rank)
+                        && event.cause().learned() == DetectedBy.MEMBER_LEFT);
+  }
+
   /** Whether another command may be replacing this rank or its proc right now. */
   private boolean isChangedByOthers(Instance before, Command command) {
     Intent own = world.intent(before.mesh);
@@ -237,6 +248,7 @@ final class OutcomeCheck {
         require(
             isMigrating(before.proc.instance)
                 || isHit(before, command)
+                || isTakenForLost(before.proc.instance, command)
                 || isChangedByOthers(before, command),
             kind + " leaves " + (before.isActor ? "an actor" : "a proc") + " down",
             before.mesh + "/" + before.rank);
