@@ -2,6 +2,7 @@ package dev.vertxmesh.serving;
 
 import dev.vertxmesh.process.UserDirectory;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
@@ -11,19 +12,26 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Books shared ports per mesh, across all hosts and clusters of this user on this machine. The
  * kernel alone would let unrelated meshes split the connections of one port between them.
  *
- * <p>A booking is a shared lock on one byte of the port's empty file, at a position derived from
- * the mesh's name, so it expires with its process. File locks belong to the JVM, hence the static
- * state. Every call blocks.
+ * <p>A booking is a shared lock on one byte of the port's file, at a position derived from the
+ * mesh's name, so it expires with its process. The file has the name of the last group that has
+ * booked it, which counts only while that position is locked. File locks belong to the JVM, hence
+ * the static state. Booking and releasing block.
  */
 public final class PortBookings {
 
   private static final Map<Integer, Booking> BOOKINGS = new HashMap<>();
+
+  /** The other groups that had booked a port when this JVM last asked for it. */
+  private static final Map<Integer, String> HOLDERS = new ConcurrentHashMap<>();
+
+  private static final int LONGEST_NAME = 1024;
 
   private record Booking(String group, FileChannel file, AtomicInteger sockets) {}
 
@@ -48,6 +56,19 @@ public final class PortBookings {
     return true;
   }
 
+  /**
+   * The end of a message about a port that is taken; empty if no other mesh is known to have it.
+   */
+  public static String describeHolder(int port) {
+    String group = HOLDERS.get(port);
+    if (group == null) {
+      return "";
+    }
+    String[] names = group.split("/", 2);
+    return "; %s uses that port"
+        .formatted(names.length == 1 ? group : names[1] + " of cluster " + names[0]);
+  }
+
   public static synchronized void release(int port) {
     if (BOOKINGS.get(port).sockets().decrementAndGet() == 0) {
       try {
@@ -67,7 +88,7 @@ public final class PortBookings {
             path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
     boolean locked = false;
     try {
-      locked = lock(file, position(group));
+      locked = lock(file, port, group);
       return locked ? Optional.of(new Booking(group, file, new AtomicInteger())) : Optional.empty();
     } finally {
       if (!locked) {
@@ -82,13 +103,44 @@ public final class PortBookings {
             >>> 2);
   }
 
-  /** Locks {@code position} if no other is locked. Byte 0 lets one process look at a time. */
-  private static boolean lock(FileChannel file, long position) throws IOException {
+  /**
+   * Locks the position of {@code group} if no other is locked. Byte 0 lets one process look at a
+   * time.
+   */
+  private static boolean lock(FileChannel file, int port, String group) throws IOException {
     FileLock turn = file.lock(0, 1, false);
-    try (turn;
-        FileLock before = file.tryLock(1, position - 1, false);
+    try (turn) {
+      HOLDERS.remove(port);
+      if (lock(file, position(group))) {
+        sign(file, group);
+        return true;
+      }
+      holder(file).ifPresent(other -> HOLDERS.put(port, other));
+      return false;
+    }
+  }
+
+  private static boolean lock(FileChannel file, long position) throws IOException {
+    try (FileLock before = file.tryLock(1, position - 1, false);
         FileLock after = file.tryLock(position + 1, Long.MAX_VALUE - position - 1, false)) {
       return before != null && after != null && file.tryLock(position, 1, true) != null;
+    }
+  }
+
+  private static void sign(FileChannel file, String group) {
+    try {
+      file.truncate(0).write(StandardCharsets.UTF_8.encode(group), 0);
+    } catch (IOException full) {
+      // The booking holds without the name, which only explains a conflict.
+    }
+  }
+
+  private static Optional<String> holder(FileChannel file) throws IOException {
+    ByteBuffer content = ByteBuffer.allocate(LONGEST_NAME);
+    file.read(content, 0);
+    String group = StandardCharsets.UTF_8.decode(content.flip()).toString();
+    try (FileLock free = file.tryLock(position(group), 1, false)) {
+      return Optional.of(group).filter(any -> free == null);
     }
   }
 }

@@ -35,7 +35,9 @@ class PortBookingsTest {
                 holder.inputReader().lines().filter(line -> line.startsWith("booked")).findFirst())
             .contains("booked: true");
         assertThat(PortBookings.book(TEMPORARY, port, "blog")).isFalse();
+        assertThat(PortBookings.describeHolder(port)).isEqualTo("; shop uses that port");
         assertThat(PortBookings.book(TEMPORARY, port, "shop")).isTrue();
+        assertThat(PortBookings.describeHolder(port)).isEmpty();
         PortBookings.release(port);
       } finally {
         holder.destroyForcibly().waitFor();

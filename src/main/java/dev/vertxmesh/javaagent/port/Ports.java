@@ -122,8 +122,13 @@ public final class Ports {
     String host = address.getAddress().isAnyLocalAddress() ? "" : " of " + address.getHostString();
     BindException explained =
         new BindException(
-            "cannot bind %s port %s%s: %s"
-                .formatted(protocol, address.getPort(), host, failure.getMessage()));
+            "cannot bind %s port %s%s: %s%s"
+                .formatted(
+                    protocol,
+                    address.getPort(),
+                    host,
+                    failure.getMessage(),
+                    PortBookings.describeHolder(address.getPort())));
     explained.setStackTrace(failure.getStackTrace());
     return explained;
   }

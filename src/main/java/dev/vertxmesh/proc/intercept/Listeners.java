@@ -194,7 +194,8 @@ public final class Listeners {
     private static BindException explain(InetSocketAddress address, Throwable failure) {
       String advice =
           String.valueOf(failure.getMessage()).contains("in use")
-              ? "; choose another port: only the procs of one start-first mesh can share a port"
+              ? PortBookings.describeHolder(address.getPort())
+                  + "; choose another port: only the procs of one start-first mesh can share a port"
               : "";
       return new BindException(
           "%s: %s:%s%s"
