@@ -11,6 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -90,8 +91,18 @@ final class Await {
    * @throws CliException if the stage fails, the limit passes, or this JVM is to end before that
    */
   <T> T get(String what, Duration limit, CompletionStage<T> stage) {
+    return get(what, limit, stage, console::remark);
+  }
+
+  /** As {@link #get}, without remarks about the wait. */
+  <T> T quietly(String what, Duration limit, CompletionStage<T> stage) {
+    return get(what, limit, stage, remark -> {});
+  }
+
+  private <T> T get(
+      String what, Duration limit, CompletionStage<T> stage, Consumer<String> remarks) {
     CompletableFuture<T> wanted = stage.toCompletableFuture();
-    poll(what, () -> limit, CompletableFuture.anyOf(wanted, stopping));
+    poll(what, () -> limit, CompletableFuture.anyOf(wanted, stopping), remarks);
     if (!wanted.isDone()) {
       throw new CliException(ExitCode.INTERRUPTED, "interrupted while " + what + ".");
     }
@@ -107,7 +118,7 @@ final class Await {
   void finish(String what, Supplier<Duration> limit, Future<Void> future) {
     cleanUps.add(limit);
     CompletableFuture<Void> wanted = future.toCompletionStage().toCompletableFuture();
-    poll(what, limit, wanted);
+    poll(what, limit, wanted, console::remark);
     result(wanted);
   }
 
@@ -148,14 +159,18 @@ final class Await {
     return endsWithinSecond(CompletableFuture.anyOf(stage, stopping));
   }
 
-  private void poll(String what, Supplier<Duration> limit, CompletableFuture<?> future) {
+  private static void poll(
+      String what,
+      Supplier<Duration> limit,
+      CompletableFuture<?> future,
+      Consumer<String> remarks) {
     for (int seconds = 1; !endsWithinSecond(future); seconds++) {
       if (seconds >= limit.get().toSeconds()) {
         throw new CliException(
             ExitCode.UNAVAILABLE, what + " takes longer than " + seconds + " s: gave up.");
       }
       if (seconds == 1 || seconds % SECONDS_BETWEEN_REMARKS == 0) {
-        console.remark(what + " …" + (seconds == 1 ? "" : " " + seconds + " s"));
+        remarks.accept(what + " …" + (seconds == 1 ? "" : " " + seconds + " s"));
       }
     }
   }

@@ -258,6 +258,11 @@ final class ClusterSession {
     return await.get(what, READ_LIMIT, send("GET", path, ""));
   }
 
+  /** Reads what the command can do without, and so says nothing about waiting for it. */
+  JsonObject getQuietly(String path) {
+    return await.quietly("reading " + path, READ_LIMIT, send("GET", path, ""));
+  }
+
   /** The rows of {@code hosts}, {@code procs} or {@code meshes}. */
   List<JsonObject> list(String name) {
     return Json.rows(get("listing " + name, name), name);

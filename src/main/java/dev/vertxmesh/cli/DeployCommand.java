@@ -136,15 +136,29 @@ final class DeployCommand extends ClientCommand {
       for (int at = 0; at < chosen.size(); at++) {
         results.add(deploy(rollout, requests.get(at), Optional.of(chosen.get(at).jar())));
       }
-    } finally {
-      if (results.size() + 1 < chosen.size() && !dryRun) {
-        console.remark(
-            "Not deployed: " + names(chosen.subList(results.size() + 1, chosen.size())) + ".");
+    } catch (CliException failure) {
+      List<ServiceFile.Service> skipped = chosen.subList(results.size() + 1, chosen.size());
+      if (!skipped.isEmpty() && !dryRun) {
+        console.remark("Not deployed: " + names(skipped) + ".");
       }
+      List<JsonObject> rest = new ArrayList<>();
+      rest.add(outcome(chosen.get(results.size()), "failed").put("error", failure.getMessage()));
+      skipped.forEach(service -> rest.add(outcome(service, "skipped")));
+      printResults(results, rest);
+      throw failure;
     }
+    printResults(results, List.of());
+  }
+
+  private static JsonObject outcome(ServiceFile.Service service, String outcome) {
+    return JsonObject.of("service", service.name(), "outcome", outcome);
+  }
+
+  private void printResults(List<JsonObject> deployed, List<JsonObject> rest) {
     if (json) {
-      boolean changed = results.stream().anyMatch(DeployCommand::isChange);
-      console.json(JsonObject.of("changed", changed, "services", new JsonArray(results)));
+      boolean changed = deployed.stream().anyMatch(DeployCommand::isChange);
+      JsonArray services = new JsonArray(Stream.concat(deployed.stream(), rest.stream()).toList());
+      console.json(JsonObject.of("changed", changed, "services", services));
     }
   }
 

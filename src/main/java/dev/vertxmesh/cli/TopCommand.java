@@ -143,6 +143,7 @@ final class TopCommand extends ClientCommand {
     procs.removeAll(replicas);
     List<JsonObject> events = Json.rows(picture, "events");
     events.removeIf(event -> isRepeated(event, services));
+    events.forEach(event -> event.put("what happened", event.getString("sentence")));
     String usage = "host,pid,cpu,memory,threads,cpu of 3 min";
     List<List<String>> sections =
         Stream.of(
@@ -153,7 +154,7 @@ final class TopCommand extends ClientCommand {
                 table(Json.rows(picture, "hosts"), "host,machine,pid,procs,max-procs"),
                 table(procs, "proc,mesh,rank," + usage),
                 table(meshes, "mesh,kind,on,condition"),
-                table(events, "time,sentence"))
+                table(events, "time,what happened"))
             .filter(section -> section.size() > 1)
             .toList();
     List<String> lines = new ArrayList<>();

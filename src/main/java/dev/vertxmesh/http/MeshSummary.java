@@ -41,12 +41,21 @@ record MeshSummary(String state, String sentence) {
     return of(mesh, mesh.kind().text());
   }
 
+  /** Ranks are pending from their first start on, which is no restart. */
+  private static Ranks firstStarts(MeshState mesh) {
+    boolean hasRestarted = mesh.restarts().filter(restarts -> restarts.recent() > 0).isPresent();
+    return mesh.statuses().stream()
+        .filter(run -> run.status() == Status.INITIALIZING && !hasRestarted)
+        .map(StatusRun::ranks)
+        .reduce(Ranks.none(), Ranks::union);
+  }
+
   /** Calls the ranks {@code members}, a plural. */
   static MeshSummary of(MeshState mesh, String members) {
     if (isScaledToZero(mesh)) {
       return new MeshSummary(UserText.of(Condition.STOPPED), "scaled to 0 " + members);
     }
-    Ranks restarting = mesh.restarting();
+    Ranks restarting = mesh.restarting().minus(firstStarts(mesh));
     Ranks alive = mesh.left().minus(restarting);
     Ranks unreachable = mesh.outOfReach().intersect(alive);
     Ranks stalled = mesh.stalled().intersect(alive).minus(unreachable);

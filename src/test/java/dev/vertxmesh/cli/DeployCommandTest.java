@@ -141,6 +141,20 @@ class DeployCommandTest {
   }
 
   @Test
+  void aFailureStillPrintsTheResultOfEachServiceAsJson() throws IOException {
+    api.answer("services", problem("internal_error", "no database"));
+
+    assertThat(api.run("deploy", serviceFile(""), "--json")).isEqualTo(1);
+
+    JsonObject printed = new JsonObject(api.stdout());
+    assertThat(printed.getBoolean("changed")).isFalse();
+    assertThat(Json.rows(printed, "services"))
+        .extracting(row -> row.getString("service") + " " + row.getString("outcome"))
+        .containsExactly("shop failed", "mail skipped");
+    assertThat(Json.rows(printed, "services").get(0).getString("error")).contains("no database");
+  }
+
+  @Test
   void aFileIsValidatedFirstAndTakesNoOtherOptions() throws IOException {
     assertThat(api.run("deploy", serviceFile(", replicas: x"))).isEqualTo(2);
     assertThat(api.run("deploy", serviceFile(""), "--replicas=2")).isEqualTo(2);

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -46,8 +47,16 @@ final class MeshSummaryTest {
       String state,
       String sentence) {
     assertThat(
-            MeshSummary.of(mesh(statuses, ranks(unreachable), ranks(stalled), ranks(restarting))))
+            MeshSummary.of(
+                mesh(statuses, ranks(unreachable), ranks(stalled), ranks(restarting), 1)))
         .isEqualTo(new MeshSummary(state, sentence));
+  }
+
+  @Test
+  void aFirstStartIsNoRestart() {
+    MeshState starting = mesh("0-1 initializing", Ranks.none(), Ranks.none(), Ranks.range(0, 2), 0);
+    assertThat(MeshSummary.of(starting))
+        .isEqualTo(new MeshSummary("starting", "2 actors starting"));
   }
 
   private static Ranks ranks(String text) {
@@ -55,7 +64,7 @@ final class MeshSummaryTest {
   }
 
   private static MeshState mesh(
-      String statuses, Ranks unreachable, Ranks stalled, Ranks restarting) {
+      String statuses, Ranks unreachable, Ranks stalled, Ranks restarting, int restarts) {
     List<MeshState.StatusRun> runs =
         Arrays.stream(statuses.split(", "))
             .map(run -> run.split(" "))
@@ -79,6 +88,6 @@ final class MeshSummaryTest {
         List.of(),
         0L,
         Optional.empty(),
-        Optional.of(new MeshState.Restarts(Restart.onFailure(), 1, restarting)));
+        Optional.of(new MeshState.Restarts(Restart.onFailure(), restarts, restarting)));
   }
 }
