@@ -4,7 +4,7 @@ import dev.vertxmesh.cli.Console.Colour;
 import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.model.Ranks;
-import dev.vertxmesh.service.ServiceText;
+import dev.vertxmesh.model.Vocabulary;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.Iterator;
@@ -133,7 +133,7 @@ abstract class ClientCommand extends MeshCommand {
 
     /** As in "rank 1" or "replicas 0-2". */
     String members(Ranks some) {
-      return isService ? ServiceText.named(some) : some.named();
+      return Vocabulary.of(isService).named(some);
     }
 
     static Target parse(String text) {

@@ -3,10 +3,11 @@ package dev.vertxmesh.cli;
 import static dev.vertxmesh.protocol.Json.toJson;
 
 import dev.vertxmesh.model.LogText;
+import dev.vertxmesh.model.Vocabulary;
 import dev.vertxmesh.process.ApplicationArchive;
 import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
-import dev.vertxmesh.service.ServiceText;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -84,7 +85,13 @@ record Rollout(Console console, Await await, ClusterSession session) {
             request.service(),
             new BeforeUpdateOutput(this, request.service())
                 .during(() -> session.post("services", body)));
-    result.getJsonArray("warnings").forEach(warning -> console.remark("Warning: " + warning + "."));
+    return warn(result);
+  }
+
+  private JsonObject warn(JsonObject result) {
+    result
+        .getJsonArray("warnings", new JsonArray())
+        .forEach(warning -> console.remark("Warning: " + warning + "."));
     return result;
   }
 
@@ -92,7 +99,7 @@ record Rollout(Console console, Await await, ClusterSession session) {
   JsonObject preview(DeployService request, Optional<Path> jar) {
     JsonObject body = toJson(request);
     jar.ifPresent(file -> body.put("jar", pack(file, false)));
-    return session.post("comparing " + request.service(), Duration.ZERO, "services", body);
+    return warn(session.post("comparing " + request.service(), Duration.ZERO, "services", body));
   }
 
   /** Prints the result of {@link #deploy}. */
@@ -157,7 +164,7 @@ record Rollout(Console console, Await await, ClusterSession session) {
         proc.group(), proc.group(1) == null ? proc.group() : "replica " + proc.group(2))) {
       return failure;
     }
-    String shown = message.replace(ServiceText.SEE_LOG + proc.group() + "`", "");
+    String shown = message.replace(Vocabulary.seeLog(proc.group()), "");
     return new CliException(failure.exitCode(), shown, failure);
   }
 
@@ -214,7 +221,7 @@ record Rollout(Console console, Await await, ClusterSession session) {
   /** Progress and logs are optional: only the answer to the request decides the outcome. */
   Optional<JsonObject> read(String path) {
     try {
-      return Optional.of(session.get("waiting for the host", path));
+      return Optional.of(session.getQuietly(path));
     } catch (CliException unavailable) {
       return Optional.empty();
     }

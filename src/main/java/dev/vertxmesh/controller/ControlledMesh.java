@@ -407,7 +407,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
   }
 
   private void onIdle() {
-    String message = "every rank has ended";
+    String message = scope.vocabulary().choose("every rank has ended", "no replica is left");
     boolean revivable =
         scope.resident()
             && mesh.phase() == Phase.RUNNING

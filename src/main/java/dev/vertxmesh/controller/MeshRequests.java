@@ -124,8 +124,8 @@ record MeshRequests(
             failure ->
                 Future.failedFuture(
                     ErrorCode.UNAVAILABLE.because(
-                        "the outcome for mesh '%s' is uncertain: %s; see `mesh describe` later"
-                            .formatted(scope.mesh(), failure.getMessage()))));
+                        "the outcome for %s is uncertain: %s; see `mesh describe` later"
+                            .formatted(scope.title(), failure.getMessage()))));
   }
 
   private Future<MeshState> onRestart(RestartRanks request) {

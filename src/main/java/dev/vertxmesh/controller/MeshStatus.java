@@ -18,8 +18,8 @@ import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.reconciler.Assignments;
 import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Deployment;
 import dev.vertxmesh.reconciler.Member;
-import dev.vertxmesh.reconciler.Plan;
 import dev.vertxmesh.reconciler.Policy;
 import dev.vertxmesh.reconciler.Rollout;
 import dev.vertxmesh.reconciler.Slot;
@@ -58,7 +58,7 @@ record MeshStatus(
         assignments.extent(),
         members.shape().places(),
         running ? Status.RUNNING : failed ? Status.FAILED : Status.STOPPED,
-        reason.map(MeshEvent::toString).orElse(""),
+        reason.map(this::describe).orElse(""),
         statuses(),
         events.unreachable().intersect(alive),
         publisher.stalled().intersect(alive),
@@ -74,6 +74,13 @@ record MeshStatus(
         roll(),
         Optional.of(desired()),
         scope.spec().keyMapping());
+  }
+
+  private String describe(MeshEvent reason) {
+    return mesh.scope()
+        .service()
+        .map(name -> new ServiceText(name).of(reason))
+        .orElseGet(reason::toString);
   }
 
   private List<MeshState.StatusRun> statuses() {
@@ -97,11 +104,30 @@ record MeshStatus(
         mesh.ranks(ready.and(slot -> slot.current().version() == target)).size(),
         target,
         mesh.waiting().stream()
-            .map(waiting -> new MeshState.Waiting(waiting.ranks(), reason(waiting)))
+            .map(waiting -> new MeshState.Waiting(waiting.ranks(), waiting.reason()))
             .toList(),
         mesh.versions().all().stream().map(this::summary).toList(),
         members.health().map(ServiceHealth::unhealthy).filter(all -> !all.isEmpty()),
-        Optional.of(unconfirmed()).filter(all -> !all.isEmpty()));
+        Optional.of(unconfirmed()).filter(all -> !all.isEmpty()),
+        beforeUpdate());
+  }
+
+  /**
+   * An update begins only after a success, so a deployment that has failed without one had none.
+   */
+  private Optional<MeshState.BeforeUpdateRun> beforeUpdate() {
+    return mesh.desired().deployments().stream()
+        .filter(one -> !one.isFirst() && (one.update() != 0 || one.beforeUpdate().isPresent()))
+        .reduce((earlier, later) -> later)
+        .filter(one -> one.update() != 0 || one.stage() == Deployment.Stage.FAILED)
+        .flatMap(
+            one ->
+                one.beforeUpdate()
+                    .map(
+                        run ->
+                            new MeshState.BeforeUpdateRun(
+                                run.generation(),
+                                Optional.of(one.failure()).filter(why -> one.update() == 0))));
   }
 
   /** The instances that are to stop, on hosts that are lost or have missed the end of the mesh. */
@@ -121,17 +147,6 @@ record MeshStatus(
         .toList();
   }
 
-  private String reason(Plan.Waiting waiting) {
-    return mesh.scope().isService() && waiting.reason().equals(Plan.Waiting.MIGRATING)
-        ? "switching the traffic of " + new RolloutProgress(mesh).named(waiting.ranks())
-        : restated(waiting.reason());
-  }
-
-  /** Speaks of replicas if the mesh is a part of a service. */
-  private String restated(String text) {
-    return mesh.scope().service().map(name -> new ServiceText(name).of(text)).orElse(text);
-  }
-
   private MeshState.VersionSummary summary(Versions.Version version) {
     int number = version.number();
     return new MeshState.VersionSummary(
@@ -139,7 +154,7 @@ record MeshStatus(
         version.describe(),
         version.createdAt(),
         outcome(version),
-        restated(isUnstored(version) ? mesh.notStored(version.failure()) : version.failure()),
+        isUnstored(version) ? mesh.notStored(version.failure()) : version.failure(),
         mesh.ranks(slot -> slot.current().isAlive() && slot.current().version() == number),
         version.verdict(),
         members
@@ -188,6 +203,6 @@ record MeshStatus(
             mesh.assignments().ranks().minus(left),
             left,
             rollout.isRunning(),
-            restated(new RolloutProgress(mesh).describe() + why)));
+            new RolloutProgress(mesh).describe() + why));
   }
 }

@@ -6,6 +6,7 @@ import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.Exit;
 import dev.vertxmesh.model.Exit.ExitEvidence;
 import dev.vertxmesh.model.Exit.ExitEvidence.Memory;
+import dev.vertxmesh.model.Vocabulary;
 import dev.vertxmesh.process.LaunchException;
 import dev.vertxmesh.process.LaunchedProcess;
 import dev.vertxmesh.process.LaunchedProcess.EndedBy;
@@ -54,8 +55,7 @@ final class ExitReporter {
       withdrawn(proc);
       return;
     }
-    procs.failed(
-        proc, Cause.of(DetectedBy.START, proc.plan().place() + ": " + failure.getMessage()));
+    procs.failed(proc, Cause.of(DetectedBy.START, placeOf(proc) + failure.getMessage()));
     over(proc);
   }
 
@@ -94,9 +94,7 @@ final class ExitReporter {
                         .flatMap(StandaloneReplica::startFailure)
                         .orElseGet(() -> Cause.of(DetectedBy.START, failure.getMessage() + advice));
                 Cause cause =
-                    known
-                        .says(proc.plan().place() + ": " + known.message())
-                        .found(proc.alive(procs.host()));
+                    known.says(placeOf(proc) + known.message()).found(proc.alive(procs.host()));
                 procs.failed(proc, cause.printed(output == null ? List.of() : output));
               }
               return process.kill().compose(killed -> proc.gone());
@@ -159,7 +157,7 @@ final class ExitReporter {
     String message =
         "%s exited before it was ready: %s%s%s%s"
             .formatted(
-                proc.plan().place(),
+                subjectOf(proc),
                 exit,
                 found.aside(),
                 printed,
@@ -171,9 +169,22 @@ final class ExitReporter {
                 known ->
                     known.says(
                         "%s %s before it was ready: %s"
-                            .formatted(proc.plan().place(), exit, known.message())))
+                            .formatted(subjectOf(proc), exit, known.message())))
             .orElseGet(() -> Cause.of(DetectedBy.START, message));
     procs.failed(proc, cause.exited(exit).printed(output).found(found));
+  }
+
+  /** Whoever reports the cause of a replica names the replica. */
+  private static String subjectOf(LaunchedProc proc) {
+    return vocabularyOf(proc).choose(proc.plan().place(), "it");
+  }
+
+  private static String placeOf(LaunchedProc proc) {
+    return vocabularyOf(proc).choose(proc.plan().place() + ": ", "");
+  }
+
+  private static Vocabulary vocabularyOf(LaunchedProc proc) {
+    return Vocabulary.of(proc.plan().request().service().isPresent());
   }
 
   private void over(LaunchedProc proc) {

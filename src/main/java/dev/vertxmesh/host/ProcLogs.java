@@ -17,7 +17,6 @@ import dev.vertxmesh.protocol.HostMessages.LogStream;
 import dev.vertxmesh.protocol.HostMessages.ReadLog;
 import dev.vertxmesh.protocol.HostMessages.ReplicaExit;
 import dev.vertxmesh.protocol.ServiceMessages;
-import dev.vertxmesh.service.ServiceText;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
@@ -106,11 +105,7 @@ final class ProcLogs {
         proc.replica().isEmpty()
             && proc.stopReason().isPresent()
             && state.event().flatMap(end -> end.cause().exit()).equals(Optional.of(new Exit(1)));
-    String cause =
-        new ServiceText(replica.service())
-            .of(proc.reason())
-            .replaceFirst("^replica \\d+: ", "")
-            .replaceFirst("^replica \\d+ (?=exited)", "it ");
+    String cause = proc.reason();
     ReplicaExit exit =
         replica.ended(
             Instant.now().truncatedTo(ChronoUnit.MILLIS),

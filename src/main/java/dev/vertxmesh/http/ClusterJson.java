@@ -138,7 +138,7 @@ final class ClusterJson {
       json.put("waiting", list(behind, ClusterJson::waiting));
     }
     return json.put("health", state.status().text())
-        .put("message", inTermsOf(mesh, state.message()))
+        .put("message", state.message())
         .put("out-of-reach", state.outOfReach().toString())
         .put("stalled", state.stalled().toString())
         .put("subscribers", state.subscribers())
@@ -146,10 +146,6 @@ final class ClusterJson {
         .put("places", list(state.agents(), ClusterJson::place))
         .put("forgotten", state.forgotten())
         .put("events", new JsonArray());
-  }
-
-  private static String inTermsOf(MeshRecord mesh, String message) {
-    return mesh.serviceName().map(name -> new ServiceText(name).of(message)).orElse(message);
   }
 
   private static JsonObject run(StatusRun run) {
@@ -195,7 +191,7 @@ final class ClusterJson {
             .put("subject", event.subject().toString())
             .put("status", event.status().text())
             .put("learned", UserText.of(cause.learned()))
-            .put("cause", inTermsOf(mesh, cause.message()))
+            .put("cause", cause.message())
             .put("sentence", service.map(text -> text.of(event)).orElseGet(event::toString));
     if (event.incarnation() > 0) {
       json.put("incarnation", event.incarnation());

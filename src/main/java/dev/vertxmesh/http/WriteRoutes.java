@@ -15,7 +15,6 @@ import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.service.Service;
-import dev.vertxmesh.service.ServiceText;
 import dev.vertxmesh.settings.UserText;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
@@ -216,11 +215,7 @@ record WriteRoutes(
   /** Runs {@code verb} if {@code name} is that of a service. */
   private <T> Future<T> forService(
       String name, Function<Service, Future<T>> verb, Supplier<Future<T>> otherwise) {
-    Function<Throwable, Future<T>> restated =
-        failure -> Future.failedFuture(new ServiceText(name).of(failure));
-    return cluster
-        .findService(name)
-        .compose(found -> found.map(verb).map(done -> done.recover(restated)).orElseGet(otherwise));
+    return cluster.findService(name).compose(found -> found.map(verb).orElseGet(otherwise));
   }
 
   /** A controller answers at the deadline, even if the added ranks do not run yet. */

@@ -76,12 +76,12 @@ public record Cause(
     return new Cause(learned, message, named, exit, List.of(), Optional.empty(), trace);
   }
 
-  /** A cause that is an exception. */
+  /** A cause that is an exception. A wrapper without a message is described by its root cause. */
   public static Cause thrown(DetectedBy learned, Throwable throwable) {
     ExceptionInfo thrown = ExceptionInfo.of(throwable);
     return new Cause(
         learned,
-        thrown.toString(),
+        (thrown.message().isEmpty() ? thrown.root() : thrown).toString(),
         Optional.of(thrown),
         Optional.empty(),
         List.of(),
@@ -172,6 +172,11 @@ public record Cause(
         cause = GuardedThrowables.call(cause, Throwable::getCause, broken -> null);
       }
       return alone(throwable, causes);
+    }
+
+    /** The last of its causes, or this exception if it has none. */
+    public ExceptionInfo root() {
+      return causes.isEmpty() ? this : causes.get(causes.size() - 1);
     }
 
     private ExceptionInfo masked(Secrets secrets) {

@@ -243,6 +243,11 @@ public record MeshEvent(
       CONTROLLER
     }
 
+    /** The id of the proc that a subject of kind {@link Kind#PROC} names. */
+    public String procId() {
+      return name.substring(name.indexOf(' ') + 1);
+    }
+
     @Override
     public String toString() {
       return name;

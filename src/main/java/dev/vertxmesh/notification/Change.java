@@ -14,6 +14,7 @@ record Change(Event event, Map<String, Object> fields, String text) {
     DEPLOYED,
     ROLLED_BACK,
     HALTED,
+    BEFORE_UPDATE_FAILED,
     CRASH_LOOP,
     UNHEALTHY,
     RECOVERED,

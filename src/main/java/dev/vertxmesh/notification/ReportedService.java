@@ -4,8 +4,8 @@ import static dev.vertxmesh.notification.ChatText.quote;
 
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.notification.Change.Event;
+import dev.vertxmesh.protocol.MeshState.BeforeUpdateRun;
 import dev.vertxmesh.protocol.MeshState.VersionSummary;
-import dev.vertxmesh.service.ServiceText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,8 +21,10 @@ import java.util.stream.Collectors;
  * @param versions the last settled outcome of each version
  * @param since earlier crashes are accounted for by a deployment, a rollback or a recovery
  * @param alarm present from a crash loop or an unhealthy replica until the recovery
+ * @param beforeUpdate the last run of before-update that was seen
  */
-record ReportedService(List<Outcome> versions, Instant since, Optional<Alarm> alarm) {
+record ReportedService(
+    List<Outcome> versions, Instant since, Optional<Alarm> alarm, Optional<Long> beforeUpdate) {
 
   private static final int CRASHES = 3;
 
@@ -61,6 +63,7 @@ record ReportedService(List<Outcome> versions, Instant since, Optional<Alarm> al
         before
             .orElseGet(() -> assumed(service, watchedSince))
             .compareVersions(service, now, changes)
+            .compareBeforeUpdate(service, changes)
             .compareHealth(service, now, changes);
     return new Step<>(after, changes);
   }
@@ -71,7 +74,23 @@ record ReportedService(List<Outcome> versions, Instant since, Optional<Alarm> al
             .filter(version -> version.createdAt().isBefore(watchedSince))
             .map(version -> new Outcome(version.number(), version.outcome()))
             .toList();
-    return new ReportedService(old, watchedSince, Optional.empty());
+    Optional<Long> run =
+        service.beforeUpdate().filter(any -> !old.isEmpty()).map(BeforeUpdateRun::run);
+    return new ReportedService(old, watchedSince, Optional.empty(), run);
+  }
+
+  private ReportedService compareBeforeUpdate(ServiceState service, List<Change> changes) {
+    Optional<BeforeUpdateRun> run =
+        service.beforeUpdate().filter(one -> !beforeUpdate.equals(Optional.of(one.run())));
+    run.flatMap(BeforeUpdateRun::failure)
+        .map(cause -> quote(service.name()) + " was not updated:" + service.details(cause))
+        .ifPresent(
+            text ->
+                changes.add(
+                    new Change(
+                        Event.BEFORE_UPDATE_FAILED, Map.of("service", service.name()), text)));
+    return new ReportedService(
+        versions, since, alarm, run.map(BeforeUpdateRun::run).or(() -> beforeUpdate));
   }
 
   private ReportedService compareVersions(ServiceState service, Instant now, List<Change> changes) {
@@ -90,7 +109,7 @@ record ReportedService(List<Outcome> versions, Instant since, Optional<Alarm> al
         announce(service, version).ifPresent(changes::add);
       }
     }
-    return new ReportedService(outcomes, changes.isEmpty() ? since : now, alarm);
+    return new ReportedService(outcomes, changes.isEmpty() ? since : now, alarm, beforeUpdate);
   }
 
   /** The first version is current before it has started, and a rollback is listed as it begins. */
@@ -120,7 +139,12 @@ record ReportedService(List<Outcome> versions, Instant since, Optional<Alarm> al
                 .collect(Collectors.joining());
         String cause =
             version.cause().isBlank() ? ", on request." : ":" + service.details(version.cause());
-        String text = "Rolled back %s from %s%s%s".formatted(name, named(version), restored, cause);
+        String stays =
+            service.beforeUpdate().filter(run -> run.failure().isEmpty()).isPresent()
+                ? "\nBefore-update has run, and the rollback does not undo it."
+                : "";
+        String text =
+            "Rolled back %s from %s%s%s%s".formatted(name, named(version), restored, cause, stays);
         yield Optional.of(new Change(Event.ROLLED_BACK, fields, text));
       }
       case FAILED -> {
@@ -146,8 +170,7 @@ record ReportedService(List<Outcome> versions, Instant since, Optional<Alarm> al
       Optional<MeshEvent> crash = crashLoop(service, now);
       if (crash.isPresent()) {
         raised.add(Event.CRASH_LOOP);
-        String cause =
-            service.details(new ServiceText(service.name()).of(crash.get().cause().message()));
+        String cause = service.details(crash.get().cause().message());
         changes.add(new Change(Event.CRASH_LOOP, fields, name + " is in a crash loop:" + cause));
       }
     }
@@ -174,9 +197,10 @@ record ReportedService(List<Outcome> versions, Instant since, Optional<Alarm> al
             : RECOVERY;
     if (quiet.filter(start -> !now.isBefore(start.plus(hold))).isPresent()) {
       changes.add(new Change(Event.RECOVERED, fields, name + " has recovered."));
-      return new ReportedService(versions, now, Optional.empty());
+      return new ReportedService(versions, now, Optional.empty(), beforeUpdate);
     }
-    return new ReportedService(versions, since, Optional.of(new Alarm(raised, takeovers, quiet)));
+    return new ReportedService(
+        versions, since, Optional.of(new Alarm(raised, takeovers, quiet)), beforeUpdate);
   }
 
   private Optional<Instant> quietSince(ServiceState service, Instant now) {

@@ -2,7 +2,9 @@ package dev.vertxmesh.notification;
 
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.Vocabulary;
 import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.MeshState.BeforeUpdateRun;
 import dev.vertxmesh.protocol.MeshState.DesiredState;
 import dev.vertxmesh.protocol.MeshState.VersionSummary;
 import dev.vertxmesh.protocol.MeshState.Waiting;
@@ -28,7 +30,11 @@ record ServiceState(
   /** Quotes a cause for the webhook, where no path that a client chose may appear. */
   String details(String cause) {
     List<Verdict> verdicts = versions().stream().flatMap(one -> one.verdict().stream()).toList();
-    return ChatText.details(Verdict.withoutRawPaths(cause, verdicts));
+    return ChatText.details(Verdict.withoutRawPaths(Vocabulary.withoutLog(cause), verdicts));
+  }
+
+  Optional<BeforeUpdateRun> beforeUpdate() {
+    return procs.desired().flatMap(DesiredState::beforeUpdate);
   }
 
   /** The number of the version that all replicas should have. */

@@ -147,6 +147,7 @@ public record MeshState(
    * @param versions the most recent versions, oldest first
    * @param unhealthy the replicas of a service that run but fail a liveness check; absent if none
    * @param unconfirmed the hosts that may still run what is no longer desired; absent if none
+   * @param beforeUpdate the before-update of a service's latest deployment; absent if none has run
    */
   public record DesiredState(
       long generation,
@@ -157,7 +158,8 @@ public record MeshState(
       List<Waiting> waiting,
       List<VersionSummary> versions,
       Optional<List<Waiting>> unhealthy,
-      Optional<List<Unconfirmed>> unconfirmed) {
+      Optional<List<Unconfirmed>> unconfirmed,
+      Optional<BeforeUpdateRun> beforeUpdate) {
 
     /** Describes a mesh whose ranks are not known to be unhealthy. */
     public DesiredState(
@@ -168,16 +170,7 @@ public record MeshState(
         int version,
         List<Waiting> waiting,
         List<VersionSummary> versions) {
-      this(
-          generation,
-          ranks,
-          ready,
-          updated,
-          version,
-          waiting,
-          versions,
-          Optional.empty(),
-          Optional.empty());
+      this(generation, ranks, ready, updated, version, waiting, versions, Optional.empty());
     }
 
     /** Describes a mesh all of whose hosts have confirmed its stops. */
@@ -199,6 +192,7 @@ public record MeshState(
           waiting,
           versions,
           unhealthy,
+          Optional.empty(),
           Optional.empty());
     }
 
@@ -207,6 +201,14 @@ public record MeshState(
       versions = List.copyOf(Checks.orElse(versions, List.of()));
     }
   }
+
+  /**
+   * A run of a service's before-update that has ended.
+   *
+   * @param run tells the runs of one service apart
+   * @param failure absent if it has succeeded
+   */
+  public record BeforeUpdateRun(long run, Optional<String> failure) {}
 
   /** Ranks whose stopped or replaced instances may still run, because their host is unreachable. */
   public record Unconfirmed(String host, Ranks ranks) {}

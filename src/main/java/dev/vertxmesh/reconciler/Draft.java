@@ -76,6 +76,11 @@ final class Draft {
     return policy.kind() == Policy.Kind.ACTORS;
   }
 
+  /** The one of two texts that suits this mesh. */
+  String words(String ofMesh, String ofService) {
+    return policy.vocabulary().choose(ofMesh, ofService);
+  }
+
   Rollout rollout() {
     return desired.rollout();
   }

@@ -240,7 +240,7 @@ final class Observations {
     suspect(ranks, next, report);
     MeshEvent end = report.end().orElseThrow();
     Slot ended = slot.with(change.with(Optional.of(next.with(report.status()))));
-    String cause = describe(ranks, end);
+    String cause = describe(ranks, next, end);
     if (slot.is(Stage.REVERTING)) {
       return ended;
     }
@@ -264,8 +264,9 @@ final class Observations {
     return !CIRCUMSTANCES.contains(end.cause().learned());
   }
 
-  private static String describe(Ranks ranks, MeshEvent end) {
-    return ranks.named() + ": " + end.event();
+  private String describe(Ranks ranks, Instance instance, MeshEvent end) {
+    String proc = draft.hasActors() ? instance.member().name() : end.subject().procId();
+    return draft.policy.vocabulary().terminated(ranks, end, proc);
   }
 
   /** Whether another member, or a later attempt, may succeed where this start was refused. */
@@ -334,11 +335,11 @@ final class Observations {
       }
       if (slot.is(Reason.SCALE)) {
         Progress.abandonScaling(
-            draft, ranks, describe(ranks, end), Optional.of(end.withRanks(ranks)));
+            draft, ranks, describe(ranks, instance, end), Optional.of(end.withRanks(ranks)));
         return slot.settled(Outcome.REMOVED);
       }
       if (slot.is(Reason.UPDATE)) {
-        progress.fail(ranks, slot, describe(ranks, end), Optional.empty());
+        progress.fail(ranks, slot, describe(ranks, instance, end), Optional.empty());
         return move(
             ranks, slot, Reason.RESTORE, "back, because it failed: " + end.cause().message());
       }
@@ -347,7 +348,8 @@ final class Observations {
         && end.isFailure()
         && !slot.is(Reason.FAILURE)
         && progress.isOnTrial(ranks, instance)) {
-      Rejection rejection = new Rejection(instance.member().incarnation(), describe(ranks, end));
+      Rejection rejection =
+          new Rejection(instance.member().incarnation(), describe(ranks, instance, end));
       return move(ranks, slot, Reason.MIGRATE, "back, because it failed: " + end.cause().message())
           .rejected(Optional.of(rejection));
     }
@@ -381,7 +383,7 @@ final class Observations {
   private Slot onFailure(Ranks ranks, Slot failed, Instance instance, MeshEvent end) {
     Slot slot = failed;
     if (end.isFailure() && isFault(end) && isUpdated(instance)) {
-      progress.failRollout(describe(ranks, end));
+      progress.failRollout(describe(ranks, instance, end));
       slot = slot.withVersion(draft.rollout().lastGood());
     }
     DetectedBy detected = end.cause().learned();
@@ -392,7 +394,8 @@ final class Observations {
       return restart(ranks, slot, end).orElse(slot.settled(Outcome.GIVEN_UP));
     }
     if (draft.policy.persistent() && !isFault(end) && detected != DetectedBy.REQUEST) {
-      return restarting(ranks, slot, "the mesh is persistent");
+      return restarting(
+          ranks, slot, draft.words("the mesh is persistent", "the service is resumed"));
     }
     boolean finished = detected == DetectedBy.SELF && !end.isFailure();
     return slot.settled(finished ? Outcome.FINISHED : Outcome.FAILED);

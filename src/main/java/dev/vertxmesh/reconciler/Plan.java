@@ -38,11 +38,7 @@ public record Plan(
   public record Failure(Change.Reason reason, Ranks ranks, String cause, List<MeshEvent> events) {}
 
   /** Ranks that cannot reach the desired state now. */
-  public record Waiting(Ranks ranks, String reason, Obstacle obstacle) {
-
-    /** The reason while a new proc takes over from the old one, or gives way to it again. */
-    public static final String MIGRATING = "its actors are migrating";
-  }
+  public record Waiting(Ranks ranks, String reason, Obstacle obstacle) {}
 
   public enum Obstacle {
     /** It passes without anyone's help. */

@@ -3,6 +3,7 @@ package dev.vertxmesh.reconciler;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Restart;
+import dev.vertxmesh.model.Vocabulary;
 import java.util.Set;
 
 /**
@@ -78,6 +79,10 @@ public record Policy(
   /** Whether an instance on a lost node is taken to keep serving until it is drained. */
   public boolean keepsReplicas() {
     return service && startFirst;
+  }
+
+  Vocabulary vocabulary() {
+    return Vocabulary.of(service);
   }
 
   boolean stopsFirst(int version) {

@@ -3,6 +3,7 @@ package dev.vertxmesh.reconciler;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Kind;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Vocabulary;
 import dev.vertxmesh.reconciler.Change.Reason;
 import dev.vertxmesh.reconciler.Change.Stage;
 import dev.vertxmesh.reconciler.Observed.Drain;
@@ -56,9 +57,12 @@ final class Progress {
                 && (slot.change().orElseThrow().reason().adds()
                     || !starting.contains(slot.candidate().orElseThrow().incarnation())),
         (ranks, slot) -> isHeld(ranks, slot) ? slot : activate(ranks, slot));
+    Ranks migrating = draft.ranks(slot -> slot.is(Stage.MIGRATING) || slot.is(Stage.REVERTING));
     draft.await(
-        draft.ranks(slot -> slot.is(Stage.MIGRATING) || slot.is(Stage.REVERTING)),
-        Plan.Waiting.MIGRATING,
+        migrating,
+        draft.words(
+            "its actors are migrating",
+            "switching the traffic of " + Vocabulary.SERVICE.named(migrating)),
         Obstacle.TEMPORARY);
   }
 
@@ -77,7 +81,12 @@ final class Progress {
                 .filter(target -> target.isUsable() && target.member().name().equals(old))
                 .isPresent();
     return returns
-        ? reverted(ranks, slot.with(slot.change().orElseThrow().saying("its proc stays")))
+        ? reverted(
+            ranks,
+            slot.with(
+                slot.change()
+                    .orElseThrow()
+                    .saying(draft.words("its proc stays", "its old JVM stays"))))
         : slot;
   }
 
@@ -285,7 +294,7 @@ final class Progress {
     Change change = slot.change().orElseThrow();
     Stop stop = Stop.replaced("the old instance stays", draft.policy.stopDeadline());
     change.replacement().ifPresent(next -> draft.retire(ranks, next, stop));
-    draft.announce(Kind.MOVED, ranks, "it stays as it was: " + change.message());
+    draft.announce(Kind.MOVED, ranks, Vocabulary.STAYS + change.message());
     return slot.settled(Outcome.NONE);
   }
 }

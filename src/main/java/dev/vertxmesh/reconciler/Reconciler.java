@@ -86,12 +86,16 @@ public final class Reconciler {
   private void announce(Shape shape) {
     draft.announced = shape;
     draft.durable = true;
-    String message = shape.size() == 0 ? "0 ranks" : shape.size() + " ranks, " + shape.extent();
+    String count = draft.policy.vocabulary().counted(shape.size());
+    String message = shape.size() == 0 ? count : draft.words(count + ", " + shape.extent(), count);
     draft.announce(Kind.RESIZED, Ranks.range(0, shape.extent().ranks()), message);
   }
 
   private void stopUnwanted() {
-    Stop surplus = Stop.graceful("the mesh was scaled down", draft.policy.stopDeadline());
+    Stop surplus =
+        Stop.graceful(
+            draft.words("the mesh", "the service") + " was scaled down",
+            draft.policy.stopDeadline());
     stop(draft.all().minus(draft.desired.shape().ranks()), surplus, Outcome.REMOVED);
     for (StopRequest request : draft.desired.stops()) {
       stop(request.ranks(), request.stop(), Outcome.STOPPED);
@@ -122,7 +126,11 @@ public final class Reconciler {
                   && slot.isIdle()
                   && (slot.change().isEmpty() || slot.is(Reason.FAILURE));
       Ranks due = withinBudget(request.ranks().intersect(draft.ranks(idle)), restartBudget());
-      begin(due, Reason.REQUEST, "asked to: " + request.reason(), request.stopDeadline());
+      begin(
+          due,
+          Reason.REQUEST,
+          draft.words("asked to: ", "") + request.reason(),
+          request.stopDeadline());
     }
   }
 
@@ -174,7 +182,10 @@ public final class Reconciler {
   }
 
   private Change migration(Slot slot, Target target) {
-    String message = target.message().isEmpty() ? "its proc was replaced" : target.message();
+    String message =
+        target.message().isEmpty()
+            ? draft.words("its proc", "its JVM") + " was replaced"
+            : target.message();
     return Change.of(Reason.MIGRATE, message, slot.version(), target.stopDeadlineMs(), draft.now);
   }
 

@@ -271,7 +271,8 @@ final class Starts {
       return target.map(Target::member);
     }
     if (target.filter(one -> one.isUsable() && !draft.isLost(one.member())).isEmpty()) {
-      draft.await(ranks, "its proc does not run yet", Obstacle.TEMPORARY);
+      draft.await(
+          ranks, draft.words("its proc", "its JVM") + " does not run yet", Obstacle.TEMPORARY);
       return Optional.empty();
     }
     if (target.get().state() == Target.State.TRIAL && isRejectedBy(slot, target.get().member())) {

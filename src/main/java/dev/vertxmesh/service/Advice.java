@@ -3,6 +3,7 @@ package dev.vertxmesh.service;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.ExceptionInfo;
 import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.Vocabulary;
 import dev.vertxmesh.protocol.MeshState;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
 public final class Advice {
 
   private static final int MOST_ADDRESSES = 5;
+  private static final int KILL = 9;
   private static final Pattern INTERRUPTED =
       Pattern.compile("\\d+ requests? (was|were) interrupted");
 
@@ -25,16 +27,22 @@ public final class Advice {
 
   private Advice() {}
 
-  /** Whether {@code end} is a failure, or a stop that has interrupted requests. */
+  /** Whether {@code end} is a failure, or a stop that has interrupted work. */
   public static boolean isIncident(MeshEvent end) {
-    return end.isFailure() || INTERRUPTED.matcher(end.cause().message()).find();
+    return end.isFailure() || wasKilled(end) || INTERRUPTED.matcher(end.cause().message()).find();
+  }
+
+  /** Whether the JVM had not exited at its stop timeout, as with a long shutdown hook. */
+  private static boolean wasKilled(MeshEvent end) {
+    return end.isForced()
+        && end.cause().exit().filter(exit -> exit.signal().orElse(0) == KILL).isPresent();
   }
 
   static List<MeshEvent> since(List<MeshEvent> before, List<MeshEvent> after) {
     return after.stream().filter(event -> !before.contains(event)).toList();
   }
 
-  /** One warning for each old replica whose stop has interrupted requests. */
+  /** One warning for each old replica whose stop has interrupted requests, or has killed it. */
   static List<String> interruptions(List<MeshEvent> incidents) {
     return incidents.stream().flatMap(Advice::interruptions).distinct().toList();
   }
@@ -45,14 +53,20 @@ public final class Advice {
         .map(
             one ->
                 "host %s is unreachable, and may still run the earlier %s until it is back"
-                    .formatted(one.host(), ServiceText.named(one.ranks())))
+                    .formatted(one.host(), Vocabulary.SERVICE.named(one.ranks())))
         .toList();
   }
 
   private static Stream<String> interruptions(MeshEvent end) {
     String advice =
         " when replica " + end.ranks() + " stopped: raise --stop-timeout to give them more time";
-    return INTERRUPTED.matcher(end.cause().message()).results().map(what -> what.group() + advice);
+    String killed =
+        "replica "
+            + end.ranks()
+            + " was killed, because it had not exited in time: raise --stop-timeout if its shutdown needs longer";
+    return Stream.concat(
+        INTERRUPTED.matcher(end.cause().message()).results().map(what -> what.group() + advice),
+        Stream.of(killed).filter(any -> wasKilled(end)));
   }
 
   /**
@@ -66,23 +80,25 @@ public final class Advice {
         Stream.concat(
             Stream.of(failure),
             incidents.stream().filter(MeshEvent::isFailure).flatMap(end -> texts(end.cause())));
+    String cause = Vocabulary.withoutLog(failure);
     String explained =
-        failure
+        cause
             + incidents.stream()
                 .flatMap(end -> end.cause().thrown().stream())
                 .findFirst()
                 .map(Advice::origin)
                 .orElse("");
-    return overlapped && evidence.anyMatch(EXCLUSIVE.asPredicate())
-        ? explained
-            + "; if the old replica holds a lock or a port that the new one needs, deploy with --update-order stop-first"
-        : explained;
+    String remedy =
+        overlapped && evidence.anyMatch(EXCLUSIVE.asPredicate())
+            ? "; if the old replica holds a lock or a port that the new one needs, deploy with --update-order stop-first"
+            : "";
+    return explained + remedy + failure.substring(cause.length());
   }
 
   /** The root cause, and the first frame that is not the JDK's. */
   private static String origin(ExceptionInfo thrown) {
-    ExceptionInfo root = thrown.causes().stream().reduce(thrown, (outer, inner) -> inner);
-    return (thrown.causes().isEmpty() ? "" : ", caused by " + root)
+    ExceptionInfo root = thrown.root();
+    return (thrown.causes().isEmpty() || thrown.message().isEmpty() ? "" : ", caused by " + root)
         + root.stack().stream()
             .filter(frame -> !frame.matches("(java|jdk)\\..*"))
             .findFirst()

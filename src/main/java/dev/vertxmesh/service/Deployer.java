@@ -3,6 +3,7 @@ package dev.vertxmesh.service;
 import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Vocabulary;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Addresses;
@@ -80,13 +81,12 @@ public final class Deployer {
   /** Completes once all replicas run the requested version; fails with the cause otherwise. */
   public Future<Deployed> deploy(DeployService request) {
     return repeat(
-            LIMIT,
-            () -> attempt(request),
-            () ->
-                ErrorCode.CONFLICT.because(
-                    "service %s is still changing, so nothing was deployed: see `mesh describe %1$s`"
-                        .formatted(request.service())))
-        .recover(failure -> Future.failedFuture(new ServiceText(request.service()).of(failure)));
+        LIMIT,
+        () -> attempt(request),
+        () ->
+            ErrorCode.CONFLICT.because(
+                "service %s is still changing, so nothing was deployed: see `mesh describe %1$s`"
+                    .formatted(request.service())));
   }
 
   /** Completes with nothing if the service has to be read again. */
@@ -244,12 +244,20 @@ public final class Deployer {
     return services
         .transport()
         .ask(spawner, Action.SPAWN_MESH, target.spec(), MeshState.class, target.limit(LIMIT))
-        .compose(procs -> awaitCreated(target, procs), againIf(Deployer::isTaken));
+        .compose(procs -> awaitCreated(target, procs), failure -> againIfCreated(target, failure));
   }
 
-  /** Another host has created the service first. */
-  private static boolean isTaken(Throwable failure) {
-    return ErrorCode.CONFLICT.matches(failure) && failure.getMessage().contains("' is taken");
+  /**
+   * Another host may have created the service first. Reading the store also restores the registry.
+   */
+  private Future<Optional<Deployed>> againIfCreated(Target target, Throwable failure) {
+    if (!ErrorCode.CONFLICT.matches(failure)) {
+      return Future.failedFuture(failure);
+    }
+    String procs = target.spec().mesh();
+    return host.stored(procs)
+        .compose(stored -> services.registry().meshes().list())
+        .compose(all -> live(procs, all).isPresent() ? again() : Future.failedFuture(failure));
   }
 
   /** A failure names a proc, so that the caller can read its log. */
@@ -257,7 +265,7 @@ public final class Deployer {
     String log =
         target.spec().beforeUpdate().isPresent()
             ? ""
-            : ServiceText.SEE_LOG + procs.agents().get(0).agent() + "`";
+            : Vocabulary.seeLog(procs.agents().get(0).agent());
     return awaitOutcome(target, ServiceControl.FIRST_DEPLOYMENT)
         .compose(
             state ->

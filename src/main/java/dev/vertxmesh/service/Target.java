@@ -60,8 +60,15 @@ record Target(
         current
             .map(old -> old.deployed(version, order).withReplicas(replicas))
             .orElseGet(() -> Service.procSpec(version, order, replicas));
-    return new Target(
-        request.service(), version, spec, request.jar().isPresent(), resolved.warnings());
+    List<String> warnings = new ArrayList<>(resolved.warnings());
+    if (request.replaces()
+        && spec.isStandalone()
+        && current.filter(old -> !old.isStandalone()).isPresent()) {
+      warnings.add(
+          "service %s was clustered, and leaves the event bus of the cluster as a standalone service: add `runtime: clustered` to mesh.yaml to keep it there"
+              .formatted(request.service()));
+    }
+    return new Target(request.service(), version, spec, request.jar().isPresent(), warnings);
   }
 
   /** The specification from which a request takes the options that it leaves out. */

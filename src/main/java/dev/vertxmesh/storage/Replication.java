@@ -137,7 +137,12 @@ final class Replication {
             node.equals(hosts.localNode())
                 ? onWrite(write)
                 : ask(node, Action.STORE_MESH, write, WRITE_TIMEOUT);
-    String failure = "mesh '" + mesh.name() + "' was not stored";
+    String title =
+        mesh.listing()
+            .flatMap(MeshRecord::serviceName)
+            .map(name -> "service " + name)
+            .orElse("mesh '" + mesh.name() + "'");
+    String failure = title + " was not stored";
     return Round.run(hosts, new Round.Request(failure, WRITE_TIMEOUT, Duration.ZERO, ask));
   }
 

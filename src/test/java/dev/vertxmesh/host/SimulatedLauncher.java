@@ -202,7 +202,10 @@ final class SimulatedLauncher implements ProcLauncher {
     } else if (proc.isReady()) {
       procs.exited(proc, exit, List.of(), evidence());
     } else {
-      String message = proc.plan().place() + " exited before it was ready: " + exit;
+      String message =
+          (proc.plan().request().service().isPresent() ? "it" : proc.plan().place())
+              + " exited before it was ready: "
+              + exit;
       procs.failed(proc, Cause.of(DetectedBy.START, message).exited(exit));
     }
     retire(proc);

@@ -7,8 +7,10 @@ import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.model.Vocabulary;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.MeshState.BeforeUpdateRun;
 import dev.vertxmesh.protocol.MeshState.DesiredState;
 import dev.vertxmesh.protocol.MeshState.VersionSummary;
 import dev.vertxmesh.protocol.MeshState.Waiting;
@@ -38,6 +40,7 @@ class ReportedServiceTest {
   private List<Waiting> unhealthy = List.of();
   private String cause = "";
   private Optional<Verdict> verdict = Optional.empty();
+  private Optional<BeforeUpdateRun> beforeUpdate = Optional.empty();
   private int replicas = 2;
   private int ready = 2;
   private boolean hasActors = true;
@@ -90,6 +93,28 @@ class ReportedServiceTest {
     assertThat(rollBack(new Finding("GET " + path, "fine", "failed")))
         .contains("worse: GET /＊ (path not shown): failed")
         .doesNotContain("example", "hara", "ann");
+  }
+
+  @Test
+  void eachFailureOfBeforeUpdateIsReportedOnce() {
+    during(1);
+    for (long run = 4; run < 6; run++) {
+      beforeUpdate = Optional.of(new BeforeUpdateRun(run, Optional.of("before-update failed")));
+      assertThat(during(5)).containsExactly("`shop` was not updated:\n`before-update failed`");
+    }
+    beforeUpdate = Optional.of(new BeforeUpdateRun(6, Optional.empty()));
+    assertThat(during(5)).isEmpty();
+  }
+
+  @Test
+  void aRollbackSaysThatBeforeUpdateStays() {
+    during(1);
+    beforeUpdate = Optional.of(new BeforeUpdateRun(4, Optional.empty()));
+    cause = "it failed" + Vocabulary.seeLog("shop-procs.0.e1x");
+    assertThat(versions("current", "rolled back"))
+        .singleElement()
+        .asString()
+        .endsWith("`it failed`\nBefore-update has run, and the rollback does not undo it.");
   }
 
   @Test
@@ -268,7 +293,16 @@ class ReportedServiceTest {
     int target = 1 + (open < 0 ? outcomes.indexOf("current") : open);
     DesiredState desired =
         new DesiredState(
-            1, replicas, ready, ready, target, List.of(), versions, Optional.of(unhealthy));
+            1,
+            replicas,
+            ready,
+            ready,
+            target,
+            List.of(),
+            versions,
+            Optional.of(unhealthy),
+            Optional.empty(),
+            beforeUpdate);
     JsonObject state =
         JsonObject.of(
                 "mesh",

@@ -9,8 +9,10 @@ import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.model.Vocabulary;
 import dev.vertxmesh.protocol.ServiceMessages;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +45,41 @@ class AdviceTest {
     assertThat(Advice.explain("it failed", List.of(failure), true))
         .startsWith("it failed, caused by java.io.IOException: no such host, at ")
         .contains("AdviceTest.java");
+  }
+
+  @Test
+  void aWrapperWithoutAMessageGivesWayToItsRootCause() {
+    Throwable root = new IllegalStateException("no database");
+    Cause cause =
+        Cause.thrown(
+            DetectedBy.START, new InvocationTargetException(new Exception("no bean", root)));
+
+    assertThat(cause.message()).isEqualTo(root.toString());
+    assertThat(Advice.explain(cause.message(), List.of(end(Status.FAILED, cause)), false))
+        .startsWith(root + ", at ");
+  }
+
+  @Test
+  void theCommandThatShowsTheLogStaysAtTheEnd() {
+    Cause cause = Cause.thrown(DetectedBy.START, new IOException("the file is locked"));
+    String log = Vocabulary.seeLog("shop-procs.1.e1x");
+
+    assertThat(Advice.explain("it failed" + log, List.of(end(Status.FAILED, cause)), true))
+        .startsWith("it failed, at ")
+        .endsWith("--update-order stop-first" + log);
+  }
+
+  @Test
+  void aReplicaThatIsKilledAtItsStopTimeoutIsAWarning() {
+    Cause stopped = Cause.of(DetectedBy.REQUEST, "it was stopped");
+    MeshEvent killed = end(Status.STOPPED, stopped.exited(new Exit(137)));
+
+    assertThat(Advice.isIncident(killed)).isTrue();
+    assertThat(Advice.isIncident(end(Status.STOPPED, stopped.exited(new Exit(143))))).isFalse();
+    assertThat(Advice.interruptions(List.of(killed)))
+        .singleElement()
+        .asString()
+        .contains("replica 1 was killed", "--stop-timeout");
   }
 
   @Test

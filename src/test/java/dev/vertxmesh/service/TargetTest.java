@@ -67,6 +67,20 @@ class TargetTest {
   }
 
   @Test
+  void aFileThatTakesAServiceOffTheEventBusGetsAWarning() {
+    Optional<SpawnMesh> clustered =
+        Optional.of(target("com.acme.Shop", Optional.empty(), "").spec());
+    String replace = "\"replace\": true";
+
+    assertThat(standalone(clustered, replace).warnings())
+        .singleElement()
+        .asString()
+        .contains("`runtime: clustered`");
+    assertThat(standalone(Optional.of(running), replace).warnings()).isEmpty();
+    assertThat(target("com.acme.Shop", clustered, replace).warnings()).isEmpty();
+  }
+
+  @Test
   void aPreviewNamesChangedVariablesWithoutTheirValues() {
     String fields =
         """

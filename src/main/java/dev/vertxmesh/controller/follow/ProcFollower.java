@@ -107,7 +107,10 @@ public final class ProcFollower {
             .ifPresent(
                 proc ->
                     failures.put(
-                        proc.rank(), fault(proc, event.ranks().named() + ": " + event.event())));
+                        proc.rank(),
+                        fault(
+                            proc,
+                            scope.vocabulary().terminated(event.ranks(), event, proc.name()))));
       }
     }
     loop.endDrains((host, drain) -> !runsOn(host));
@@ -117,7 +120,8 @@ public final class ProcFollower {
     return new Fault(
         Ranks.of(proc.rank()),
         proc.incarnation(),
-        "mesh " + scope.mesh() + " on proc " + proc.name() + ", " + cause);
+        scope.vocabulary().choose("mesh " + scope.mesh() + " on proc " + proc.name() + ", ", "")
+            + cause);
   }
 
   private Optional<Target> targetOf(int rank) {
@@ -247,7 +251,14 @@ public final class ProcFollower {
               Optional<Fault> fault = rejections().stream().filter(concerned).findFirst();
               if (fault.isPresent() || !over) {
                 throw ErrorCode.FAILED.because(
-                    fault.map(Fault::cause).orElse("its actors did not move in time"));
+                    fault
+                        .map(Fault::cause)
+                        .orElse(
+                            scope
+                                .vocabulary()
+                                .choose(
+                                    "its actors did not move in time",
+                                    "the new JVM did not take over in time")));
               }
               if (procs.isPinned(proc)) {
                 procs.pin(successor.with(Target.State.READY, request.reason()));

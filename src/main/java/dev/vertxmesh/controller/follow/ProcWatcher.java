@@ -101,6 +101,10 @@ public final class ProcWatcher {
     return "mesh '" + procMesh + "' of its procs was spawned again; spawn it again as well";
   }
 
+  private String titleOfProcs() {
+    return scope.vocabulary().choose("mesh '" + below + "' of its procs", scope.title());
+  }
+
   // What is known
 
   public long epoch() {
@@ -206,14 +210,17 @@ public final class ProcWatcher {
     current = true;
     pinned.values().removeIf(pin -> pin.state() == Target.State.READY && isListed(pin.member()));
     missingSince = Optional.empty();
-    orphaned =
-        Optional.of("mesh '" + below + "' of its procs has stopped").filter(why -> terminated);
+    orphaned = Optional.of(titleOfProcs() + " has stopped").filter(why -> terminated);
     update();
   }
 
-  private static ProcListing.Proc removed(ProcListing.Proc proc) {
+  private ProcListing.Proc removed(ProcListing.Proc proc) {
     return new ProcListing.Proc(
-        proc.target().with(Target.State.ENDED, "its proc mesh was scaled down"), proc.nodes());
+        proc.target()
+            .with(
+                Target.State.ENDED,
+                scope.vocabulary().choose("its proc mesh", "the service") + " was scaled down"),
+        proc.nodes());
   }
 
   private boolean isListed(Member proc) {
@@ -332,7 +339,7 @@ public final class ProcWatcher {
         .onSuccess(
             gone -> {
               if (gone) {
-                orphan("mesh '" + below + "' of its procs has no controller");
+                orphan(titleOfProcs() + " has no controller");
               }
             });
   }

@@ -158,7 +158,8 @@ public final class ServiceActors {
             failure ->
                 Future.failedFuture(
                     ErrorCode.FAILED.because(
-                        "mesh '%s' was not spawned: %s".formatted(name, failure.getMessage()))));
+                        "the verticles of service %s were not spawned: %s"
+                            .formatted(name, failure.getMessage()))));
   }
 
   /** The actor of a rank that is stopped or removed stops first; its proc gets the time left. */
@@ -349,7 +350,7 @@ public final class ServiceActors {
   public void close() {
     closed = true;
     scope.scheduler().cancel(timer);
-    followed.tryFail("its proc mesh has stopped");
+    followed.tryFail("the service has stopped");
     closeAlias();
   }
 }

@@ -5,6 +5,7 @@ import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.stored.SavedMesh.Baseline;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Vocabulary;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
@@ -137,9 +138,8 @@ public final class HealthGate {
     Ranks.Builder silent = Ranks.builder();
     List<Future<?>> answers = new ArrayList<>();
     for (Sampled one : procs(slot -> slot.is(Stage.VERIFYING))) {
-      String prefix = one.ranks().named() + " on proc " + one.proc() + " is unhealthy: ";
       Consumer<String> fault =
-          why -> faults.add(new Fault(one.ranks(), one.incarnation(), prefix + why));
+          why -> faults.add(new Fault(one.ranks(), one.incarnation(), unhealthy(one, why)));
       answers.add(
           traffic(one.proc())
               .onSuccess(all -> all.forEach(traffic -> evidence(traffic).ifPresent(fault)))
@@ -148,6 +148,14 @@ public final class HealthGate {
     return Future.join(answers)
         .otherwiseEmpty()
         .map(done -> new Check(at, mesh.assignments().ranks().minus(silent.build()), faults));
+  }
+
+  private String unhealthy(Sampled one, String why) {
+    Vocabulary vocabulary = mesh.scope().vocabulary();
+    return vocabulary.named(one.ranks())
+        + vocabulary.choose(
+            " on proc " + one.proc() + " is unhealthy: " + why,
+            " is unhealthy: " + why + Vocabulary.seeLog(one.proc()));
   }
 
   private Optional<String> evidence(Traffic traffic) {

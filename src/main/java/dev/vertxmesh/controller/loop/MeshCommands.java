@@ -59,7 +59,7 @@ public record MeshCommands(
 
   /** A refusal whose message begins with the name of the mesh. */
   RuntimeException refusal(ErrorCode code, String predicate) {
-    return code.because("'" + scope().mesh() + "' " + predicate);
+    return code.because("'" + scope().knownAs() + "' " + predicate);
   }
 
   private Future<Void> edit(UnaryOperator<Desired> change) {
@@ -102,7 +102,7 @@ public record MeshCommands(
             .orElse("");
     return ErrorCode.FAILED.because(
         "the %s of %s, %s, has not completed in time, and continues%s"
-            .formatted(what, scope().mesh(), ranks.named(), reason));
+            .formatted(what, scope().knownAs(), scope().vocabulary().named(ranks), reason));
   }
 
   private static void requireNone(List<Plan.Failure> failures, Reason reason, Ranks ranks) {
@@ -296,7 +296,7 @@ public record MeshCommands(
     if (rollout.terms().id() != id) {
       throw ErrorCode.CONFLICT.because(
           "the update of %s was superseded by another: %s"
-              .formatted(scope().mesh(), rollout.terms().reason()));
+              .formatted(scope().knownAs(), rollout.terms().reason()));
     }
     if (rollout.failure().isEmpty()) {
       return !rollout.isRunning();
@@ -316,7 +316,7 @@ public record MeshCommands(
     }
     String state =
         rollout.state() == Rollout.State.COMPLETE
-            ? "was rolled back, and no rank has moved"
+            ? "was rolled back" + scope().vocabulary().choose(", and no rank has moved", "")
             : "has halted, " + new RolloutProgress(mesh).describe();
     throw ErrorCode.FAILED.because("the update " + state + ": " + rollout.failure());
   }

@@ -3,10 +3,10 @@ package dev.vertxmesh.controller.loop;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.stored.Versions;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Vocabulary;
 import dev.vertxmesh.reconciler.Change.Reason;
 import dev.vertxmesh.reconciler.Change.Stage;
 import dev.vertxmesh.reconciler.Rollout;
-import dev.vertxmesh.service.ServiceText;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -26,13 +26,13 @@ public record RolloutProgress(MeshView mesh) {
           updating.isEmpty()
               ? ""
               : (verifying.equals(updating) ? "; checking the health of " : "; updating ")
-                  + named(updating);
+                  + vocabulary().named(updating);
       return "%s: %s of %s %s have %s%s"
           .formatted(
               rollout.failure().isEmpty() ? "rolling" : "rolling back",
               having(rollout.target()).minus(updating).size(),
               wanted.size(),
-              mesh.scope().isService() ? "replicas" : "ranks",
+              vocabulary().choose("ranks", "replicas"),
               name(rollout.target()),
               now);
     }
@@ -43,10 +43,11 @@ public record RolloutProgress(MeshView mesh) {
         .filter(version -> !having(version).isEmpty())
         .map(
             version ->
-                named(having(version))
+                vocabulary().named(having(version))
                     + (having(version).size() == 1 ? " has " : " have ")
                     + name(version))
-        .collect(Collectors.joining(", ", "half rolled: ", ""));
+        .collect(
+            Collectors.joining(", ", vocabulary().choose("half rolled: ", "partly updated: "), ""));
   }
 
   private Ranks having(int version) {
@@ -68,8 +69,7 @@ public record RolloutProgress(MeshView mesh) {
         : description;
   }
 
-  /** The ranks of a service are its replicas. */
-  public String named(Ranks ranks) {
-    return mesh.scope().isService() ? ServiceText.named(ranks) : ranks.named();
+  private Vocabulary vocabulary() {
+    return mesh.scope().vocabulary();
   }
 }

@@ -9,6 +9,7 @@ import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.model.Vocabulary;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.reconciler.Assignments.Placed;
@@ -66,8 +67,7 @@ public final class StartupBarrier {
     } else if (!ended.isEmpty()) {
       fail(
           ErrorCode.FAILED.because(
-              "mesh '%s' did not come up: %s stopped while starting"
-                  .formatted(scope.mesh(), ended.named())));
+              notStarted() + scope.vocabulary().named(ended) + " stopped while starting"));
     } else {
       restartIdleTimer();
     }
@@ -112,8 +112,20 @@ public final class StartupBarrier {
     ErrorCode code = ErrorCode.of(reason).orElse(ErrorCode.FAILED);
     return causes.isEmpty() || code == ErrorCode.CONFLICT
         ? reason
-        : code.because(
-            "mesh '%s' did not come up: %s".formatted(scope.mesh(), describe(causes)), causes);
+        : code.because(notStarted() + describe(causes, scope.vocabulary()) + logOf(all), causes);
+  }
+
+  private String notStarted() {
+    return scope.title() + scope.vocabulary().choose(" did not come up: ", " did not start: ");
+  }
+
+  private String logOf(List<MeshEvent> failures) {
+    return failures.stream()
+        .map(MeshEvent::subject)
+        .filter(subject -> scope.isService() && subject.kind() == Subject.Kind.PROC)
+        .map(subject -> Vocabulary.seeLog(subject.procId()))
+        .findFirst()
+        .orElse("");
   }
 
   /** Failures with the same message are one, with all their ranks. */
@@ -137,20 +149,25 @@ public final class StartupBarrier {
   }
 
   /** "ranks 0-3: java.lang.ClassNotFoundException: X; rank 4: proc p4: no memory". */
-  static String describe(List<MeshEvent> causes) {
+  static String describe(List<MeshEvent> causes, Vocabulary vocabulary) {
     String text =
         causes.stream()
             .limit(MOST_CAUSES)
-            .map(StartupBarrier::describe)
+            .map(cause -> describe(cause, vocabulary))
             .collect(Collectors.joining("; "));
     int more = causes.size() - MOST_CAUSES;
     return more > 0 ? text + "; and " + more + " more causes" : text;
   }
 
-  private static String describe(MeshEvent cause) {
-    MeshEvent event = cause.event();
-    String subject = event.subject().name().equals(cause.mesh()) ? "" : event.subject() + ": ";
-    return cause.ranks().named() + ": " + subject + event.cause().message();
+  private static String describe(MeshEvent cause, Vocabulary vocabulary) {
+    Subject subject = cause.subject();
+    boolean isImplied =
+        subject.name().equals(cause.mesh())
+            || (vocabulary == Vocabulary.SERVICE && subject.kind() != Subject.Kind.HOST);
+    return vocabulary.named(cause.ranks())
+        + ": "
+        + (isImplied ? "" : subject + ": ")
+        + cause.cause().message();
   }
 
   public void close() {
@@ -173,11 +190,11 @@ public final class StartupBarrier {
     Ranks missing = ranks(status -> status != Status.RUNNING);
     fail(
         ErrorCode.FAILED.because(
-            "mesh '%s' did not come up: nothing changed for %s ms; %s not run. Raise %s if they need longer"
+            "%snothing changed for %s ms; %s not run. Raise %s if they need longer"
                 .formatted(
-                    scope.mesh(),
+                    notStarted(),
                     members.startLimit().toMillis(),
-                    missing.named() + (missing.size() == 1 ? " does" : " do"),
+                    scope.vocabulary().named(missing) + (missing.size() == 1 ? " does" : " do"),
                     scope.followsService() ? "--start-timeout" : scope.startLimit())));
   }
 }

@@ -243,8 +243,8 @@ public final class Succession {
             .filter(any -> !registration.latest().isService())
             .orElse(ErrorCode.UNAVAILABLE)
             .because(
-                "mesh '%s' cannot be stored: %s%s"
-                    .formatted(scope.mesh(), EventBusClient.describe(failure), outcome)));
+                "%s cannot be stored: %s%s"
+                    .formatted(scope.title(), EventBusClient.describe(failure), outcome)));
   }
 
   /** Whether this controller can never write again: it was superseded, or its mesh was deleted. */
@@ -377,13 +377,16 @@ public final class Succession {
           mesh.requireNotHandedOver();
           if (!stopStored && scope.resident() && mesh.isUp()) {
             throw ErrorCode.UNAVAILABLE.because(
-                "mesh '%s' has stopped here, but other hosts may keep it: check with `mesh describe`"
-                    .formatted(scope.mesh()));
+                "%s has stopped here, but other hosts may keep it: check with `mesh describe`"
+                    .formatted(scope.title()));
           }
           if (mesh.isUp() && mesh.noQuorum().isPresent()) {
             throw ErrorCode.UNAVAILABLE.because(
-                "the stop of mesh '%s' is stored, but its ranks on other hosts may still run: %s"
-                    .formatted(scope.mesh(), mesh.noQuorum().get()));
+                "the stop of %s is stored, but its %s on other hosts may still run: %s"
+                    .formatted(
+                        scope.title(),
+                        scope.vocabulary().choose("ranks", "replicas"),
+                        mesh.noQuorum().get()));
           }
           return null;
         });

@@ -48,7 +48,8 @@ record ProcShape(
                       .sum();
               int more = next.size() - present.size();
               if (more > room) {
-                throw noRoom(more + " more procs", room);
+                throw noRoom(
+                    more + " more " + mesh.scope().vocabulary().choose("procs", "replicas"), room);
               }
               int blocks = next.blocks() - present.homes().size();
               List<String> added =

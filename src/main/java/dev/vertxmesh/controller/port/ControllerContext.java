@@ -6,6 +6,7 @@ import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.MeshKind;
+import dev.vertxmesh.model.Vocabulary;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.GetStates;
@@ -173,6 +174,20 @@ public record ControllerContext(
   /** The service of which this is the proc mesh or the actor mesh. */
   public Optional<String> service() {
     return spec.serviceName().or(() -> Optional.of(mesh()).filter(name -> followsService()));
+  }
+
+  public Vocabulary vocabulary() {
+    return Vocabulary.of(service().isPresent());
+  }
+
+  /** The name by which users know the mesh: that of its service, if it has one. */
+  public String knownAs() {
+    return service().orElseGet(this::mesh);
+  }
+
+  /** As in "mesh 'pool'" and "service shop". */
+  public String title() {
+    return service().map(name -> "service " + name).orElseGet(() -> "mesh '" + mesh() + "'");
   }
 
   /** Whether this is the actor mesh of a service. */

@@ -172,7 +172,11 @@ public interface MeshView {
           "this is the controller of '" + own + "', not of '" + name + "'");
     }
     if (!assignments().ranks().containsAll(ranks)) {
-      throw ErrorCode.BAD_REQUEST.because("ranks " + ranks + " are not all in mesh '" + name + "'");
+      throw ErrorCode.BAD_REQUEST.because(
+          scope().vocabulary().choose("ranks ", "replicas ")
+              + ranks
+              + " are not all in "
+              + scope().title());
     }
   }
 }

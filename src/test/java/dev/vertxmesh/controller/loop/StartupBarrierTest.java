@@ -8,6 +8,7 @@ import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.model.Vocabulary;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -39,7 +40,7 @@ class StartupBarrierTest {
                 failure(2, "no class X")));
 
     assertThat(causes).extracting(MeshEvent::ranks).containsExactly(Ranks.range(0, 3), Ranks.of(4));
-    assertThat(StartupBarrier.describe(causes))
+    assertThat(StartupBarrier.describe(causes, Vocabulary.MESH))
         .isEqualTo("ranks 0-2: no class X; rank 4: scores[4]: no memory");
   }
 
@@ -49,7 +50,7 @@ class StartupBarrierTest {
     List<MeshEvent> causes =
         IntStream.range(0, 12).mapToObj(rank -> failure(rank, "cause " + rank)).toList();
 
-    assertThat(StartupBarrier.describe(causes))
+    assertThat(StartupBarrier.describe(causes, Vocabulary.MESH))
         .contains("cause 9")
         .doesNotContain("cause 10")
         .endsWith("; and 2 more causes");

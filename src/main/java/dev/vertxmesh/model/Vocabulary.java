@@ -1,0 +1,57 @@
+package dev.vertxmesh.model;
+
+import dev.vertxmesh.model.MeshEvent.Subject;
+
+/**
+ * The terms in which a message speaks. Its source chooses them, because a finished message may
+ * quote an application and must not be reworded.
+ */
+public enum Vocabulary {
+  /** Ranks, procs and actors. */
+  MESH,
+  /** Replicas and their JVMs. */
+  SERVICE;
+
+  /** How the announcement of a change begins that has left the old instance serving. */
+  public static final String STAYS = "it stays as it was: ";
+
+  private static final String SEE_LOG = "; see `mesh logs ";
+
+  public static Vocabulary of(boolean isService) {
+    return isService ? SERVICE : MESH;
+  }
+
+  public String choose(String ofMesh, String ofService) {
+    return this == SERVICE ? ofService : ofMesh;
+  }
+
+  /** As in "rank 0" and "replicas 0-2". */
+  public String named(Ranks ranks) {
+    return choose(ranks.named(), (ranks.size() == 1 ? "replica " : "replicas ") + ranks);
+  }
+
+  /** As in "1 replica" and "4 ranks". */
+  public String counted(int ranks) {
+    return ranks + choose(" ranks", ranks == 1 ? " replica" : " replicas");
+  }
+
+  /** Says how ranks have terminated. For a service it ends with the log of {@code proc}. */
+  public String terminated(Ranks ranks, MeshEvent end, String proc) {
+    if (this == MESH || end.subject().kind() == Subject.Kind.HOST) {
+      return named(ranks) + ": " + end.event();
+    }
+    String verb = end.isFailure() ? " failed: " : " stopped: ";
+    return named(ranks) + verb + end.cause().message() + seeLog(proc);
+  }
+
+  /** The end of a failure that the log of {@code proc} explains. */
+  public static String seeLog(String proc) {
+    return SEE_LOG + proc + "`";
+  }
+
+  /** Returns {@code failure} without the end that {@link #seeLog} has given it. */
+  public static String withoutLog(String failure) {
+    int end = failure.endsWith("`") ? failure.lastIndexOf(SEE_LOG) : -1;
+    return end < 0 ? failure : failure.substring(0, end);
+  }
+}
