@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -28,11 +27,19 @@ final class CliReferenceTest {
       """
       # The mesh command
 
-      `mesh COMMAND --help` also explains the arguments, and has examples. `mesh` is `launcher/mesh` in a checkout. Results go to stdout, and everything else to stderr;
-      with `--json` stdout contains only JSON. Colours appear on a terminal only, and not if `NO_COLOR` is set.
+      This page lists every command with its options. `mesh COMMAND --help` also explains the arguments, and has examples. In a checkout, `mesh` is the script `launcher/mesh`.
 
-      `up`, `run` and `demo` start nodes; `keys`, `config`, `explain`, `doctor`, `completion` and `version` need none.
-      The others call a host: a local one of the same user, through its Unix-domain socket, or the one at `--api`.
+      A command writes its results to stdout, and progress, warnings and errors to stderr. With `--json`, stdout contains only JSON. Colours appear only on a terminal, and not if `NO_COLOR` is set.
+
+      There are three kinds of commands:
+
+      - `up`, `run` and `demo` start nodes of a cluster.
+      - `keys`, `config`, `explain`, `doctor`, `completion` and `version` work without a running host.
+      - All others send a request to a host. By default that is a host of the same user on this machine, which they reach through its Unix-domain socket. `--api` selects another host.
+
+      Where a command takes `<mesh>`, you can give the name of a service. A [rank](concepts.md) of a service is the number of a replica, so `mesh logs shop/1` prints the log of replica 1.
+
+      ## Common options and exit codes
       """;
 
   @Test
@@ -85,8 +92,7 @@ final class CliReferenceTest {
             .flatMap(List::stream)
             .map(ArgSpec::userObject)
             .collect(Collectors.toSet());
-    Set<String> explained = new HashSet<>();
-    Main.COMMANDS.forEach(name -> append(page, spec(mesh, name), common, explained));
+    Main.COMMANDS.forEach(name -> append(page, spec(mesh, name), common));
     return page.toString();
   }
 
@@ -107,40 +113,28 @@ final class CliReferenceTest {
         .toList();
   }
 
-  /** Appends a command. Options that an earlier command has explained are only named. */
-  private static void append(
-      StringBuilder page, CommandSpec command, Set<Object> common, Set<String> explained) {
+  /** Appends a command with all its options, so that its section can be read on its own. */
+  private static void append(StringBuilder page, CommandSpec command, Set<Object> common) {
     if (!command.subcommands().isEmpty()) {
-      command
-          .subcommands()
-          .values()
-          .forEach(part -> append(page, part.getCommandSpec(), common, explained));
+      command.subcommands().values().forEach(part -> append(page, part.getCommandSpec(), common));
       return;
     }
     page.append("\n## ").append(command.qualifiedName());
     command.positionalParameters().forEach(one -> page.append(" `" + one.paramLabel() + "`"));
     page.append("\n\n").append(String.join(" ", command.usageMessage().description())).append("\n");
     StringBuilder options = new StringBuilder();
-    List<String> repeated = new ArrayList<>();
     List<OptionSpec> ofServices =
         command.mixins().containsKey("service")
             ? command.mixins().get("service").options()
             : List.of();
     if (!ofServices.isEmpty()) {
-      options.append("- The [options of a service](deploying-services.md#options).\n");
+      options.append("- All [options of a service](deploying-services.md#options).\n");
     }
     for (OptionSpec option : command.options()) {
-      if (common.contains(option.userObject()) || ofServices.contains(option)) {
+      if (option.hidden() || common.contains(option.userObject()) || ofServices.contains(option)) {
         continue;
       }
-      if (explained.add(name(option) + meaning(option))) {
-        options.append("- `%s`: %s\n".formatted(name(option), meaning(option)));
-      } else {
-        repeated.add("`" + option.longestName() + "`");
-      }
-    }
-    if (!repeated.isEmpty()) {
-      options.append("- As above: ").append(String.join(", ", repeated)).append(".\n");
+      options.append("- `%s`: %s\n".formatted(name(option), meaning(option)));
     }
     page.append(options.isEmpty() ? "" : "\n" + options);
   }
