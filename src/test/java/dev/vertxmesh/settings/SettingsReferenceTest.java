@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,14 +27,52 @@ class SettingsReferenceTest {
       """
       # Settings
 
-      Later sources win: a `.properties` file in UTF-8 or UTF-16; the environment (`MESH_ORPHAN_TIMEOUT` is `mesh.orphan-timeout`); system properties; the configuration of a verticle; `--set`.
-      `mesh config` shows the result, and `mesh explain` the detection times that follow from it. The declarations in `MeshSettings` also state what low and high values cost.
+      Settings configure a host or another node of the cluster. The options of a service, such as its replicas and its heap, are [given at its deployment](deploying-services.md#options) instead.
 
-      An unknown name is an error that suggests the closest one. It is only a warning in the environment, or for a system property that resembles no setting.
-      An empty variable sets nothing.
+      A host on one machine needs no setting. Write those that you change into a `.properties` file, and start the host with `mesh up --config FILE`. `mesh config` shows the value of each setting and where it came from. [Sources and syntax](#sources-and-syntax) describes the other ways to set them.
 
-      Durations are written as `250ms`, `10s`, `1m 30s` or `1h`, sizes as `512B`, `64kB`, `10MB` or `1GB`. Paths may begin with `~` or `${HOME}`.
-      Quotes around a value and a comment after it are removed, except in `mesh.cluster.name` and `mesh.admin.token`: these are taken literally, with a warning.
+      ## The ten settings that are changed most
+
+      These turn a host on a laptop into a [production setup](production-setup.md).
+
+      | setting | default (values) | meaning | when to set it |
+      | --- | --- | --- | --- |
+      """;
+
+  /** The settings that come first, each with the reason to change it. */
+  private static final String COMMON =
+      """
+      mesh.cluster.name: Give each cluster its own name, such as `production`. Without it, the name comes from the cluster configuration, and by default is `vertx-mesh-` followed by the user's name.
+      mesh.cluster.config: For several machines, name a copy of `cluster-config/lan.xml`. Without it, the cluster listens on loopback and is limited to this machine.
+      mesh.cluster.members: List the addresses of all hosts. Without it, those in the cluster configuration apply. If you list only one, no node can join while that one is down.
+      mesh.cluster.interface: Give this machine's address in the cluster's network, or a pattern such as `10.0.0.*`. Without it, the cluster configuration decides. Any address other than loopback requires keys.
+      mesh.cluster.keys: For several machines, name the [key file](security.md#keys) that all nodes share. Without it, `~/.config/mesh/keys.p12` is used. A cluster on loopback needs no keys.
+      mesh.quorum.initial-hosts: Set it to a majority of your hosts, such as 2 of 3. With 1, a host that starts with an empty disk and cannot reach the others [forms its own cluster](high-availability.md#hosts-with-empty-state-directories).
+      mesh.host.jar-limit: Set it, for example to `100MB`, to allow `mesh deploy` in a cluster of several machines, or raise it for a larger jar. Without it, the limit is 100MB on a loopback cluster, and other clusters accept no jars. A host keeps the ten most recently used jars on its disk.
+      mesh.spawn.allow: Name your own packages, such as `com.example.`, to run verticles in a cluster of several machines. Without it, a loopback cluster allows every verticle, and other clusters allow none. A short prefix allows nearly everything. Once it is set, it also applies to the main class of a standalone service.
+      mesh.host.webhook: Set it to be [notified](observability.md#notifications) of deployments, rollbacks, crash loops and lost hosts. Give all hosts the same URL.
+      mesh.admin.interface: Set it so that other machines can reach the metrics and the health checks. For the dashboard and the rest of the API, they also need [TLS and the token](security.md#http-api).
+      """;
+
+  private static final String SYNTAX =
+      """
+
+      ## Sources and syntax
+
+      A setting can come from five sources. If several of them set it, the later one in this list wins:
+
+      1. a `.properties` file, in UTF-8 or UTF-16;
+      2. an environment variable: the name in upper case with underscores, such as `MESH_ORPHAN_TIMEOUT` for `mesh.orphan-timeout`. An empty variable sets nothing;
+      3. a system property;
+      4. the configuration of the verticle, if you deploy a host as `mesh:host`;
+      5. `--set NAME=VALUE` on the command line.
+
+      An unknown name is an error, and the message suggests the closest known name. It is only a warning for an environment variable, and for a system property that resembles no setting, because those may belong to other software.
+
+      Durations are written as `250ms`, `10s`, `1m 30s` or `1h`, and sizes as `512B`, `64kB`, `10MB` or `1GB`. Paths may begin with `~` or `${HOME}`.
+      Quotes around a value and a comment after it are removed. The exceptions are `mesh.cluster.name` and `mesh.admin.token`, which are taken literally, with a warning.
+
+      The remaining sections list all other settings. The last column says what particular values do: "true: …" is the effect of the value `true`. The declarations in the class `MeshSettings` also state what low and high values cost, and `mesh explain` shows the detection times that follow from your values.
       """;
 
   @Test
@@ -47,18 +86,33 @@ class SettingsReferenceTest {
 
   private static String markdown() throws IOException {
     StringBuilder page = new StringBuilder(INTRODUCTION);
+    List<Setting<?>> others = new ArrayList<>(MeshSettings.all());
+    for (String line : COMMON.lines().toList()) {
+      String[] nameAndAdvice = line.split(": ", 2);
+      Setting<?> each = MeshSettings.find(nameAndAdvice[0]).orElseThrow();
+      others.remove(each);
+      row(page, cells(each, nameAndAdvice[1]));
+    }
+    page.append(SYNTAX);
     Map<String, String> groups = groups();
-    for (Setting<?> each : MeshSettings.all()) {
+    for (Setting<?> each : others) {
       heading(page, groups.getOrDefault(each.name(), "The HTTP API"));
-      String given = each.defaultText().isEmpty() ? "nothing" : "`" + each.defaultText() + "`";
-      String notes = NUMERIC.matcher(each.extremes()).lookingAt() ? "" : " " + each.extremes();
-      row(page, List.of("`" + each.name() + "`", given + values(each), each.meaning() + notes));
+      row(page, cells(each, NUMERIC.matcher(each.extremes()).lookingAt() ? "" : each.extremes()));
     }
     for (PrefixSetting each : MeshSettings.prefixes()) {
       heading(page, groups.get(each.prefix()));
-      row(page, List.of("`" + each + "`", "no entry", each.meaning() + " " + each.extremes()));
+      row(page, List.of("`" + each + "`", "no entry", each.meaning(), each.extremes()));
     }
     return page.toString();
+  }
+
+  private static List<String> cells(Setting<?> setting, String notes) {
+    String given = setting.defaultText().isEmpty() ? "not set" : "`" + setting.defaultText() + "`";
+    return List.of(
+        "`" + setting.name() + "`",
+        given + values(setting),
+        setting.meaning(),
+        notes.replace("Nothing:", "If not set:"));
   }
 
   /** The values that a setting accepts, unless its default makes them evident. */
@@ -92,8 +146,8 @@ class SettingsReferenceTest {
   private static void heading(StringBuilder page, String group) {
     if (page.indexOf("\n## " + group + "\n") < 0) {
       page.append("\n## ").append(group).append("\n\n");
-      row(page, List.of("setting", "default (values)", "meaning"));
-      row(page, List.of("---", "---", "---"));
+      row(page, List.of("setting", "default (values)", "meaning", "notes"));
+      row(page, List.of("---", "---", "---", "---"));
     }
   }
 
