@@ -12,16 +12,14 @@ final class MetricsReference {
       """
       # Metrics
 
-      Each host serves `GET /metrics` for Prometheus, with the meshes whose controllers it runs. An application has those of the meshes that it owns after `MeshMetrics.install(vertx, registry)`, called after the deployment of `mesh:host`.
+      Each host serves `GET /metrics` for Prometheus. A host reports the meshes whose controllers it runs, so scrape all hosts. An application that owns meshes gets their metrics by calling `MeshMetrics.install(vertx, registry)` after it has deployed `mesh:host`.
 
-      The series of a mesh begin at 0, and end a minute after it (`mesh.ended.retention`). A timer has `_count`, `_sum`, `_max` and `_bucket`. There are also the usual `vertx_…`, `jvm_…`, `process_…` and `system_…` series.
+      The series of a mesh start at 0, and are removed a minute after the mesh has terminated (`mesh.ended.retention`). A timer has the series `_count`, `_sum`, `_max` and `_bucket`. The usual `vertx_…`, `jvm_…`, `process_…` and `system_…` series are there too.
 
-      With `mesh.proc.metrics = true`, a host also serves the series of its procs, labelled with `cluster`, `mesh` and `rank`: messages, event loops (`netty_eventexecutor_…`) and the JVM. A proc that does not answer within two seconds is omitted.
-      A verticle adds its own to `MeshContext.of(context).metrics()` or `BackendRegistries.getDefaultNow()`, one Micrometer registry for the whole proc.
+      With `mesh.proc.metrics = true`, a host also serves the series of its procs, with the labels `cluster`, `mesh` and `rank`. They cover messages, event loops (`netty_eventexecutor_…`) and the JVM. A proc that does not answer within two seconds is omitted from that scrape.
+      A verticle can add its own metrics to `MeshContext.of(context).metrics()` or `BackendRegistries.getDefaultNow()`. Both return the one Micrometer registry of its proc.
 
-      [grafana/vertx-mesh.json](grafana/vertx-mesh.json) is a dashboard for Grafana,
-      [alerts/vertx-mesh.rules.yml](alerts/vertx-mesh.rules.yml) has alert rules. Both tell clusters apart by the
-      label `cluster` of the targets:
+      [grafana/vertx-mesh.json](grafana/vertx-mesh.json) is a dashboard for Grafana, and [alerts/vertx-mesh.rules.yml](alerts/vertx-mesh.rules.yml) has alert rules. Both distinguish clusters by the label `cluster`, so give your targets that label:
 
       ```yaml
       rule_files: [vertx-mesh.rules.yml]
