@@ -137,6 +137,10 @@ final class CliReferenceTest {
       options.append("- `%s`: %s\n".formatted(name(option), meaning(option)));
     }
     page.append(options.isEmpty() ? "" : "\n" + options);
+    if (command.findOption("--watch") != null) {
+      page.append(
+          "\n`--accept` and `--watch` apply only to this update, and are not remembered.\n");
+    }
   }
 
   private static String table(List<ArgSpec> arguments) {
