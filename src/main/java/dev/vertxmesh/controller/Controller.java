@@ -162,7 +162,7 @@ final class Controller {
     return written.onSuccess(
         done -> {
           spawned = new MeshSpawnService.SpawnedMesh(controlled.state(), registration.record());
-          keeper = Optional.of(registration.keep(consumer, this::onSuperseded));
+          keeper = Optional.of(registration.keep(consumer, this::onEntryTaken));
           controlled.ended().onComplete(over -> node.controllers().retain(this, order.settings()));
         });
   }
@@ -208,6 +208,18 @@ final class Controller {
             });
   }
 
+  /**
+   * The registry names a later controller. If this mesh has stopped, its controller must give up
+   * the address too, or it would receive some of the reports that are meant for the later one.
+   */
+  private void onEntryTaken(String why) {
+    if (mesh.phase() == Phase.ENDED) {
+      giveUpAddress();
+    } else {
+      onSuperseded(why);
+    }
+  }
+
   /** Of two controllers of one mesh, the earlier one ends: with its mesh, unless that goes on. */
   private void onSuperseded(String why) {
     registration.isTakenOver().onSuccess(taken -> onSuperseded(why, taken));
@@ -227,6 +239,10 @@ final class Controller {
     // Its record stays: the later mesh outranks it once that is stored.
     controlled.succession().close();
     controlled.replaced(why);
+    giveUpAddress();
+  }
+
+  private void giveUpAddress() {
     keeper.ifPresent(RegistrationKeeper::end);
     consumer
         .close()
