@@ -6,13 +6,10 @@ import dev.vertxmesh.controller.stored.SavedMesh.Baseline;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Vocabulary;
-import dev.vertxmesh.protocol.Action;
-import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ProcListing;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
-import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.reconciler.Assignments.Assignment;
 import dev.vertxmesh.reconciler.Change.Stage;
@@ -38,7 +35,6 @@ import java.util.function.Predicate;
 public final class HealthGate {
 
   private static final Duration DEFAULT_MIN_HEALTHY = Duration.ofSeconds(5);
-  private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final int BASELINE_PROCS = 8;
   private static final int MIN_FAILURES = 3;
   private static final double TOLERANCE = 0.05;
@@ -186,9 +182,9 @@ public final class HealthGate {
     DescribeProc query = new DescribeProc(false);
     Predicate<Traffic> isOwn =
         one -> scope.spec().kind() == MeshKind.PROCS || one.mesh().equals(scope.mesh());
-    return scope
-        .client()
-        .ask(Addresses.proc(proc), Action.DESCRIBE_PROC, query, ProcState.class, TIMEOUT)
+    return service
+        .map(own -> own.describe(proc, query))
+        .orElseGet(() -> Sampler.ask(scope.client(), proc, query))
         .map(state -> state.traffic().stream().filter(isOwn).toList())
         .recover(
             failure ->

@@ -1,6 +1,5 @@
 package dev.vertxmesh.controller.health;
 
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.controller.health.MonitoredService.Replica;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.MeshState;
@@ -12,54 +11,43 @@ import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.slf4j.event.Level;
 
-/** Polls the replicas of a service, and has those replaced that run but do not work. */
-final class LivenessMonitor {
+/** Has those replicas of a service replaced that run but do not work. */
+final class LivenessMonitor implements Sampler.Monitor {
 
   private static final Duration INTERVAL = Duration.ofSeconds(3);
 
   private final MonitoredService service;
   private final Sampler sampler;
-  private final Scheduler scheduler;
   private final Liveness liveness;
-  private long timer = Scheduler.NO_TIMER;
-  private boolean polling;
   private boolean closed;
 
   /** A blocked replica is examined before {@code hangTimeout} ends its JVM; zero for never. */
-  LivenessMonitor(
-      MonitoredService service, Sampler sampler, Scheduler scheduler, Duration hangTimeout) {
+  LivenessMonitor(MonitoredService service, Sampler sampler, Duration hangTimeout) {
     this.service = service;
     this.sampler = sampler;
-    this.scheduler = scheduler;
     this.liveness =
         new Liveness(hangTimeout.isZero() ? Long.MAX_VALUE : hangTimeout.toMillis() / 2);
   }
 
-  /** Polls while there are replicas. */
-  void onPlan() {
-    if (!closed && !polling && !service.replicas().isEmpty()) {
-      polling = true;
-      timer = scheduler.after(scheduler.coalesced(INTERVAL), this::poll);
-    }
+  @Override
+  public Optional<Duration> pause() {
+    return Optional.of(INTERVAL).filter(any -> !service.replicas().isEmpty());
   }
 
-  private void poll() {
+  @Override
+  public Future<?> read() {
     List<Replica> replicas = service.replicas();
-    sampler
-        .sample(replicas, new DescribeProc(false))
-        .compose(samples -> closed ? Future.succeededFuture() : observe(replicas, samples))
-        .onComplete(
-            done -> {
-              polling = false;
-              onPlan();
-            });
+    return sampler
+        .sample(replicas, new DescribeProc(false), Sampler.TICK)
+        .compose(samples -> closed ? Future.succeededFuture() : observe(replicas, samples));
   }
 
   private Future<Void> observe(List<Replica> replicas, List<Sample> samples) {
     Map<String, String> before = liveness.unhealthy();
-    liveness.observe(replicas.stream().map(Replica::proc).toList(), samples, service.now());
+    liveness.observe(replicas.stream().map(Replica::proc).toList(), samples, sampler.time());
     Map<String, String> after = liveness.unhealthy();
     for (Replica replica : replicas) {
       String name = "replica " + replica.rank();
@@ -71,7 +59,7 @@ final class LivenessMonitor {
     }
     return service.isAtRest()
         ? liveness
-            .next(service.now())
+            .next(sampler.time())
             .map(next -> replace(replicas, next))
             .orElseGet(Future::succeededFuture)
         : Future.succeededFuture();
@@ -105,6 +93,5 @@ final class LivenessMonitor {
 
   void close() {
     closed = true;
-    scheduler.cancel(timer);
   }
 }

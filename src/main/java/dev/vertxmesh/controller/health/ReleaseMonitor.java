@@ -1,6 +1,5 @@
 package dev.vertxmesh.controller.health;
 
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.controller.health.MonitoredService.Replica;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
@@ -32,9 +31,8 @@ import org.slf4j.event.Level;
  * Compares the new version of a service with the old one during an update, and watches it
  * afterwards. What it has sampled is not stored: after a failover, the comparison begins again.
  */
-final class ReleaseMonitor {
+final class ReleaseMonitor implements Sampler.Monitor {
 
-  private static final Duration TRIAL_INTERVAL = Duration.ofMillis(250);
   private static final Duration WATCH_INTERVAL = Duration.ofSeconds(1);
 
   /** So many replicas of each version are compared, and twice as many are watched. */
@@ -49,10 +47,7 @@ final class ReleaseMonitor {
 
   private final MonitoredService service;
   private final Sampler sampler;
-  private final Scheduler scheduler;
   private Release release;
-  private long timer = Scheduler.NO_TIMER;
-  private boolean sampling;
   private boolean closed;
 
   /** What is known about one update. */
@@ -80,10 +75,9 @@ final class ReleaseMonitor {
     }
   }
 
-  ReleaseMonitor(MonitoredService service, Sampler sampler, Scheduler scheduler) {
+  ReleaseMonitor(MonitoredService service, Sampler sampler) {
     this.service = service;
     this.sampler = sampler;
-    this.scheduler = scheduler;
     this.release = new Release(service.rollout().terms());
   }
 
@@ -137,25 +131,23 @@ final class ReleaseMonitor {
     return new Check(check.at(), settled, faults);
   }
 
-  /** Begins to sample if there is anything to compare or to watch. */
-  void onPlan() {
-    if (!closed && !sampling && timer == Scheduler.NO_TIMER && (isUpdating() || isWatching())) {
-      sampling = true;
-      boolean trying = isUpdating() || service.rollout().hasControl();
-      (trying ? compare(release()) : watch(release()))
-          .onComplete(
-              done -> {
-                sampling = false;
-                if (!closed) {
-                  timer = scheduler.after(trying ? TRIAL_INTERVAL : WATCH_INTERVAL, this::onTimer);
-                }
-              });
-    }
+  private boolean isTrying() {
+    return isUpdating() || service.rollout().hasControl();
   }
 
-  private void onTimer() {
-    timer = Scheduler.NO_TIMER;
-    onPlan();
+  @Override
+  public Optional<Duration> pause() {
+    return isUpdating() || isWatching()
+        ? Optional.of(isTrying() ? Sampler.TICK : WATCH_INTERVAL)
+        : Optional.empty();
+  }
+
+  @Override
+  public Future<?> read() {
+    if (pause().isEmpty()) {
+      return Future.succeededFuture();
+    }
+    return isTrying() ? compare(release()) : watch(release());
   }
 
   // The trial
@@ -163,10 +155,11 @@ final class ReleaseMonitor {
   private Future<Void> compare(Release current) {
     List<Replica> all = service.replicas();
     List<Replica> onTrial = all.stream().filter(Replica::onTrial).toList();
-    if (onTrial.isEmpty()) {
+    int target = service.rollout().target();
+    // Without a replica of another version, the health gate judges those on trial.
+    if (onTrial.isEmpty() || all.stream().allMatch(one -> one.version() == target)) {
       return Future.succeededFuture();
     }
-    int target = service.rollout().target();
     Trial trial = current.trial;
     Future<List<Sample>> old =
         sample(all, onTrial, one -> one.version() != target, current.shed == Shed.OLD);
@@ -181,7 +174,7 @@ final class ReleaseMonitor {
               List<Sample> samples =
                   Stream.concat(old.result().stream(), fresh.result().stream()).toList();
               current.lacksEvidence |= samples.stream().anyMatch(one -> one.totals().isEmpty());
-              current.shed = trial.observe(old.result(), fresh.result(), service.now());
+              current.shed = trial.observe(old.result(), fresh.result(), sampler.time());
               List<String> answered = samples.stream().map(Sample::replica).toList();
               List<Replica> judged =
                   onTrial.stream().filter(one -> answered.contains(one.proc())).toList();
@@ -206,7 +199,8 @@ final class ReleaseMonitor {
                     .thenComparing(Replica::rank))
             .limit(Math.max(MOST_SAMPLED, onTrial.size()))
             .toList();
-    return sampler.sample(chosen, new DescribeProc(false, true, sheds ? SHED_SHARE : 0));
+    DescribeProc question = new DescribeProc(false, true, sheds ? SHED_SHARE : 0);
+    return sampler.sample(chosen, question, Duration.ZERO);
   }
 
   private Optional<Verdict> verdict(Release current, Replica replica, long minimum) {
@@ -246,7 +240,7 @@ final class ReleaseMonitor {
         current.regression.orElseGet(() -> new Regression(current.accepted, current.reference));
     current.regression = Optional.of(regression);
     return sampler
-        .sample(watched, new DescribeProc(false, true, 0))
+        .sample(watched, new DescribeProc(false, true, 0), Duration.ZERO)
         .map(regression::observe)
         .compose(
             found -> {
@@ -278,6 +272,5 @@ final class ReleaseMonitor {
 
   void close() {
     closed = true;
-    scheduler.cancel(timer);
   }
 }

@@ -1,6 +1,9 @@
 package dev.vertxmesh.controller.health;
 
+import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.controller.health.MonitoredService.Replica;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.EventBusClient;
@@ -13,27 +16,149 @@ import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.verdict.Sample;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Asks the replicas of a service what they serve and how they are. */
-record Sampler(Transport transport, String service) {
+/**
+ * Polls the replicas of a service for all of its monitors, with one timer. The monitors read in
+ * rounds that fall on whole quarters of a second, and a replica is asked once in a round.
+ */
+final class Sampler {
+
+  static final Duration TICK = Duration.ofMillis(250);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration EXAMINATION = Duration.ofSeconds(15);
+  private static final long SECOND = 1000;
+  private static final long NEVER = Long.MAX_VALUE;
+
+  /** A part of the controller that reads the replicas regularly. */
+  interface Monitor {
+
+    /** The pause before its next round; empty while it has nothing to read. */
+    Optional<Duration> pause();
+
+    /** Takes its samples. Its next pause begins when the result completes. */
+    Future<?> read();
+  }
+
+  private record Request(long sentAt, boolean evidence, Future<ProcState> answer) {}
+
+  private final MeshView mesh;
+  private final ControllerContext scope;
+  private final List<Monitor> monitors = new ArrayList<>();
+
+  /** The next round of each monitor that has work; {@link #NEVER} while it is reading. */
+  private final Map<Monitor, Long> due = new HashMap<>();
+
+  private final Map<String, Request> latest = new HashMap<>();
+  private long timer = Scheduler.NO_TIMER;
+  private long timerDue = NEVER;
+  private boolean closed;
+
+  Sampler(MeshView mesh) {
+    this.mesh = mesh;
+    this.scope = mesh.scope();
+  }
+
+  /** Adds a monitor. In each round, it can use the answers of those that were added before it. */
+  void add(Monitor monitor) {
+    monitors.add(monitor);
+  }
+
+  // Rounds
+
+  /** Gives each monitor that has something to read its next round. */
+  void schedule() {
+    if (closed) {
+      return;
+    }
+    for (Monitor monitor : monitors) {
+      due.computeIfAbsent(monitor, idle -> idle.pause().map(this::roundAfter).orElse(null));
+    }
+    long next = due.values().stream().min(Long::compare).orElse(NEVER);
+    if (next != timerDue) {
+      scope.scheduler().cancel(timer);
+      timerDue = next;
+      timer =
+          next == NEVER
+              ? Scheduler.NO_TIMER
+              : scope.after(Duration.ofMillis(Math.max(1, next - mesh.now())), this::round);
+    }
+  }
+
+  /** The nearest tick, or for a longer pause the nearest second, so that the monitors meet. */
+  private long roundAfter(Duration pause) {
+    long step = Math.min(pause.toMillis(), SECOND);
+    return Math.floorDiv(mesh.now() + pause.toMillis() + step / 2, step) * step;
+  }
+
+  private void round() {
+    timerDue = NEVER;
+    long now = mesh.now();
+    latest.values().removeIf(request -> now - request.sentAt() >= TICK.toMillis());
+    for (Monitor monitor : monitors) {
+      if (!closed && due.getOrDefault(monitor, NEVER) <= now) {
+        due.put(monitor, NEVER);
+        monitor
+            .read()
+            .onComplete(
+                done -> {
+                  due.remove(monitor);
+                  schedule();
+                });
+      }
+    }
+    schedule();
+  }
+
+  /**
+   * The time of the latest tick. On this clock, two rounds are half a second apart whichever of
+   * them was answered faster, so a limit of so many rounds is not missed by a millisecond.
+   */
+  long time() {
+    return Math.floorDiv(mesh.now(), TICK.toMillis()) * TICK.toMillis();
+  }
+
+  void close() {
+    closed = true;
+    scope.scheduler().cancel(timer);
+  }
+
+  // Requests
+
+  static Future<ProcState> ask(Transport transport, String proc, DescribeProc question) {
+    return transport.ask(
+        Addresses.proc(proc), Action.DESCRIBE_PROC, question, ProcState.class, TIMEOUT);
+  }
+
+  /** Asks a replica, unless a request that is younger than {@code maxAge} gives the same answer. */
+  Future<ProcState> describe(String proc, DescribeProc question, Duration maxAge) {
+    Request request = latest.get(proc);
+    if (request == null
+        || mesh.now() - request.sentAt() >= maxAge.toMillis()
+        || (question.evidence() && !request.evidence())) {
+      request = new Request(mesh.now(), question.evidence(), ask(scope.client(), proc, question));
+      latest.put(proc, request);
+    }
+    return request.answer();
+  }
 
   /** The samples of the replicas that answer and run the application. Never fails. */
-  Future<List<Sample>> sample(List<Replica> replicas, DescribeProc question) {
+  Future<List<Sample>> sample(List<Replica> replicas, DescribeProc question, Duration maxAge) {
     List<Future<Optional<Sample>>> answers =
-        replicas.stream().map(replica -> sample(replica.proc(), question)).toList();
+        replicas.stream().map(replica -> sample(replica.proc(), question, maxAge)).toList();
     return Future.all(answers)
         .map(all -> answers.stream().flatMap(answer -> answer.result().stream()).toList());
   }
 
-  private Future<Optional<Sample>> sample(String proc, DescribeProc question) {
-    return transport
-        .ask(Addresses.proc(proc), Action.DESCRIBE_PROC, question, ProcState.class, TIMEOUT)
+  private Future<Optional<Sample>> sample(String proc, DescribeProc question, Duration maxAge) {
+    String service = scope.service().orElseThrow();
+    return describe(proc, question, maxAge)
         .map(
             state -> state.traffic().stream().filter(one -> one.mesh().equals(service)).findFirst())
         .map(own -> own.map(traffic -> toSample(proc, traffic)))
@@ -53,7 +178,8 @@ record Sampler(Transport transport, String service) {
 
   /** The lines of a thread dump and a class histogram, or why there are none. Never fails. */
   Future<List<String>> examine(Replica replica, boolean withdraw) {
-    return transport
+    return scope
+        .client()
         .ask(
             Addresses.proc(replica.proc()),
             Action.EXAMINE_PROC,

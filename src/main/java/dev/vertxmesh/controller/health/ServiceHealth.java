@@ -6,9 +6,12 @@ import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.PlanLoop;
 import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
+import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.reconciler.Change.Stage;
 import dev.vertxmesh.reconciler.Observed.Check;
 import dev.vertxmesh.settings.MeshSettings;
+import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +19,7 @@ import java.util.Optional;
 /** Connects the proc mesh of a service to its monitors, whose decisions are stored as commands. */
 public final class ServiceHealth {
 
+  private final Sampler sampler;
   private final ReleaseMonitor release;
   private final LivenessMonitor liveness;
 
@@ -25,16 +29,21 @@ public final class ServiceHealth {
     this.mesh = mesh;
     ControllerContext scope = mesh.scope();
     MonitoredService service = new MonitoredService(mesh, loop, publisher, events);
-    Sampler sampler = new Sampler(scope.client(), scope.service().orElseThrow());
-    this.release = new ReleaseMonitor(service, sampler, scope.scheduler());
+    this.sampler = new Sampler(mesh);
+    this.release = new ReleaseMonitor(service, sampler);
     this.liveness =
-        new LivenessMonitor(
-            service, sampler, scope.scheduler(), scope.settings().get(MeshSettings.HANG_TIMEOUT));
+        new LivenessMonitor(service, sampler, scope.settings().get(MeshSettings.HANG_TIMEOUT));
+    sampler.add(release);
+    sampler.add(liveness);
   }
 
   public void onPlan() {
-    release.onPlan();
-    liveness.onPlan();
+    sampler.schedule();
+  }
+
+  /** Asks a replica now, for the health gate. */
+  Future<ProcState> describe(String proc, DescribeProc question) {
+    return sampler.describe(proc, question, Duration.ZERO);
   }
 
   public Check judge(Check check) {
@@ -58,6 +67,7 @@ public final class ServiceHealth {
   }
 
   public void close() {
+    sampler.close();
     release.close();
     liveness.close();
   }
