@@ -15,6 +15,8 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A client that repeats a request in the terms of an earlier release if that refuses it. Where the
@@ -22,7 +24,12 @@ import java.util.List;
  */
 public final class CompatibleClient extends EventBusClient {
 
+  private static final int MOST_REMEMBERED = 1000;
+
   private final Vertx vertx;
+
+  /** The addresses of procs that log a warning each time that they are asked for evidence. */
+  private final Set<String> withoutEvidence = ConcurrentHashMap.newKeySet();
 
   public CompatibleClient(Vertx vertx) {
     this(vertx, 0);
@@ -36,6 +43,9 @@ public final class CompatibleClient extends EventBusClient {
   @Override
   public <R> Future<R> ask(
       String address, Action action, Object message, Class<R> reply, Duration timeout) {
+    if (message instanceof DescribeProc query && withoutEvidence.contains(address)) {
+      return super.ask(address, action, new DescribeProc(query.metrics()), reply, timeout);
+    }
     return super.ask(address, action, message, reply, timeout)
         .recover(
             failure ->
@@ -47,6 +57,10 @@ public final class CompatibleClient extends EventBusClient {
   private Future<?> askOlder(
       String address, Action action, Object message, Duration timeout, Throwable refusal) {
     if (message instanceof DescribeProc query && (query.evidence() || query.shed() > 0)) {
+      if (withoutEvidence.size() >= MOST_REMEMBERED) {
+        withoutEvidence.clear();
+      }
+      withoutEvidence.add(address);
       return ask(address, action, new DescribeProc(query.metrics()), ProcState.class, timeout);
     }
     if (message instanceof StopAll stop && stop.serviceTimeouts().isPresent()) {

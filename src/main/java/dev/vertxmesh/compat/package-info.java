@@ -18,6 +18,7 @@
  * 1-3       evidence, list-exits                            CompatibleClient
  * 1-3       stored deployments, newer options of services   OlderServiceHosts
  * 2-3       the list of a mesh's jars                       UnlistedJars
+ * 1-4       get-traffic at a controller                     OlderTrafficHosts
  * </pre>
  */
 package dev.vertxmesh.compat;

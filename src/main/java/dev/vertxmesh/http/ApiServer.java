@@ -85,7 +85,7 @@ public class ApiServer extends VerticleBase {
   private AccessCheck access;
   private WriteRoutes writes;
   private EventStream events;
-  private TrafficRecorder traffic;
+  private Optional<Runnable> stopRelay = Optional.empty();
   private ClientConnections connections;
   final SseResponse.Streams streams = new SseResponse.Streams(MAX_STREAMS, MAX_STREAMS_OF_ONE);
   private volatile Optional<KeyFile> keys = Optional.empty();
@@ -218,10 +218,8 @@ public class ApiServer extends VerticleBase {
     // The operations have deadlines of their own; these are a safeguard.
     JsonResponses changes =
         new JsonResponses(MAX_CHANGES, "changes", Parameters.MAX_DURATION.plusMinutes(1));
-    traffic = new TrafficRecorder(vertx, cluster);
-    if (servedHost.isPresent()) {
-      traffic.start();
-    }
+    stopRelay = servedHost.map(any -> cluster.relayTraffic());
+    TrafficRecorder traffic = new TrafficRecorder(cluster);
     reads =
         new ReadRoutes(
             cluster, new MeshDetails(vertx, cluster), traffic, host, settings, responses, streams);
@@ -474,7 +472,7 @@ public class ApiServer extends VerticleBase {
   /** Answers that are under way have a second; idle connections would be waited for otherwise. */
   private Future<?> end() {
     streams.close();
-    traffic.stop();
+    stopRelay.ifPresent(Runnable::run);
     return Future.join(servers.stream().map(server -> server.shutdown(SHUTDOWN_GRACE)).toList())
         .transform(
             closed ->

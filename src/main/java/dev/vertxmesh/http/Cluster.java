@@ -8,19 +8,19 @@ import dev.vertxmesh.LogStream;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshHandle;
 import dev.vertxmesh.compat.CompatibleClient;
+import dev.vertxmesh.compat.OlderTrafficHosts;
 import dev.vertxmesh.compat.Releases;
-import dev.vertxmesh.http.TrafficReport.Query;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
-import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.EventPage;
 import dev.vertxmesh.protocol.ControllerMessages.EventsQuery;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.Drill;
@@ -39,17 +39,17 @@ import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.protocol.ServiceMessages.Deployed;
+import dev.vertxmesh.protocol.TrafficReport;
+import dev.vertxmesh.protocol.TrafficReport.Query;
 import dev.vertxmesh.registry.ControllerClient;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
-import dev.vertxmesh.registry.RecordMap;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.service.BeforeUpdateLog;
 import dev.vertxmesh.service.Service;
 import dev.vertxmesh.service.Services;
-import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
@@ -59,13 +59,10 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -82,16 +79,13 @@ class Cluster {
   private static final Duration EVENTS_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration RELOAD_TIMEOUT = Duration.ofMinutes(5);
   private static final Duration PROC_TIMEOUT = Duration.ofSeconds(1);
-  private static final Duration TRAFFIC_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration EXITS_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration SOON = Duration.ofMillis(500);
 
   private final Vertx vertx;
   private final Mesh mesh;
   private final EventBusClient client;
-
-  /** Procs of earlier releases, which log a warning each time that they are asked for evidence. */
-  private final Set<String> withoutEvidence = new HashSet<>();
+  private final OlderTrafficHosts traffic;
 
   /** Something that a client follows; {@code ended} fails if its source was lost. */
   record Followed(Future<Void> ended, Runnable cancel) {}
@@ -100,6 +94,7 @@ class Cluster {
     this.vertx = vertx;
     this.mesh = mesh;
     this.client = new CompatibleClient(vertx);
+    this.traffic = new OlderTrafficHosts(client);
   }
 
   String name() {
@@ -206,42 +201,14 @@ class Cluster {
   }
 
   private Future<List<ProcState>> describeProcs(Stream<String> procs, boolean evidence) {
-    return answers(
-        procs.distinct().map(id -> describe(id, evidence && !withoutEvidence.contains(id))));
-  }
-
-  private Future<ProcState> describe(String proc, boolean evidence) {
     DescribeProc question = new DescribeProc(false, evidence, 0);
-    return client
-        .ask(Addresses.proc(proc), Action.DESCRIBE_PROC, question, ProcState.class, PROC_TIMEOUT)
-        .onSuccess(
-            state -> {
-              if (evidence && state.traffic().stream().anyMatch(one -> one.evidence().isEmpty())) {
-                withoutEvidence.retainAll(knownProcs().map(ProcRecord::id).toList());
-                withoutEvidence.add(proc);
-              }
-            });
-  }
-
-  /**
-   * Calls {@code listener} once this node has cached all meshes, and at each write of one until the
-   * result is run.
-   */
-  Runnable watchMeshes(Runnable listener) {
-    RecordMap<MeshRecord> meshes = Registry.of(vertx).meshes();
-    Context context = vertx.getOrCreateContext();
-    Runnable unwatch = meshes.watch(written -> listener.run(), removed -> {})::close;
-    meshes.listen().onSuccess(cached -> context.runOnContext(turn -> listener.run()));
-    return unwatch;
-  }
-
-  /** The services whose procs this node controls; costs no request. */
-  List<String> ownServices() {
-    return Registry.of(vertx).meshes().cached().stream()
-        .filter(one -> one.kind() == MeshKind.PROCS && !one.hasEnded())
-        .filter(one -> one.node().equals(localNode()))
-        .flatMap(one -> one.serviceName().stream())
-        .toList();
+    return answers(
+        procs
+            .distinct()
+            .map(Addresses::proc)
+            .map(
+                to ->
+                    client.ask(to, Action.DESCRIBE_PROC, question, ProcState.class, PROC_TIMEOUT)));
   }
 
   /** Tells a service from an earlier one of the same name; costs no request. */
@@ -254,29 +221,21 @@ class Cluster {
         .orElse(0);
   }
 
-  private String localNode() {
-    return Registry.of(vertx).membership().localNode();
+  /**
+   * Answers the hosts of earlier releases that ask this node for traffic, until the result is run.
+   */
+  Runnable relayTraffic() {
+    Endpoint relay = traffic.relay(Registry.of(vertx).membership().localNode());
+    relay.open().onFailure(failure -> LOG.debug("others cannot ask for traffic", failure));
+    return () -> relay.close().onFailure(failure -> LOG.debug("not unregistered", failure));
   }
 
-  /** Answers {@link #askTraffic} of all nodes, until the result is run. */
-  Runnable serveTraffic(Function<Query, Future<?>> reports) {
-    ActionConsumer consumer =
-        ActionConsumer.at(vertx, Addresses.traffic(localNode()))
-            .on(Action.GET_TRAFFIC, Query.class, reports);
-    consumer.open().onFailure(failure -> LOG.debug("others cannot ask for traffic", failure));
-    return () -> consumer.close().onFailure(failure -> LOG.debug("not unregistered", failure));
-  }
-
-  /** Asks the node that controls the mesh {@code procs}. */
+  /** Asks the controller of the mesh {@code procs}. */
   Future<TrafficReport> askTraffic(String procs, Query query) {
     return Registry.of(vertx)
         .meshes()
         .get(procs)
-        .map(found -> Addresses.traffic(found.orElseThrow().node()))
-        .compose(
-            address ->
-                client.ask(
-                    address, Action.GET_TRAFFIC, query, TrafficReport.class, TRAFFIC_TIMEOUT));
+        .compose(found -> traffic.ask(found.orElseThrow().node(), query));
   }
 
   /**

@@ -199,18 +199,7 @@ final class MeshDetails {
   }
 
   private static Map<String, Traffic> traffic(MeshRecord mesh, List<ProcState> procs) {
-    return traffic(mesh.serviceName().orElse(mesh.name()), procs);
-  }
-
-  /** What each proc reports of the service or actor mesh of that name. */
-  static Map<String, Traffic> traffic(String name, List<ProcState> procs) {
-    Map<String, Traffic> byProc = new TreeMap<>();
-    for (ProcState proc : procs) {
-      proc.traffic().stream()
-          .filter(traffic -> traffic.mesh().equals(name))
-          .forEach(traffic -> byProc.put(proc.proc(), traffic));
-    }
-    return byProc;
+    return ProcState.trafficOf(mesh.serviceName().orElse(mesh.name()), procs);
   }
 
   private static <T extends Comparable<T>> JsonArray distinct(

@@ -6,6 +6,7 @@ import dev.vertxmesh.protocol.ControllerMessages.EventPage;
 import dev.vertxmesh.protocol.HostMessages.ListExits;
 import dev.vertxmesh.protocol.HostMessages.ReplicaExit;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.TrafficReport;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.service.BeforeUpdateLog;
 import dev.vertxmesh.settings.Settings;
@@ -199,8 +200,8 @@ record ReadRoutes(
   private Future<JsonObject> traffic(RoutingContext request) {
     int minutes =
         Parameters.ofQuery(request, "minutes")
-            .number("minutes", 0, TrafficHistory.MINUTES)
-            .orElse(TrafficHistory.MINUTES);
+            .number("minutes", 0, TrafficReport.MINUTES)
+            .orElse(TrafficReport.MINUTES);
     return mesh(request).compose(mesh -> traffic(mesh, minutes));
   }
 

@@ -1,7 +1,8 @@
 package dev.vertxmesh.http;
 
-import dev.vertxmesh.http.Served.Rates;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
+import dev.vertxmesh.protocol.Served;
+import dev.vertxmesh.protocol.Served.Rates;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -72,12 +72,12 @@ public enum Action {
   FOLLOW_SERVICE,
   GET_INCIDENTS,
   REVIEW_REPLICAS,
+  GET_TRAFFIC,
   // to spawn services
   SPAWN_MESH,
   TAKE_OVER,
   // between hosts
   CONFIRM_QUORUM,
-  GET_TRAFFIC,
   // to subscribers and owners
   NOTICE;
 

@@ -62,7 +62,7 @@ public final class Addresses {
     return ROOT + "store." + node;
   }
 
-  /** Where the host on that node reports the recent traffic of the services that it controls. */
+  /** Where the fourth release asks for the traffic of the services that this node controls. */
   public static String traffic(String node) {
     return ROOT + "traffic." + node;
   }

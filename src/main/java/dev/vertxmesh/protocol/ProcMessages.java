@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** The messages to and from proc agents. */
 public final class ProcMessages {
@@ -279,6 +280,17 @@ public final class ProcMessages {
     public ProcState {
       traffic = List.copyOf(Checks.orElse(traffic, List.of()));
       backlogs = List.copyOf(Checks.orElse(backlogs, List.of()));
+    }
+
+    /** What each proc reports of the service or actor mesh of that name. */
+    public static Map<String, Traffic> trafficOf(String name, List<ProcState> procs) {
+      Map<String, Traffic> byProc = new TreeMap<>();
+      for (ProcState proc : procs) {
+        proc.traffic().stream()
+            .filter(traffic -> traffic.mesh().equals(name))
+            .forEach(traffic -> byProc.put(proc.proc(), traffic));
+      }
+      return byProc;
     }
   }
 

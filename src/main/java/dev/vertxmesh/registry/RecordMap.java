@@ -190,7 +190,7 @@ public final class RecordMap<R> implements Records<R> {
             });
   }
 
-  /** The records that this node knows without asking the cluster; none before its first read. */
+  @Override
   public List<R> cached() {
     return known.all().orElse(List.of());
   }

@@ -24,6 +24,9 @@ public interface Records<R> {
   /** All records, ordered by key. */
   Future<List<R>> list();
 
+  /** The records that this node knows without asking the cluster; none before its first read. */
+  List<R> cached();
+
   /** Removes the record unless another owner has replaced it, and returns whether it did. */
   Future<Boolean> remove(R record);
 

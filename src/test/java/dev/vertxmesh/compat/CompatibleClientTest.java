@@ -17,6 +17,7 @@ import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.RestartRanks;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.Exits;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.Json;
@@ -148,6 +149,33 @@ class CompatibleClientTest {
 
     assertThat(await(client.ask("old", Action.DESCRIBE_PROC, question, ProcState.class, PATIENCE)))
         .isEqualTo(proc);
+  }
+
+  @Test
+  @DisplayName("an earlier agent has to refuse the new fields only once")
+  void describeAgain(Vertx vertx) throws Exception {
+    ProcState proc = new ProcState("old", List.of(), Optional.empty(), List.of());
+    List<Boolean> wanted = new CopyOnWriteArrayList<>();
+    await(
+        ActionConsumer.at(vertx, "old")
+            .on(
+                Action.DESCRIBE_PROC,
+                DescribeProc.class,
+                question -> {
+                  wanted.add(question.evidence());
+                  if (question.evidence()) {
+                    throw ErrorCode.BAD_REQUEST.because(
+                        "field 'evidence' is not known; known here: metrics");
+                  }
+                  return Future.succeededFuture(proc);
+                })
+            .open());
+    DescribeProc question = new DescribeProc(false, true, 0);
+
+    await(client.ask("old", Action.DESCRIBE_PROC, question, ProcState.class, PATIENCE));
+    await(client.ask("old", Action.DESCRIBE_PROC, question, ProcState.class, PATIENCE));
+
+    assertThat(wanted).containsExactly(true, false, false);
   }
 
   @Test

@@ -4,7 +4,6 @@ import static dev.vertxmesh.node.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.vertxmesh.http.TrafficReport.RouteRow;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Status;
@@ -16,12 +15,15 @@ import dev.vertxmesh.protocol.ControllerMessages.EventPage;
 import dev.vertxmesh.protocol.ControllerMessages.EventsQuery;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.HostState;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
+import dev.vertxmesh.protocol.TrafficReport;
+import dev.vertxmesh.protocol.TrafficReport.RouteRow;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.Registry;
@@ -30,15 +32,12 @@ import dev.vertxmesh.verdict.Evidence.Route;
 import dev.vertxmesh.verdict.Latencies;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -103,56 +102,43 @@ class ClusterTest {
   }
 
   @Test
-  @DisplayName("only its controller's host samples a service; an older replica is asked plainly")
-  void recordsTraffic() {
-    try (TestCluster nodes = TestCluster.of(2)) {
-      Vertx owner = nodes.node(0);
-      Registry registry = Registry.of(owner);
-      List<Boolean> wanted = new CopyOnWriteArrayList<>();
-      await(
-          ActionConsumer.at(owner, Addresses.proc("old"))
-              .on(Action.DESCRIBE_PROC, DescribeProc.class, question -> older(question, wanted))
-              .open());
-      await(
-          registry.enter(
-              new ProcRecord("old", "shop-procs", 0, 1, "alpha", "n", "p", 18, Instant.EPOCH)));
-      for (Vertx node : nodes.nodes()) {
-        await(Registry.of(node).meshes().list());
-        node.runOnContext(now -> new TrafficRecorder(node, new Cluster(node, null)).start());
-      }
-      JsonObject procs =
-          Json.toJson(FakeCluster.STANDALONE_SHOP).put("node", registry.membership().localNode());
-      await(registry.meshes().put(Json.readNews(MeshRecord.class, procs)));
-      Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> wanted.size() >= 3);
-
-      Cluster other = new Cluster(nodes.node(1), null);
-      TrafficReport.Query query = new TrafficReport.Query("shop", 5);
-      Awaitility.await()
-          .atMost(Duration.ofMinutes(1))
-          .ignoreExceptions()
-          .until(() -> !await(other.askTraffic("shop-procs", query)).points().isEmpty());
-      assertThat(other.ownServices()).isEmpty();
-      Awaitility.await()
-          .atMost(Duration.ofMinutes(1))
-          .until(() -> Collections.indexOfSubList(List.copyOf(wanted), List.of(false, false)) > 0);
-    }
-  }
-
-  @Test
-  @DisplayName("a watcher learns of a service that was listed before this node had read the list")
-  void watchesEarlierServices() {
+  @DisplayName("the controller of a service reports its traffic, also to an earlier host")
+  void asksForTraffic() {
     try (TestCluster nodes = TestCluster.of(1)) {
       Vertx vertx = nodes.node(0);
       Registry registry = Registry.of(vertx);
-      JsonObject procs =
-          Json.toJson(FakeCluster.STANDALONE_SHOP).put("node", registry.membership().localNode());
+      String node = registry.membership().localNode();
+      JsonObject procs = Json.toJson(FakeCluster.STANDALONE_SHOP).put("node", node);
       await(registry.meshes().put(Json.readNews(MeshRecord.class, procs)));
+      TrafficReport report = new TrafficReport(5000, List.of(), Optional.empty());
+      await(
+          ActionConsumer.at(vertx, Addresses.controller("shop-procs"))
+              .on(
+                  Action.GET_TRAFFIC,
+                  TrafficReport.Query.class,
+                  any -> Future.succeededFuture(report))
+              .open());
       Cluster cluster = new Cluster(vertx, null);
-      Promise<List<String>> own = Promise.promise();
+      TrafficReport.Query query = new TrafficReport.Query("shop", 5);
 
-      cluster.watchMeshes(() -> own.tryComplete(cluster.ownServices()));
+      assertThat(await(cluster.askTraffic("shop-procs", query))).isEqualTo(report);
 
-      assertThat(await(own.future())).containsExactly("shop");
+      cluster.relayTraffic();
+      EventBusClient earlier = new EventBusClient(vertx);
+      Duration patience = Duration.ofMinutes(1);
+      Awaitility.await()
+          .atMost(patience)
+          .ignoreExceptions()
+          .until(
+              () ->
+                  await(
+                      earlier.ask(
+                          Addresses.traffic(node),
+                          Action.GET_TRAFFIC,
+                          query,
+                          TrafficReport.class,
+                          patience)),
+              report::equals);
     }
   }
 
@@ -171,7 +157,7 @@ class ClusterTest {
           registry.enter(
               new ProcRecord("replica", "shop-procs", 0, 1, "alpha", "n", "p", 18, Instant.EPOCH)));
       Cluster cluster = new Cluster(vertx, null);
-      TrafficRecorder recorder = new TrafficRecorder(vertx, cluster);
+      TrafficRecorder recorder = new TrafficRecorder(cluster);
       Context context = vertx.getOrCreateContext();
       Supplier<List<String>> routes =
           () ->
@@ -226,27 +212,6 @@ class ClusterTest {
             Optional.empty());
     return Future.succeededFuture(
         new ProcState("replica", List.of(), Optional.empty(), List.of(traffic)));
-  }
-
-  private static Future<ProcState> older(DescribeProc question, List<Boolean> wanted) {
-    wanted.add(question.evidence());
-    if (question.evidence()) {
-      throw ErrorCode.BAD_REQUEST.because("field 'evidence' is not known; known here: metrics");
-    }
-    Traffic traffic =
-        new Traffic(
-            "shop",
-            List.of(80),
-            List.of(),
-            9,
-            0,
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty());
-    return Future.succeededFuture(
-        new ProcState("old", List.of(), Optional.empty(), List.of(traffic)));
   }
 
   @Test

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.http.MonitoringRoutes.Check;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.Served;
+import dev.vertxmesh.protocol.TrafficReport;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
@@ -135,7 +137,7 @@ final class ContractTest {
   }
 
   @Test
-  @DisplayName("the traffic history comes from the host that records it, and only of a service")
+  @DisplayName("the traffic history comes from the controller, and only of a service")
   void trafficHistory() {
     api.cluster.meshes = List.of(FakeCluster.STANDALONE_SHOP, FakeCluster.SCORES);
     TrafficReport.Point point =

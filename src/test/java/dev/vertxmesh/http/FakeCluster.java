@@ -33,6 +33,7 @@ import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.protocol.ServiceMessages.Deployed;
+import dev.vertxmesh.protocol.TrafficReport;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
@@ -54,7 +55,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -98,11 +98,8 @@ final class FakeCluster extends Cluster {
 
   final String name;
   final List<String> sampled = new CopyOnWriteArrayList<>();
-  volatile List<String> ownServices = List.of();
-  volatile Runnable onMeshWritten = () -> {};
-  volatile boolean servesTraffic;
 
-  /** What the host that controls a service reports; empty if it does not answer. */
+  /** What the controller of a service reports; empty if it does not answer. */
   volatile Optional<TrafficReport> recorded = Optional.empty();
 
   final AtomicInteger polls = new AtomicInteger();
@@ -238,25 +235,13 @@ final class FakeCluster extends Cluster {
   }
 
   @Override
-  Runnable watchMeshes(Runnable listener) {
-    onMeshWritten = listener;
-    return () -> onMeshWritten = () -> {};
-  }
-
-  @Override
   long epochOf(String service) {
     return 1;
   }
 
   @Override
-  List<String> ownServices() {
-    return ownServices;
-  }
-
-  @Override
-  Runnable serveTraffic(Function<TrafficReport.Query, Future<?>> reports) {
-    servesTraffic = true;
-    return () -> servesTraffic = false;
+  Runnable relayTraffic() {
+    return () -> {};
   }
 
   @Override

@@ -2,8 +2,8 @@ package dev.vertxmesh.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vertxmesh.http.Served.Rates;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
+import dev.vertxmesh.protocol.Served.Rates;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -232,6 +232,11 @@ final class RegistryClient implements MeshRegistry {
     }
 
     @Override
+    public List<R> cached() {
+      return table.apply(member.side).list();
+    }
+
+    @Override
     public Future<Boolean> claim(R record) {
       return write(record, Table::claim, false);
     }

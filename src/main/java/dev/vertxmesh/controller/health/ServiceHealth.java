@@ -5,9 +5,12 @@ import dev.vertxmesh.controller.event.RankEvents;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.PlanLoop;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
+import dev.vertxmesh.protocol.TrafficReport;
 import dev.vertxmesh.reconciler.Change.Stage;
 import dev.vertxmesh.reconciler.Observed.Check;
 import dev.vertxmesh.settings.MeshSettings;
@@ -21,6 +24,7 @@ public final class ServiceHealth {
 
   private final Sampler sampler;
   private final ReleaseMonitor release;
+  private final TrafficMonitor traffic;
   private final LivenessMonitor liveness;
 
   private final MeshView mesh;
@@ -31,10 +35,16 @@ public final class ServiceHealth {
     MonitoredService service = new MonitoredService(mesh, loop, publisher, events);
     this.sampler = new Sampler(mesh);
     this.release = new ReleaseMonitor(service, sampler);
+    this.traffic = new TrafficMonitor(mesh, sampler);
     this.liveness =
         new LivenessMonitor(service, sampler, scope.settings().get(MeshSettings.HANG_TIMEOUT));
     sampler.add(release);
+    sampler.add(traffic);
     sampler.add(liveness);
+  }
+
+  public void serve(Endpoint endpoint) {
+    endpoint.on(Action.GET_TRAFFIC, TrafficReport.Query.class, traffic::onQuery);
   }
 
   public void onPlan() {

@@ -48,6 +48,7 @@ record ProcObserver(
     endpoint
         .on(Action.LIST_PROCS, ProcListing.Query.class, actors.publisher()::onQuery)
         .on(Action.LEAVE_HOST, LeaveHost.class, new ProcDrains(mesh, loop, survey)::onLeaveHost);
+    health.ifPresent(own -> own.serve(endpoint));
     reviewer.ifPresent(
         own -> endpoint.on(Action.REVIEW_REPLICAS, ReplicaReview.class, own::onReview));
   }

@@ -1,8 +1,10 @@
-package dev.vertxmesh.http;
+package dev.vertxmesh.controller.health;
 
-import dev.vertxmesh.http.TrafficReport.Point;
-import dev.vertxmesh.http.TrafficReport.Recent;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
+import dev.vertxmesh.protocol.Served;
+import dev.vertxmesh.protocol.TrafficReport;
+import dev.vertxmesh.protocol.TrafficReport.Point;
+import dev.vertxmesh.protocol.TrafficReport.Recent;
 import dev.vertxmesh.verdict.Evidence;
 import dev.vertxmesh.verdict.Latencies;
 import java.time.Instant;
@@ -20,7 +22,6 @@ import java.util.concurrent.TimeUnit;
 final class TrafficHistory {
 
   static final long STEP_MS = 5000;
-  static final int MINUTES = 60;
 
   private static final long MINUTE_MS = TimeUnit.MINUTES.toMillis(1);
   private static final long EVIDENCE_MS = 5 * MINUTE_MS;
@@ -53,7 +54,7 @@ final class TrafficHistory {
   void record(Map<String, Traffic> byProc, long now, Instant time) {
     replicas.values().removeIf(last -> now - last.time() > ABSENCE_MS);
     minutes.removeIf(minute -> now - minute.opened() > EVIDENCE_MS);
-    steps.removeIf(step -> now - step.ended() > MINUTES * MINUTE_MS);
+    steps.removeIf(step -> now - step.ended() > TrafficReport.MINUTES * MINUTE_MS);
     byProc.forEach(
         (proc, traffic) -> {
           Totals after = new Totals(now, Served.of(traffic), traffic.evidence());

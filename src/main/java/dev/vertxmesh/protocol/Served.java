@@ -1,4 +1,4 @@
-package dev.vertxmesh.http;
+package dev.vertxmesh.protocol;
 
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.verdict.Evidence;
@@ -12,9 +12,9 @@ import java.util.Optional;
  * @param requests HTTP requests and messages
  * @param messages how many of them were messages; empty if a replica reports no evidence
  */
-record Served(long requests, long errors, Optional<Long> messages) {
+public record Served(long requests, long errors, Optional<Long> messages) {
 
-  static final Served NOTHING = new Served(0, 0, Optional.of(0L));
+  public static final Served NOTHING = new Served(0, 0, Optional.of(0L));
 
   /** The share of failed requests from which a mesh counts as degraded. */
   private static final double DEGRADED = 0.05;
@@ -24,14 +24,14 @@ record Served(long requests, long errors, Optional<Long> messages) {
    *
    * @param requestRate the sum of {@code httpRate} and {@code messageRate}
    */
-  record Rates(
+  public record Rates(
       double requestRate,
       double errorRate,
       Optional<Double> httpRate,
       Optional<Double> messageRate) {
 
     /** Describes the failures if there are enough to need attention. */
-    Optional<String> problem() {
+    public Optional<String> problem() {
       return errorRate > 0 && errorRate >= DEGRADED * requestRate
           ? Optional.of(
               Math.round(100 * errorRate / Math.max(errorRate, requestRate)) + "% of requests fail")
@@ -40,7 +40,7 @@ record Served(long requests, long errors, Optional<Long> messages) {
   }
 
   /** The totals of a replica. Only evidence counts dropped and unanswered requests as errors. */
-  static Served of(Traffic traffic) {
+  public static Served of(Traffic traffic) {
     if (traffic.evidence().isEmpty()) {
       return new Served(traffic.requests(), traffic.failures(), Optional.empty());
     }
@@ -52,32 +52,32 @@ record Served(long requests, long errors, Optional<Long> messages) {
   }
 
   /** Whether these totals cannot be a continuation of {@code earlier}. */
-  boolean restartedSince(Served earlier) {
+  public boolean restartedSince(Served earlier) {
     return requests < earlier.requests
         || errors < earlier.errors
         || messages.orElse(0L) < earlier.messages.orElse(0L);
   }
 
   /** What the same replica has added; everything if it has restarted. */
-  Served since(Served earlier) {
+  public Served since(Served earlier) {
     return restartedSince(earlier) ? this : plus(earlier.times(-1));
   }
 
-  Served plus(Served other) {
+  public Served plus(Served other) {
     return new Served(
         requests + other.requests,
         errors + other.errors,
         messages.flatMap(own -> other.messages.map(more -> own + more)));
   }
 
-  Served times(double factor) {
+  public Served times(double factor) {
     return new Served(
         Math.round(requests * factor),
         Math.round(errors * factor),
         messages.map(count -> Math.round(count * factor)));
   }
 
-  Rates over(long millis) {
+  public Rates over(long millis) {
     return new Rates(
         rate(requests, millis),
         rate(errors, millis),

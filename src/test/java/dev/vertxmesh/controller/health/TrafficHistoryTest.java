@@ -1,23 +1,25 @@
-package dev.vertxmesh.http;
+package dev.vertxmesh.controller.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import dev.vertxmesh.http.TrafficReport.Point;
-import dev.vertxmesh.http.TrafficReport.Recent;
-import dev.vertxmesh.http.TrafficReport.RouteRow;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
+import dev.vertxmesh.protocol.TrafficReport;
+import dev.vertxmesh.protocol.TrafficReport.Point;
+import dev.vertxmesh.protocol.TrafficReport.Recent;
+import dev.vertxmesh.protocol.TrafficReport.RouteRow;
 import dev.vertxmesh.verdict.Evidence;
 import dev.vertxmesh.verdict.Evidence.Route;
 import dev.vertxmesh.verdict.Latencies;
-import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 class TrafficHistoryTest {
+
+  private static final Instant NOON = Instant.parse("2026-01-02T12:00:00Z");
 
   private final TrafficHistory history = new TrafficHistory();
   private long now;
@@ -58,11 +60,11 @@ class TrafficHistoryTest {
 
   private void sample(long second, Map<String, Traffic> byProc) {
     now = second * 1000;
-    history.record(byProc, now, FakeCluster.NOON.plusSeconds(second));
+    history.record(byProc, now, NOON.plusSeconds(second));
   }
 
   private List<Point> points() {
-    return history.report(TrafficHistory.MINUTES, now).points();
+    return history.report(TrafficReport.MINUTES, now).points();
   }
 
   private Recent evidence() {
@@ -87,7 +89,7 @@ class TrafficHistoryTest {
     assertThat(points())
         .containsExactly(
             new Point(
-                FakeCluster.NOON.plusSeconds(5),
+                NOON.plusSeconds(5),
                 20,
                 1,
                 Optional.of(10.0),
@@ -129,24 +131,5 @@ class TrafficHistoryTest {
     assertThat(history.report(1, now).points()).hasSize(12);
     assertThat(evidence().periodMs()).isBetween(240_000L, 305_000L);
     assertThat(evidence().routes().get(0).requests()).isEqualTo(evidence().periodMs() / 100);
-  }
-
-  @Test
-  void hostSamplesOnlyTheServicesThatItControls() {
-    try (ApiFixture api = new ApiFixture(false, 8)) {
-      FakeCluster cluster = api.cluster;
-      api.onServer(
-          () -> {
-            new TrafficRecorder(api.vertx, cluster).start();
-            cluster.onMeshWritten.run();
-            cluster.orders.add("serves without a service: " + cluster.servesTraffic);
-            cluster.ownServices = List.of("shop");
-            cluster.onMeshWritten.run();
-          });
-      Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !cluster.sampled.isEmpty());
-      assertThat(cluster.orders).containsExactly("serves without a service: false");
-      assertThat(cluster.sampled).containsOnly("shop");
-      assertThat(cluster.servesTraffic).isTrue();
-    }
   }
 }

@@ -1,6 +1,6 @@
-package dev.vertxmesh.http;
+package dev.vertxmesh.protocol;
 
-import dev.vertxmesh.http.Served.Rates;
+import dev.vertxmesh.protocol.Served.Rates;
 import dev.vertxmesh.verdict.Evidence;
 import dev.vertxmesh.verdict.Evidence.Hold;
 import dev.vertxmesh.verdict.Evidence.Route;
@@ -14,22 +14,25 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * What a service has served recently, as the API shows it and hosts send it to each other.
+ * What a service has served recently, as its controller reports it and the API shows it.
  *
  * @param stepMs the usual time between two points
  * @param points oldest first
  * @param evidence absent if no replica reports any
  */
-record TrafficReport(long stepMs, List<Point> points, Optional<Recent> evidence) {
+public record TrafficReport(long stepMs, List<Point> points, Optional<Recent> evidence) {
+
+  /** How far the points reach back at most. */
+  public static final int MINUTES = 60;
 
   private static final int MAX_ROUTES = 200;
   private static final int MAX_OTHERS = 50;
 
   /** Asks for the report of a service, with the points of the last {@code minutes}. */
-  record Query(String service, int minutes) {}
+  public record Query(String service, int minutes) {}
 
   /** The rates and latencies of the step before {@code time}; no latencies without requests. */
-  record Point(
+  public record Point(
       Instant time,
       double requestRate,
       double errorRate,
@@ -39,7 +42,7 @@ record TrafficReport(long stepMs, List<Point> points, Optional<Recent> evidence)
       Optional<Double> p90Ms,
       Optional<Double> p99Ms) {
 
-    static Point of(Instant time, Rates rates, Latencies latency) {
+    public static Point of(Instant time, Rates rates, Latencies latency) {
       Optional<Latencies> known = Optional.of(latency).filter(all -> all.total() > 0);
       return new Point(
           time,
@@ -58,14 +61,14 @@ record TrafficReport(long stepMs, List<Point> points, Optional<Recent> evidence)
    *
    * @param periodMs how far it reaches back
    */
-  record Recent(
+  public record Recent(
       long periodMs,
       long millis,
       List<RouteRow> routes,
       List<Thrown> exceptions,
       List<Hold> holds) {
 
-    static Recent of(Evidence evidence, long periodMs) {
+    public static Recent of(Evidence evidence, long periodMs) {
       Comparator<Route> worst = most(Route::errors).thenComparing(most(Route::requests));
       return new Recent(
           periodMs,
@@ -76,7 +79,7 @@ record TrafficReport(long stepMs, List<Point> points, Optional<Recent> evidence)
     }
   }
 
-  record RouteRow(
+  public record RouteRow(
       String name,
       long requests,
       long failed,
