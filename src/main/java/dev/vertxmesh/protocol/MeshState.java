@@ -192,7 +192,30 @@ public record MeshState(
           waiting,
           versions,
           unhealthy,
-          Optional.empty(),
+          Optional.empty());
+    }
+
+    /** Describes a mesh that has run no before-update. */
+    public DesiredState(
+        long generation,
+        int ranks,
+        int ready,
+        int updated,
+        int version,
+        List<Waiting> waiting,
+        List<VersionSummary> versions,
+        Optional<List<Waiting>> unhealthy,
+        Optional<List<Unconfirmed>> unconfirmed) {
+      this(
+          generation,
+          ranks,
+          ready,
+          updated,
+          version,
+          waiting,
+          versions,
+          unhealthy,
+          unconfirmed,
           Optional.empty());
     }
 
