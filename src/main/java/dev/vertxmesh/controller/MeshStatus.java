@@ -15,6 +15,7 @@ import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.model.Vocabulary;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.reconciler.Assignments;
 import dev.vertxmesh.reconciler.Assignments.Placed;
@@ -149,12 +150,13 @@ record MeshStatus(
 
   private MeshState.VersionSummary summary(Versions.Version version) {
     int number = version.number();
+    String failure = Vocabulary.withoutLog(version.failure());
     return new MeshState.VersionSummary(
         number,
         version.describe(),
         version.createdAt(),
         outcome(version),
-        isUnstored(version) ? mesh.notStored(version.failure()) : version.failure(),
+        isUnstored(version) ? mesh.notStored(failure) : failure,
         mesh.ranks(slot -> slot.current().isAlive() && slot.current().version() == number),
         version.verdict(),
         members
@@ -197,7 +199,7 @@ record MeshStatus(
       return Optional.empty();
     }
     Ranks left = mesh.ranks(slot -> !slot.isResting() && slot.version() != rollout.target());
-    String why = rollout.failure().isEmpty() ? "" : ": " + rollout.failure();
+    String why = rollout.failure().isEmpty() ? "" : ": " + Vocabulary.withoutLog(rollout.failure());
     return Optional.of(
         new MeshState.Roll(
             mesh.assignments().ranks().minus(left),

@@ -49,7 +49,7 @@ public enum Vocabulary {
     return SEE_LOG + proc + "`";
   }
 
-  /** Returns {@code failure} without the end that {@link #seeLog} has given it. */
+  /** Removes what {@link #seeLog} has added: only the answer to a command points to a log. */
   public static String withoutLog(String failure) {
     int end = failure.endsWith("`") ? failure.lastIndexOf(SEE_LOG) : -1;
     return end < 0 ? failure : failure.substring(0, end);

@@ -2,7 +2,6 @@ package dev.vertxmesh.notification;
 
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
-import dev.vertxmesh.model.Vocabulary;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.MeshState.BeforeUpdateRun;
 import dev.vertxmesh.protocol.MeshState.DesiredState;
@@ -30,7 +29,7 @@ record ServiceState(
   /** Quotes a cause for the webhook, where no path that a client chose may appear. */
   String details(String cause) {
     List<Verdict> verdicts = versions().stream().flatMap(one -> one.verdict().stream()).toList();
-    return ChatText.details(Verdict.withoutRawPaths(Vocabulary.withoutLog(cause), verdicts));
+    return ChatText.details(Verdict.withoutRawPaths(cause, verdicts));
   }
 
   Optional<BeforeUpdateRun> beforeUpdate() {

@@ -235,7 +235,7 @@ final class Progress {
       }
       case MIGRATE, REBALANCE -> {
         if (draft.hasProcs()) {
-          draft.exclude(failed.member(), cause, AVOID_HOST, false);
+          draft.exclude(failed.member(), Vocabulary.withoutLog(cause), AVOID_HOST, false);
         } else {
           next = slot.rejected(Optional.of(new Rejection(failed.member().incarnation(), cause)));
         }
@@ -273,7 +273,8 @@ final class Progress {
   }
 
   /** Gives up a change. The old instance stays if it still serves; otherwise a rule replaces it. */
-  Slot abandon(Ranks ranks, Slot slot, String why) {
+  Slot abandon(Ranks ranks, Slot slot, String cause) {
+    String why = Vocabulary.withoutLog(cause);
     Change change = slot.change().orElseThrow();
     draft.durable = true;
     if (slot.candidate().isEmpty()) {

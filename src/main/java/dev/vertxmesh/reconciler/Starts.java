@@ -3,6 +3,7 @@ package dev.vertxmesh.reconciler;
 import dev.vertxmesh.model.MeshEvent.Kind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Restart;
+import dev.vertxmesh.model.Vocabulary;
 import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Change.Reason;
 import dev.vertxmesh.reconciler.Observed.Target;
@@ -276,7 +277,8 @@ final class Starts {
       return Optional.empty();
     }
     if (target.get().state() == Target.State.TRIAL && isRejectedBy(slot, target.get().member())) {
-      draft.await(ranks, slot.rejection().orElseThrow().cause(), Obstacle.TEMPORARY);
+      draft.await(
+          ranks, Vocabulary.withoutLog(slot.rejection().orElseThrow().cause()), Obstacle.TEMPORARY);
       return Optional.empty();
     }
     return target.map(Target::member);

@@ -7,7 +7,6 @@ import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
-import dev.vertxmesh.model.Vocabulary;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.MeshState.BeforeUpdateRun;
@@ -110,7 +109,7 @@ class ReportedServiceTest {
   void aRollbackSaysThatBeforeUpdateStays() {
     during(1);
     beforeUpdate = Optional.of(new BeforeUpdateRun(4, Optional.empty()));
-    cause = "it failed" + Vocabulary.seeLog("shop-procs.0.e1x");
+    cause = "it failed";
     assertThat(versions("current", "rolled back"))
         .singleElement()
         .asString()

@@ -60,7 +60,7 @@ class ApplicationTextTest {
         .startsWith("the update was rolled back: replica 0 failed: " + text + "; see `mesh logs ");
     MeshState state = world.await(world.operator.state(PROCS)).result();
     assertThat(state.desired().orElseThrow().versions().get(1).cause())
-        .startsWith("replica 0 failed: " + text);
+        .isEqualTo("replica 0 failed: " + text);
   }
 
   private static Deployments.Deployment deploy(World world, Deployments service, int version) {
