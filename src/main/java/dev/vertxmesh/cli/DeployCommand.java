@@ -136,18 +136,25 @@ final class DeployCommand extends ClientCommand {
       for (int at = 0; at < chosen.size(); at++) {
         results.add(deploy(rollout, requests.get(at), Optional.of(chosen.get(at).jar())));
       }
-    } catch (CliException failure) {
+    } catch (RuntimeException failure) {
       List<ServiceFile.Service> skipped = chosen.subList(results.size() + 1, chosen.size());
       if (!skipped.isEmpty() && !dryRun) {
         console.remark("Not deployed: " + names(skipped) + ".");
       }
       List<JsonObject> rest = new ArrayList<>();
-      rest.add(outcome(chosen.get(results.size()), "failed").put("error", failure.getMessage()));
+      rest.add(outcome(chosen.get(results.size()), CliException.of(failure)));
       skipped.forEach(service -> rest.add(outcome(service, "skipped")));
       printResults(results, rest);
       throw failure;
     }
     printResults(results, List.of());
+  }
+
+  /** The cluster may complete a deployment whose answer the command has not received. */
+  private static JsonObject outcome(ServiceFile.Service service, CliException failure) {
+    boolean unanswered =
+        failure.exitCode() == ExitCode.INTERRUPTED || failure.exitCode() == ExitCode.UNAVAILABLE;
+    return outcome(service, unanswered ? "unknown" : "failed").put("error", failure.getMessage());
   }
 
   private static JsonObject outcome(ServiceFile.Service service, String outcome) {

@@ -155,6 +155,17 @@ class DeployCommandTest {
   }
 
   @Test
+  void aDeploymentThatMayContinueIsNotPrintedAsFailed() throws IOException {
+    api.answer("services", problem("service_unavailable", "its controller does not answer"));
+
+    assertThat(api.run("deploy", serviceFile(""), "--json")).isEqualTo(3);
+
+    assertThat(Json.rows(new JsonObject(api.stdout()), "services"))
+        .extracting(row -> row.getString("outcome"))
+        .containsExactly("unknown", "skipped");
+  }
+
+  @Test
   void aFileIsValidatedFirstAndTakesNoOtherOptions() throws IOException {
     assertThat(api.run("deploy", serviceFile(", replicas: x"))).isEqualTo(2);
     assertThat(api.run("deploy", serviceFile(""), "--replicas=2")).isEqualTo(2);
