@@ -43,6 +43,8 @@ final class Network {
     }
   }
 
+  private record Published(MeshEvent event, long time) {}
+
   private record Link(Machine from, Machine to) {}
 
   final Timeline timeline;
@@ -64,7 +66,7 @@ final class Network {
   private final Map<String, List<SimulatedEndpoint>> endpoints = new HashMap<>();
   private final List<Action> toLose = new ArrayList<>();
   private final Map<Action, Duration> toRepeat = new EnumMap<>(Action.class);
-  private final List<MeshEvent> events = new ArrayList<>();
+  private final List<Published> events = new ArrayList<>();
 
   Network(Timeline timeline, History history) {
     this.timeline = timeline;
@@ -168,7 +170,7 @@ final class Network {
 
   void publish(Object message) {
     if (message instanceof Notice notice) {
-      events.addAll(notice.failures());
+      notice.failures().forEach(event -> events.add(new Published(event, timeline.now())));
     } else if (message instanceof Notices notices) {
       notices.notices().forEach(this::publish);
     }
@@ -176,6 +178,14 @@ final class Network {
 
   /** The events that the controllers of {@code mesh} have published. */
   List<MeshEvent> events(String mesh) {
-    return events.stream().filter(event -> event.mesh().equals(mesh)).toList();
+    return eventsSince(mesh, 0);
+  }
+
+  List<MeshEvent> eventsSince(String mesh, long time) {
+    return events.stream()
+        .filter(one -> one.time() >= time)
+        .map(Published::event)
+        .filter(event -> event.mesh().equals(mesh))
+        .toList();
   }
 }

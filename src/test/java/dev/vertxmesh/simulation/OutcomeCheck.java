@@ -216,7 +216,7 @@ final class OutcomeCheck {
   /** A partition that isolates the controller makes a proc count as failed, like one of its own. */
   private boolean isTakenForLost(Instance proc, Command command) {
     return world.hosts().stream().anyMatch(host -> world.faults.hasIsolated(host, command.issuedAt))
-        && world.network.events(proc.mesh).stream()
+        && world.network.eventsSince(proc.mesh, command.issuedAt).stream()
             .anyMatch(
                 event ->
                     event.ranks().contains(proc.rank)
