@@ -114,7 +114,8 @@ record MeshStatus(
   }
 
   /**
-   * An update begins only after a success, so a deployment that has failed without one had none.
+   * The update begins once before-update has succeeded. So if a deployment has failed before its
+   * update has begun, its before-update has failed.
    */
   private Optional<MeshState.BeforeUpdateRun> beforeUpdate() {
     return mesh.desired().deployments().stream()

@@ -167,7 +167,7 @@ public final class LostNodes {
       Placed rest = withoutAdopted(leftover, reports);
       if (!rest.ranks().isEmpty() && isOver(rest.instance())) {
         reports.add(Reports.vanished(rest, mesh.subjectOf(rest), "its host was lost"));
-        addNamesakes(rest, reports);
+        addLaunchedAgain(rest, reports);
       } else {
         waits = true;
       }
@@ -219,11 +219,14 @@ public final class LostNodes {
     Evidence evidence = isOver(placed.instance()) ? Evidence.REPORTED : Evidence.LOST;
     reports.add(
         Reports.failed(placed, subject, Cause.of(DetectedBy.MEMBER_LEFT, message), evidence));
-    addNamesakes(placed, reports);
+    addLaunchedAgain(placed, reports);
   }
 
-  /** They follow the report of the termination, and so count as instances that serve no rank. */
-  private void addNamesakes(Placed terminated, List<Report> reports) {
+  /**
+   * Reports the procs that the restarted host has launched with the same incarnation. These reports
+   * follow that of the termination, so the procs count as instances that serve no rank.
+   */
+  private void addLaunchedAgain(Placed terminated, List<Report> reports) {
     restarted
         .launchedAgain(terminated)
         .ifPresent(
