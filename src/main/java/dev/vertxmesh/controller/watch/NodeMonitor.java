@@ -11,9 +11,9 @@ import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,7 +66,7 @@ final class NodeMonitor {
      * @return the nodes that have ended
      */
     public Set<String> update(Set<String> present, boolean trusted) {
-      Set<String> gone = new HashSet<>(members);
+      Set<String> gone = new TreeSet<>(members);
       gone.removeAll(present);
       int others = members.size() - 1;
       members = Set.copyOf(present);
@@ -85,7 +85,7 @@ final class NodeMonitor {
 
     /** The nodes to ask now whether they still run; none until this node is healthy again. */
     public Set<String> toAsk(boolean trusted) {
-      return trusted ? Set.copyOf(inDoubt) : Set.of();
+      return trusted ? new LinkedHashSet<>(inDoubt) : Set.of();
     }
 
     /**
