@@ -1,7 +1,6 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.MeshClient.Request;
-import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
@@ -9,6 +8,7 @@ import dev.vertxmesh.protocol.HostMessages;
 import dev.vertxmesh.protocol.HostMessages.LogPart;
 import dev.vertxmesh.protocol.HostMessages.ReadLog;
 import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.runtime.Contexts;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;

@@ -1,7 +1,6 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.MeshClient.Request;
-import dev.vertxmesh.agent.VertxVersion;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Ranks;
@@ -22,6 +21,7 @@ import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.RecordMap;
+import dev.vertxmesh.runtime.VertxVersion;
 import dev.vertxmesh.service.Service;
 import dev.vertxmesh.service.Services;
 import dev.vertxmesh.settings.MeshSettings;

@@ -1,6 +1,5 @@
 package dev.vertxmesh;
 
-import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.compat.CompatibleClient;
 import dev.vertxmesh.controller.MeshSpawnService;
 import dev.vertxmesh.controller.MeshSpawnService.SpawnedMesh;
@@ -23,6 +22,7 @@ import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.Contexts;
 import dev.vertxmesh.service.Services;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.subscription.SubscriptionHub;

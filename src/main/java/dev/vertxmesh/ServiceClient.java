@@ -1,7 +1,7 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.MeshClient.Request;
-import dev.vertxmesh.process.ApplicationArchive;
+import dev.vertxmesh.artifact.ApplicationArchive;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.HostMessages.JarPart;

@@ -1,11 +1,11 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.model.UpdateOrder;
-import dev.vertxmesh.protocol.OptionTable;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
-import dev.vertxmesh.protocol.ServiceMessages.ServiceRuntime;
-import dev.vertxmesh.protocol.ServiceOption;
+import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.protocol.service.ServiceOption;
+import dev.vertxmesh.protocol.service.ServiceRuntime;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,5 @@
 package dev.vertxmesh;
 
-import dev.vertxmesh.agent.Contexts;
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Kind;
@@ -15,6 +13,8 @@ import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.runtime.Contexts;
+import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.subscription.Subscription;
 import io.vertx.core.Context;

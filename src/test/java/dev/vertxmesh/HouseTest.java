@@ -49,7 +49,7 @@ class HouseTest {
   private static final String[] JDK_ONLY = {ROOT + ".model..", ROOT + ".settings.."};
   private static final String RECONCILER = ROOT + ".reconciler..";
   private static final String DECISIONS =
-      "dev\\.vertxmesh\\.(proc|host|controller|subscription|agent)\\.[^$]*(States|Policy|Leases|Log|Pings)(\\$.*)?";
+      "dev\\.vertxmesh\\.(proc|host|controller|subscription|runtime)\\.[^$]*(States|Policy|Leases|Log|Pings)(\\$.*)?";
   private static final String JAVA_AGENT = ROOT + ".javaagent";
   private static final String[] LINKED = {
     JAVA_AGENT + ".netty", JAVA_AGENT + ".vertx", ROOT + ".serving.netty"
@@ -68,8 +68,8 @@ class HouseTest {
   /** Who uses internals of Vert.x and Hazelcast, and the test that fails if they change. */
   private static final Map<String, String> USERS_OF_INTERNALS =
       Map.ofEntries(
-          Map.entry("agent.Contexts", "agent.EventBusLoopTest"),
-          Map.entry("agent.MessageSpans", "node.TracingTest"),
+          Map.entry("runtime.Contexts", "runtime.EventBusLoopTest"),
+          Map.entry("runtime.MessageSpans", "node.TracingTest"),
           Map.entry("attach.AttachedClusterManager", "attach.AttachedClusterManagerTest"),
           Map.entry("attach.MapSerializer", "attach.SharedDataTest"),
           Map.entry("node.MemberSearch", "node.MemberSearchTest"),
@@ -116,7 +116,7 @@ class HouseTest {
           .matching(ROOT + ".(proc|host|controller|subscription)..")
           .should()
           .notDependOnEachOther()
-          .as("proc, host, controller and subscription meet in protocol, and share agent");
+          .as("proc, host, controller and subscription meet in protocol, and share runtime");
 
   @ArchTest
   static final ArchRule ONLY_REGISTRY_ATTACH_AND_NODE_KNOW_HAZELCAST =

@@ -2,8 +2,8 @@ package dev.vertxmesh.bench;
 
 import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.Mesh;
-import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.runtime.Contexts;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

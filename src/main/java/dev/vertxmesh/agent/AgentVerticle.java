@@ -1,5 +1,7 @@
 package dev.vertxmesh.agent;
 
+import dev.vertxmesh.runtime.Contexts;
+import dev.vertxmesh.runtime.VertxVersion;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;

@@ -1,2 +1,5 @@
-/** Internal: what the agents of hosts, procs and meshes share. */
+/**
+ * Internal: classes that keep their released names. New code that agents share belongs in {@link
+ * dev.vertxmesh.runtime}.
+ */
 package dev.vertxmesh.agent;

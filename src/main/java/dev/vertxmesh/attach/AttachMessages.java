@@ -1,6 +1,6 @@
 package dev.vertxmesh.attach;
 
-import dev.vertxmesh.protocol.Checks;
+import dev.vertxmesh.model.Checks;
 import dev.vertxmesh.registry.Membership.View;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.spi.cluster.NodeInfo;

@@ -1,8 +1,8 @@
 package dev.vertxmesh.attach;
 
-import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.attach.SharedDataMessages.Operation;
 import dev.vertxmesh.attach.SharedDataMessages.Payload;
+import dev.vertxmesh.runtime.Contexts;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

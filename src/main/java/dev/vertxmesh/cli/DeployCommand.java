@@ -2,10 +2,10 @@ package dev.vertxmesh.cli;
 
 import static dev.vertxmesh.protocol.Json.read;
 
-import dev.vertxmesh.protocol.OptionTable;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
-import dev.vertxmesh.protocol.ServiceOption.Scope;
+import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.protocol.service.ServiceOption.Scope;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;

@@ -1,11 +1,10 @@
 package dev.vertxmesh.cli;
 
-import dev.vertxmesh.protocol.OptionTable;
-import dev.vertxmesh.protocol.ServiceFiles;
-import dev.vertxmesh.protocol.ServiceMessages;
-import dev.vertxmesh.protocol.ServiceOption;
-import dev.vertxmesh.protocol.ServiceOption.Scope;
-import dev.vertxmesh.protocol.ServiceOption.Syntax;
+import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.protocol.service.ServiceFiles;
+import dev.vertxmesh.protocol.service.ServiceOption;
+import dev.vertxmesh.protocol.service.ServiceOption.Scope;
+import dev.vertxmesh.protocol.service.ServiceOption.Syntax;
 import dev.vertxmesh.settings.DurationText;
 import dev.vertxmesh.settings.UserText;
 import io.vertx.core.json.JsonArray;
@@ -102,22 +101,22 @@ abstract class OptionFlags {
       if (!option.isReset(Duration.ZERO)) {
         return DurationText.parseOrZero(text);
       }
-      return ServiceMessages.NONE.equals(text) ? Duration.ZERO : DurationText.parse(text);
+      return ServiceOption.NONE.equals(text) ? Duration.ZERO : DurationText.parse(text);
     } catch (IllegalArgumentException refused) {
       throw new TypeConversionException("'" + text + "': " + refused.getMessage());
     }
   }
 
   private static int numberOrNone(String text) {
-    if (!text.matches("\\d{1,9}|" + ServiceMessages.NONE)) {
+    if (!text.matches("\\d{1,9}|" + ServiceOption.NONE)) {
       throw new TypeConversionException("'" + text + "': give a whole number, or none");
     }
-    return text.equals(ServiceMessages.NONE) ? 0 : Integer.parseInt(text);
+    return text.equals(ServiceOption.NONE) ? 0 : Integer.parseInt(text);
   }
 
   private static Map<String, String> files(List<?> items) {
     Map<String, String> files = new LinkedHashMap<>();
-    if (!items.equals(List.of(ServiceMessages.NONE))) {
+    if (!items.equals(List.of(ServiceOption.NONE))) {
       for (Object item : items) {
         String[] parts = item.toString().split("=", 2);
         Path source = Path.of(UserText.path(parts[parts.length - 1]));
@@ -152,8 +151,7 @@ abstract class OptionFlags {
                 CliException.reading(flag.longestName() + ": ", () -> files(paths)));
           } else if (value instanceof List<?> items) {
             boolean resets =
-                option.type().syntax() == Syntax.WORDS
-                    && items.equals(List.of(ServiceMessages.NONE));
+                option.type().syntax() == Syntax.WORDS && items.equals(List.of(ServiceOption.NONE));
             JsonArray all = request.getJsonArray(option.field(), new JsonArray()).copy();
             request.put(option.field(), resets ? all : all.addAll(new JsonArray(items)));
           } else {

@@ -1,7 +1,7 @@
 package dev.vertxmesh.cli;
 
-import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.http.ApiSocket;
+import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import dev.vertxmesh.service.Services;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;

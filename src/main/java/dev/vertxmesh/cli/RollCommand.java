@@ -1,6 +1,6 @@
 package dev.vertxmesh.cli;
 
-import dev.vertxmesh.process.ApplicationJar;
+import dev.vertxmesh.artifact.ApplicationJar;
 import dev.vertxmesh.process.UserDirectory;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

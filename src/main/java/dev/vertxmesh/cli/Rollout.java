@@ -1,8 +1,8 @@
 package dev.vertxmesh.cli;
 
+import dev.vertxmesh.artifact.ApplicationArchive;
 import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.model.Vocabulary;
-import dev.vertxmesh.process.ApplicationArchive;
 import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import io.vertx.core.json.JsonArray;

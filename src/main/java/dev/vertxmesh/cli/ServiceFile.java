@@ -7,13 +7,12 @@ import dev.vertxmesh.cli.YamlNode.Entry;
 import dev.vertxmesh.cli.YamlNode.Items;
 import dev.vertxmesh.cli.YamlNode.Text;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
-import dev.vertxmesh.protocol.OptionTable;
-import dev.vertxmesh.protocol.ServiceDefinition;
-import dev.vertxmesh.protocol.ServiceFiles;
-import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
-import dev.vertxmesh.protocol.ServiceOption;
-import dev.vertxmesh.protocol.ServiceOption.Syntax;
+import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
+import dev.vertxmesh.protocol.service.ServiceFiles;
+import dev.vertxmesh.protocol.service.ServiceOption;
+import dev.vertxmesh.protocol.service.ServiceOption.Syntax;
 import dev.vertxmesh.settings.DurationText;
 import dev.vertxmesh.settings.UserText;
 import io.vertx.core.json.DecodeException;
@@ -357,7 +356,7 @@ final class ServiceFile {
   private static long milliseconds(Entry entry) {
     String text = text(entry);
     try {
-      return text.equals(ServiceMessages.NONE) ? 0 : DurationText.parseOrZero(text).toMillis();
+      return text.equals(ServiceOption.NONE) ? 0 : DurationText.parseOrZero(text).toMillis();
     } catch (IllegalArgumentException invalid) {
       throw takes(entry, "a duration: " + invalid.getMessage());
     }
@@ -385,7 +384,7 @@ final class ServiceFile {
       if (scalar.text().matches("(?s).*\\s.*")) {
         throw takes(entry, "a list with one item for each word, as in [one, two]");
       }
-      if (scalar.text().equals(ServiceMessages.NONE)) {
+      if (scalar.text().equals(ServiceOption.NONE)) {
         return List.of();
       }
     }

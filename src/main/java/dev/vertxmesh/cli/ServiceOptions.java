@@ -3,10 +3,10 @@ package dev.vertxmesh.cli;
 import static dev.vertxmesh.protocol.Json.read;
 
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
-import dev.vertxmesh.protocol.OptionTable;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
-import dev.vertxmesh.protocol.ServiceOption;
-import dev.vertxmesh.protocol.ServiceOption.Scope;
+import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.protocol.service.ServiceOption;
+import dev.vertxmesh.protocol.service.ServiceOption.Scope;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,11 +1,11 @@
 package dev.vertxmesh.compat;
 
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.OptionTable;
-import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
-import dev.vertxmesh.protocol.ServiceMessages.ServiceRuntime;
-import dev.vertxmesh.protocol.ServiceOption;
+import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
+import dev.vertxmesh.protocol.service.ServiceOption;
+import dev.vertxmesh.protocol.service.ServiceRuntime;
 import dev.vertxmesh.settings.UserText;
 import java.util.HashMap;
 import java.util.List;

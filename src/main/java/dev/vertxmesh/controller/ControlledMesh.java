@@ -1,8 +1,5 @@
 package dev.vertxmesh.controller;
 
-import dev.vertxmesh.agent.LocalHealth;
-import dev.vertxmesh.agent.LocalHealthMonitor;
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.controller.event.EventPublisher;
 import dev.vertxmesh.controller.event.EventQueries;
 import dev.vertxmesh.controller.event.OwnerNotifier;
@@ -52,6 +49,9 @@ import dev.vertxmesh.reconciler.Shape;
 import dev.vertxmesh.reconciler.Slot.Outcome;
 import dev.vertxmesh.reconciler.Stop;
 import dev.vertxmesh.registry.Lineage;
+import dev.vertxmesh.runtime.LocalHealth;
+import dev.vertxmesh.runtime.LocalHealthMonitor;
+import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

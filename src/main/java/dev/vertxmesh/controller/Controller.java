@@ -1,6 +1,5 @@
 package dev.vertxmesh.controller;
 
-import dev.vertxmesh.agent.RegistrationKeeper;
 import dev.vertxmesh.controller.loop.CurrentMesh;
 import dev.vertxmesh.controller.loop.MeshRegistration;
 import dev.vertxmesh.controller.member.HostSurvey;
@@ -25,6 +24,7 @@ import dev.vertxmesh.registry.ControllerStore.Fenced;
 import dev.vertxmesh.registry.Lineage;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.runtime.RegistrationKeeper;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;

@@ -1,6 +1,6 @@
 package dev.vertxmesh.controller;
 
-import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.shareddata.Shareable;

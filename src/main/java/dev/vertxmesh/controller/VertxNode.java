@@ -1,15 +1,15 @@
 package dev.vertxmesh.controller;
 
-import dev.vertxmesh.agent.AgentMetrics;
-import dev.vertxmesh.agent.Contexts;
-import dev.vertxmesh.agent.LocalHub;
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.compat.CompatibleClient;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.AgentMetrics;
+import dev.vertxmesh.runtime.Contexts;
+import dev.vertxmesh.runtime.LocalHub;
+import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

@@ -1,14 +1,14 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.agent.PeriodicTask.Ticker;
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.host.BeforeUpdateRuns.End;
 import dev.vertxmesh.host.BeforeUpdateRuns.Task;
 import dev.vertxmesh.model.Secrets;
 import dev.vertxmesh.process.LaunchedProcess;
 import dev.vertxmesh.process.ProcessLauncher;
 import dev.vertxmesh.protocol.BeforeUpdateMessages.Start;
-import dev.vertxmesh.protocol.ServiceSecrets;
+import dev.vertxmesh.protocol.service.ServiceSecrets;
+import dev.vertxmesh.runtime.PeriodicTask.Ticker;
+import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;

@@ -1,14 +1,14 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.model.Secrets;
 import dev.vertxmesh.protocol.BeforeUpdateMessages.RunQuery;
 import dev.vertxmesh.protocol.BeforeUpdateMessages.RunState;
 import dev.vertxmesh.protocol.BeforeUpdateMessages.RunStatus;
 import dev.vertxmesh.protocol.BeforeUpdateMessages.Start;
 import dev.vertxmesh.protocol.EventBusClient;
-import dev.vertxmesh.protocol.OptionTable;
-import dev.vertxmesh.protocol.ServiceSecrets;
+import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.protocol.service.ServiceSecrets;
+import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.DurationText;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

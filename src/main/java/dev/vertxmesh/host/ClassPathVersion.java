@@ -1,6 +1,6 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.process.ApplicationArchive;
+import dev.vertxmesh.artifact.ApplicationArchive;
 import dev.vertxmesh.process.UserDirectory;
 import java.io.File;
 import java.io.IOException;

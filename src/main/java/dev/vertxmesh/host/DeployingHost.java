@@ -1,9 +1,9 @@
 package dev.vertxmesh.host;
 
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
-import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.protocol.ServiceMessages.Deployed;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.service.Deployer;

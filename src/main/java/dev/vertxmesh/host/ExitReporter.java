@@ -1,6 +1,5 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.Exit;
@@ -11,6 +10,7 @@ import dev.vertxmesh.process.LaunchException;
 import dev.vertxmesh.process.LaunchedProcess;
 import dev.vertxmesh.process.LaunchedProcess.EndedBy;
 import dev.vertxmesh.process.LaunchedProcess.ProcessExit;
+import dev.vertxmesh.runtime.Contexts;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;

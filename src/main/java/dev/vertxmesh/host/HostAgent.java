@@ -1,13 +1,8 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.agent.AgentMetrics;
 import dev.vertxmesh.agent.AgentVerticle;
-import dev.vertxmesh.agent.Contexts;
-import dev.vertxmesh.agent.Deadlines;
-import dev.vertxmesh.agent.PeriodicTask;
-import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.artifact.Build;
 import dev.vertxmesh.host.LaunchPlanner.ProcPlan;
-import dev.vertxmesh.process.Build;
 import dev.vertxmesh.process.LaunchPlan;
 import dev.vertxmesh.process.OrphanReaper;
 import dev.vertxmesh.process.ProcessLauncher;
@@ -38,6 +33,11 @@ import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.protocol.ServiceMessages.UploadJar;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.runtime.AgentMetrics;
+import dev.vertxmesh.runtime.Contexts;
+import dev.vertxmesh.runtime.Deadlines;
+import dev.vertxmesh.runtime.PeriodicTask;
+import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.storage.JarCache;

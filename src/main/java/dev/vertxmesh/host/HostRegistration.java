@@ -1,6 +1,5 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.agent.RegistrationKeeper;
 import dev.vertxmesh.attach.AttachedNodes;
 import dev.vertxmesh.attach.AttachedNodes.Attachment;
 import dev.vertxmesh.host.LaunchPlanner.JoinInfo;
@@ -14,6 +13,7 @@ import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.RegistrationKeeper;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.storage.StateDirectory;

@@ -1,6 +1,5 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.host.LaunchPlanner.ProcPlan;
 import dev.vertxmesh.protocol.Action;
@@ -9,6 +8,7 @@ import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.ReplicaReview;
 import dev.vertxmesh.protocol.ReplicaReview.Replica;
 import dev.vertxmesh.protocol.ReplicaReview.Verdict;
+import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import java.time.Duration;

@@ -1,21 +1,21 @@
 package dev.vertxmesh.host;
 
+import dev.vertxmesh.artifact.ApplicationJar;
+import dev.vertxmesh.artifact.ClassVersion;
+import dev.vertxmesh.artifact.Program;
 import dev.vertxmesh.model.NameRules;
-import dev.vertxmesh.process.ApplicationJar;
-import dev.vertxmesh.process.ClassVersion;
 import dev.vertxmesh.process.LaunchPlan;
-import dev.vertxmesh.process.Program;
 import dev.vertxmesh.protocol.BeforeUpdateMessages.Start;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.Json;
-import dev.vertxmesh.protocol.OptionTable;
 import dev.vertxmesh.protocol.ProcMessages.ProcBootstrap;
 import dev.vertxmesh.protocol.ReplicaMessages.AgentOptions;
-import dev.vertxmesh.protocol.ServiceDefinition;
-import dev.vertxmesh.protocol.ServiceDefinition.Standalone;
 import dev.vertxmesh.protocol.ServiceMessages;
+import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
+import dev.vertxmesh.protocol.service.ServiceDefinition.Standalone;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.PrefixSetting;
 import dev.vertxmesh.settings.Setting;

@@ -15,7 +15,7 @@ import dev.vertxmesh.model.Secrets;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.process.LaunchedProcess;
 import dev.vertxmesh.protocol.HostMessages.HostState.Proc.Usage;
-import dev.vertxmesh.protocol.ServiceSecrets;
+import dev.vertxmesh.protocol.service.ServiceSecrets;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.process.LaunchedProcess;
 import dev.vertxmesh.process.ProcessGroup.Signal;
 import dev.vertxmesh.protocol.AgentMessages.DumpThreads;
@@ -9,6 +8,7 @@ import dev.vertxmesh.protocol.ControlMessage;
 import dev.vertxmesh.protocol.ControlMessage.ThreadDumpPart;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.Drill;
+import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -1,12 +1,12 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.agent.Fence;
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.QuorumLease;
+import dev.vertxmesh.runtime.Fence;
+import dev.vertxmesh.runtime.Scheduler;
 import java.util.List;
 import java.util.function.BiConsumer;
 

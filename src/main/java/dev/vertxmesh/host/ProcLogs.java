@@ -1,8 +1,5 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.agent.PeriodicTask;
-import dev.vertxmesh.agent.PeriodicTask.Ticker;
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.host.LaunchPlanner.ProcPlan;
 import dev.vertxmesh.model.Exit;
 import dev.vertxmesh.model.LogText;
@@ -17,6 +14,9 @@ import dev.vertxmesh.protocol.HostMessages.LogStream;
 import dev.vertxmesh.protocol.HostMessages.ReadLog;
 import dev.vertxmesh.protocol.HostMessages.ReplicaExit;
 import dev.vertxmesh.protocol.ServiceMessages;
+import dev.vertxmesh.runtime.PeriodicTask;
+import dev.vertxmesh.runtime.PeriodicTask.Ticker;
+import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;

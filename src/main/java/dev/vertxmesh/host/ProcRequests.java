@@ -1,8 +1,5 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.agent.Deadlines;
-import dev.vertxmesh.agent.PendingSpawns;
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.host.LaunchPlanner.ProcPlan;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
@@ -18,6 +15,9 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.HostStopped;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.runtime.Deadlines;
+import dev.vertxmesh.runtime.PendingSpawns;
+import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;

@@ -1,8 +1,5 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.agent.Deadlines;
-import dev.vertxmesh.agent.PeriodicTask.Ticker;
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.attach.AttachedNodes.Attachment;
 import dev.vertxmesh.host.LaunchPlanner.ProcPlan;
 import dev.vertxmesh.process.LaunchedProcess;
@@ -16,6 +13,9 @@ import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.QuorumLease;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.ProcRecord;
+import dev.vertxmesh.runtime.Deadlines;
+import dev.vertxmesh.runtime.PeriodicTask.Ticker;
+import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;

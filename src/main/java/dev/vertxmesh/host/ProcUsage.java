@@ -1,15 +1,15 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.agent.AgentMetrics.ProcSample;
-import dev.vertxmesh.agent.Contexts;
-import dev.vertxmesh.agent.Deadlines;
-import dev.vertxmesh.agent.PeriodicTask;
-import dev.vertxmesh.agent.PeriodicTask.Ticker;
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.process.LaunchedProcess;
 import dev.vertxmesh.process.ProcessGroup;
 import dev.vertxmesh.protocol.HostMessages.HostState;
 import dev.vertxmesh.protocol.HostMessages.HostState.Proc.Usage;
+import dev.vertxmesh.runtime.AgentMetrics.ProcSample;
+import dev.vertxmesh.runtime.Contexts;
+import dev.vertxmesh.runtime.Deadlines;
+import dev.vertxmesh.runtime.PeriodicTask;
+import dev.vertxmesh.runtime.PeriodicTask.Ticker;
+import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

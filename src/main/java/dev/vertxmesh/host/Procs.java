@@ -1,8 +1,5 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.agent.Scheduler;
-import dev.vertxmesh.agent.StateReporter;
-import dev.vertxmesh.agent.StatusWaiters;
 import dev.vertxmesh.host.LaunchPlanner.ProcPlan;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
@@ -21,9 +18,12 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.HostState;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.InternalNames;
-import dev.vertxmesh.protocol.OptionTable;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.runtime.StateReporter;
+import dev.vertxmesh.runtime.StatusWaiters;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import java.time.Instant;

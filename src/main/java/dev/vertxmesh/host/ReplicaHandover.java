@@ -1,6 +1,5 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.host.LaunchPlanner.ProcPlan;
 import dev.vertxmesh.host.ReplicaRecords.Entry;
 import dev.vertxmesh.host.ReplicaRecords.Stored;
@@ -11,7 +10,8 @@ import dev.vertxmesh.process.ProcessIdentity;
 import dev.vertxmesh.process.ProcessLauncher;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.InternalNames;
-import dev.vertxmesh.protocol.OptionTable;
+import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;

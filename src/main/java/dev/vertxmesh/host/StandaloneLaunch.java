@@ -1,17 +1,17 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.agent.PeriodicTask.Ticker;
+import dev.vertxmesh.artifact.ClassVersion;
+import dev.vertxmesh.artifact.Program;
 import dev.vertxmesh.javaagent.JavaAgent;
-import dev.vertxmesh.process.ClassVersion;
 import dev.vertxmesh.process.LaunchPlan;
-import dev.vertxmesh.process.Program;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
-import dev.vertxmesh.protocol.OptionTable;
 import dev.vertxmesh.protocol.ReplicaMessages.AgentOptions;
-import dev.vertxmesh.protocol.ServiceDefinition;
-import dev.vertxmesh.protocol.ServiceDefinition.Standalone;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.SpawnPermission;
+import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
+import dev.vertxmesh.protocol.service.ServiceDefinition.Standalone;
+import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.storage.AtomicFiles;

@@ -1,7 +1,7 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.host.LaunchPlanner.ProcPlan;
+import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import java.time.Duration;

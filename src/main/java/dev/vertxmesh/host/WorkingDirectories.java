@@ -1,9 +1,9 @@
 package dev.vertxmesh.host;
 
 import dev.vertxmesh.process.UserDirectory;
-import dev.vertxmesh.protocol.OptionTable;
-import dev.vertxmesh.protocol.ServiceDefinition;
-import dev.vertxmesh.protocol.ServiceFiles;
+import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
+import dev.vertxmesh.protocol.service.ServiceFiles;
 import dev.vertxmesh.storage.AtomicFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -62,7 +62,7 @@ final class WorkingDirectories {
   static synchronized Path ship(ServiceDefinition service, Path directory) throws IOException {
     boolean isNew = !Files.exists(directory.resolve(INDEX));
     StringBuilder index = new StringBuilder();
-    for (Map.Entry<String, byte[]> file : ServiceFiles.of(service).entrySet()) {
+    for (Map.Entry<String, byte[]> file : service.files().entrySet()) {
       Path target = directory.resolve(file.getKey());
       if (isNew || !Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
         AtomicFiles.write(target, file.getValue());

@@ -2,9 +2,9 @@ package dev.vertxmesh.http;
 
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshOptions;
-import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.http.HttpProblem.Kind;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.runtime.Contexts;
 import dev.vertxmesh.security.KeyFile;
 import dev.vertxmesh.settings.AdminSettings;
 import dev.vertxmesh.settings.Settings;

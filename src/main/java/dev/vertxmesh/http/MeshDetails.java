@@ -1,6 +1,5 @@
 package dev.vertxmesh.http;
 
-import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.http.TrafficMeter.Reading;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Json;
@@ -11,6 +10,7 @@ import dev.vertxmesh.protocol.ProcMessages.ProcState.Backlog;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
+import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import dev.vertxmesh.service.ServiceDescription;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

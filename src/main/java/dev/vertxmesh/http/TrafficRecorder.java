@@ -1,9 +1,9 @@
 package dev.vertxmesh.http;
 
-import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.controller.health.TrafficRecording;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.TrafficReport;
+import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,7 +1,5 @@
 package dev.vertxmesh.javaagent;
 
-import dev.vertxmesh.agent.Fence;
-import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.javaagent.Readiness.Observation;
 import dev.vertxmesh.javaagent.boot.Hooks;
 import dev.vertxmesh.javaagent.port.JdkSockets;
@@ -34,6 +32,8 @@ import dev.vertxmesh.protocol.ReplicaMessages.Scraped;
 import dev.vertxmesh.protocol.ReplicaMessages.StartFailed;
 import dev.vertxmesh.protocol.ReplicaMessages.Stop;
 import dev.vertxmesh.protocol.ReplicaMessages.Thrown;
+import dev.vertxmesh.runtime.Fence;
+import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import dev.vertxmesh.serving.Examiner;
 import dev.vertxmesh.serving.LoopWatch;
 import dev.vertxmesh.serving.Recorder;

@@ -1,14 +1,14 @@
 package dev.vertxmesh.messaging;
 
-import dev.vertxmesh.agent.Contexts;
-import dev.vertxmesh.agent.Deadlines;
-import dev.vertxmesh.agent.MessageSpans;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Batches;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.Payload;
+import dev.vertxmesh.runtime.Contexts;
+import dev.vertxmesh.runtime.Deadlines;
+import dev.vertxmesh.runtime.MessageSpans;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;

@@ -1,12 +1,12 @@
 package dev.vertxmesh.messaging;
 
-import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.Batches.Results;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.Payloads;
+import dev.vertxmesh.runtime.Contexts;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

@@ -1,7 +1,7 @@
 package dev.vertxmesh.metrics;
 
-import dev.vertxmesh.agent.AgentMetrics;
 import dev.vertxmesh.protocol.ActorAddress;
+import dev.vertxmesh.runtime.AgentMetrics;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;

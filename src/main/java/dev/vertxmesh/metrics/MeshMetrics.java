@@ -5,11 +5,11 @@ import static io.vertx.micrometer.Label.HTTP_CODE;
 import static io.vertx.micrometer.Label.POOL_NAME;
 import static io.vertx.micrometer.Label.POOL_TYPE;
 
-import dev.vertxmesh.agent.AgentMetrics;
-import dev.vertxmesh.agent.AgentMetrics.ProcSample;
 import dev.vertxmesh.metrics.MeshMetric.Label;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.runtime.AgentMetrics;
+import dev.vertxmesh.runtime.AgentMetrics.ProcSample;
 import dev.vertxmesh.settings.UserText;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;

@@ -1,6 +1,6 @@
 package dev.vertxmesh.metrics;
 
-import dev.vertxmesh.agent.AgentMetrics;
+import dev.vertxmesh.runtime.AgentMetrics;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.prometheusmetrics.PrometheusConfig;

@@ -1,10 +1,10 @@
 package dev.vertxmesh.node;
 
-import dev.vertxmesh.agent.VertxVersion;
 import dev.vertxmesh.host.HostAgent;
 import dev.vertxmesh.logging.LogSetup;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.runtime.VertxVersion;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;

@@ -15,7 +15,7 @@ import com.hazelcast.internal.cluster.impl.TcpIpJoiner;
 import com.hazelcast.internal.cluster.impl.operations.SplitBrainMergeValidationOp;
 import com.hazelcast.internal.server.ServerConnection;
 import com.hazelcast.internal.server.ServerConnectionManager;
-import dev.vertxmesh.agent.PeriodicTask.Ticker;
+import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

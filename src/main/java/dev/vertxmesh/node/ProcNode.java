@@ -2,7 +2,6 @@ package dev.vertxmesh.node;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
-import dev.vertxmesh.agent.VertxVersion;
 import dev.vertxmesh.attach.AttachedClusterManager;
 import dev.vertxmesh.attach.AttachedClusterManager.LiteMembers;
 import dev.vertxmesh.logging.LogSetup;
@@ -10,7 +9,8 @@ import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.metrics.ProcMetrics;
 import dev.vertxmesh.proc.ProcMain;
 import dev.vertxmesh.protocol.ProcMessages.ProcBootstrap;
-import dev.vertxmesh.protocol.ServiceSecrets;
+import dev.vertxmesh.protocol.service.ServiceSecrets;
+import dev.vertxmesh.runtime.VertxVersion;
 import dev.vertxmesh.security.KeyFile;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;

@@ -1,15 +1,15 @@
 package dev.vertxmesh.node;
 
-import dev.vertxmesh.agent.LocalHealth;
-import dev.vertxmesh.agent.LocalHealthMonitor;
-import dev.vertxmesh.agent.PeriodicTask;
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.RecordMap;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.LocalHealth;
+import dev.vertxmesh.runtime.LocalHealthMonitor;
+import dev.vertxmesh.runtime.PeriodicTask;
+import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;

@@ -2,7 +2,7 @@ package dev.vertxmesh.node;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.config.TcpIpConfig;
-import dev.vertxmesh.agent.PeriodicTask.Ticker;
+import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;

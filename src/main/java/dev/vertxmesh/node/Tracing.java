@@ -1,9 +1,9 @@
 package dev.vertxmesh.node;
 
-import dev.vertxmesh.agent.Traces;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.ActorAddress;
+import dev.vertxmesh.runtime.Traces;
 import io.opentelemetry.api.GlobalOpenTelemetry;
 import io.opentelemetry.sdk.OpenTelemetrySdk;
 import io.opentelemetry.sdk.autoconfigure.AutoConfiguredOpenTelemetrySdk;

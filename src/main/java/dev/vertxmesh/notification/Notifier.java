@@ -1,6 +1,5 @@
 package dev.vertxmesh.notification;
 
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
@@ -9,6 +8,7 @@ import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.service.Service;
 import dev.vertxmesh.settings.UserText;
 import io.vertx.core.Future;

@@ -1,6 +1,6 @@
 package dev.vertxmesh.notification;
 
-import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.runtime.Scheduler;
 import io.netty.handler.codec.DateFormatter;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

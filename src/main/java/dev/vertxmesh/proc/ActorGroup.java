@@ -1,9 +1,5 @@
 package dev.vertxmesh.proc;
 
-import dev.vertxmesh.agent.Contexts;
-import dev.vertxmesh.agent.Scheduler;
-import dev.vertxmesh.agent.StateReporter;
-import dev.vertxmesh.agent.StatusWaiters;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.RankReport;
@@ -21,6 +17,10 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.runtime.Contexts;
+import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.runtime.StateReporter;
+import dev.vertxmesh.runtime.StatusWaiters;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import java.time.Duration;

@@ -1,8 +1,5 @@
 package dev.vertxmesh.proc;
 
-import dev.vertxmesh.agent.Deadlines;
-import dev.vertxmesh.agent.LeaseMonitor;
-import dev.vertxmesh.agent.PendingSpawns;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
@@ -20,8 +17,11 @@ import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.protocol.RequestOutcome;
-import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.protocol.SpawnPermission;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
+import dev.vertxmesh.runtime.Deadlines;
+import dev.vertxmesh.runtime.LeaseMonitor;
+import dev.vertxmesh.runtime.PendingSpawns;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.MeshSettings.FatalErrorPolicy;
 import io.vertx.core.Future;

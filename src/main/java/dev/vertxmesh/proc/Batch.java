@@ -1,7 +1,7 @@
 package dev.vertxmesh.proc;
 
-import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.runtime.Contexts;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.util.ArrayList;

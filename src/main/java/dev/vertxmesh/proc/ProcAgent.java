@@ -1,12 +1,6 @@
 package dev.vertxmesh.proc;
 
 import dev.vertxmesh.agent.AgentVerticle;
-import dev.vertxmesh.agent.Contexts;
-import dev.vertxmesh.agent.HeldLeases.Lease;
-import dev.vertxmesh.agent.LeaseMonitor;
-import dev.vertxmesh.agent.PeriodicTask.Ticker;
-import dev.vertxmesh.agent.RegistrationKeeper;
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.metrics.ProcMetrics;
 import dev.vertxmesh.model.Cause;
@@ -47,6 +41,12 @@ import dev.vertxmesh.protocol.ProcMessages.ProcBootstrap;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.runtime.Contexts;
+import dev.vertxmesh.runtime.HeldLeases.Lease;
+import dev.vertxmesh.runtime.LeaseMonitor;
+import dev.vertxmesh.runtime.PeriodicTask.Ticker;
+import dev.vertxmesh.runtime.RegistrationKeeper;
+import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.serving.Examiner;
 import dev.vertxmesh.serving.ThreadDumper;
 import dev.vertxmesh.settings.MeshSettings;

@@ -1,7 +1,5 @@
 package dev.vertxmesh.proc;
 
-import dev.vertxmesh.agent.Contexts;
-import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.proc.watchdog.QuorumWatch;
 import dev.vertxmesh.process.ControlSocket;
@@ -12,6 +10,8 @@ import dev.vertxmesh.protocol.ControlMessage.ThreadDumpPart;
 import dev.vertxmesh.protocol.ControlMessage.Verb;
 import dev.vertxmesh.protocol.ProcMessages.ProcBootstrap;
 import dev.vertxmesh.protocol.QuorumLease;
+import dev.vertxmesh.runtime.Contexts;
+import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import dev.vertxmesh.serving.ThreadDumper;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;

@@ -1,6 +1,5 @@
 package dev.vertxmesh.proc;
 
-import dev.vertxmesh.agent.Traces;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
@@ -15,8 +14,9 @@ import dev.vertxmesh.proc.intercept.Drain;
 import dev.vertxmesh.proc.intercept.SpawnEndpoints;
 import dev.vertxmesh.proc.watchdog.EventLoopMonitor;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.OptionTable;
-import dev.vertxmesh.protocol.ServiceSecrets;
+import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.protocol.service.ServiceSecrets;
+import dev.vertxmesh.runtime.Traces;
 import dev.vertxmesh.serving.Recorder;
 import dev.vertxmesh.settings.EscapeAction;
 import dev.vertxmesh.settings.MeshSettings;

@@ -1,8 +1,8 @@
 package dev.vertxmesh.proc;
 
-import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.runtime.Deadlines;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

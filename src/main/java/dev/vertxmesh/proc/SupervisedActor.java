@@ -1,14 +1,14 @@
 package dev.vertxmesh.proc;
 
-import dev.vertxmesh.agent.AgentMetrics;
-import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.proc.intercept.Caller;
 import dev.vertxmesh.proc.intercept.Endpoints;
 import dev.vertxmesh.proc.intercept.Listeners;
 import dev.vertxmesh.proc.intercept.SpawnEndpoints;
 import dev.vertxmesh.proc.intercept.SupervisedVertx;
 import dev.vertxmesh.protocol.ActorAddress;
-import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
+import dev.vertxmesh.runtime.AgentMetrics;
+import dev.vertxmesh.runtime.Contexts;
 import dev.vertxmesh.serving.Recorder;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Context;

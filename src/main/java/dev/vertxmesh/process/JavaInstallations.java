@@ -1,6 +1,6 @@
 package dev.vertxmesh.process;
 
-import dev.vertxmesh.protocol.JavaRequirement;
+import dev.vertxmesh.protocol.service.JavaRequirement;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import java.io.File;

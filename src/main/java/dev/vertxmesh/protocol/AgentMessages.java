@@ -1,6 +1,7 @@
 package dev.vertxmesh.protocol;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.vertxmesh.model.Checks;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.Ranks;

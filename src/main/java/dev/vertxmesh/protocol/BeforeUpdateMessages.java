@@ -1,7 +1,10 @@
 package dev.vertxmesh.protocol;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.vertxmesh.model.Checks;
 import dev.vertxmesh.model.NameRules;
+import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,6 +1,7 @@
 package dev.vertxmesh.protocol;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.vertxmesh.model.Checks;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.KeyMapping;
 import dev.vertxmesh.model.MeshEvent;
@@ -12,6 +13,8 @@ import dev.vertxmesh.model.Region;
 import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.model.UpdateOrder;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.settings.EscapeAction;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.json.JsonObject;

@@ -1,6 +1,7 @@
 package dev.vertxmesh.protocol;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.vertxmesh.model.Checks;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.KeyMapping;
 import dev.vertxmesh.model.MeshEvent;

@@ -1,5 +1,6 @@
 package dev.vertxmesh.protocol;
 
+import dev.vertxmesh.model.Checks;
 import java.time.Duration;
 import java.util.List;
 

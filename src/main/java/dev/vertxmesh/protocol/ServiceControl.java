@@ -1,6 +1,7 @@
 package dev.vertxmesh.protocol;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.vertxmesh.model.Checks;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.UpdateOrder;
 import dev.vertxmesh.protocol.BeforeUpdateMessages.LatestRun;

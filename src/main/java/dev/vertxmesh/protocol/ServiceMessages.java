@@ -1,7 +1,12 @@
 package dev.vertxmesh.protocol;
 
+import dev.vertxmesh.model.Checks;
 import dev.vertxmesh.model.NameRules;
-import dev.vertxmesh.protocol.ServiceDefinition.Standalone;
+import dev.vertxmesh.protocol.service.OptionChecks;
+import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
+import dev.vertxmesh.protocol.service.ServiceDefinition.Standalone;
+import dev.vertxmesh.protocol.service.ServiceOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -16,22 +21,11 @@ import java.util.regex.Pattern;
  */
 public final class ServiceMessages {
 
-  /** The value of a text option that removes the option. */
-  public static final String NONE = "none";
-
   /** The type under which the registry lists the proc mesh of a standalone service. */
   public static final String STANDALONE_TYPE = "mesh:standalone";
 
   /** The type under which the registry lists the proc mesh of a clustered service. */
   public static final String CLUSTERED_TYPE = "mesh:clustered";
-
-  /** How the replicas of a service run. */
-  public enum ServiceRuntime {
-    /** As a verticle in a proc, with the cluster's event bus and shared data. */
-    CLUSTERED,
-    /** As the application's own {@code main}. */
-    STANDALONE
-  }
 
   private static final Pattern JAR_SUFFIX =
       Pattern.compile(

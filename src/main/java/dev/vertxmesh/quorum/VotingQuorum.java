@@ -1,7 +1,5 @@
 package dev.vertxmesh.quorum;
 
-import dev.vertxmesh.agent.PeriodicTask;
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.Endpoint;
@@ -15,6 +13,8 @@ import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.runtime.PeriodicTask;
+import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;

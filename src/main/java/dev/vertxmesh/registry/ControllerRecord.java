@@ -1,8 +1,8 @@
 package dev.vertxmesh.registry;
 
 import dev.vertxmesh.compat.UnlistedJars;
+import dev.vertxmesh.model.Checks;
 import dev.vertxmesh.model.NameRules;
-import dev.vertxmesh.protocol.Checks;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.Json;

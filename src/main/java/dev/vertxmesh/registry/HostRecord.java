@@ -1,7 +1,7 @@
 package dev.vertxmesh.registry;
 
+import dev.vertxmesh.model.Checks;
 import dev.vertxmesh.model.NameRules;
-import dev.vertxmesh.protocol.Checks;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;

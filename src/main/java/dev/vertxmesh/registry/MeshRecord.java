@@ -1,14 +1,14 @@
 package dev.vertxmesh.registry;
 
+import dev.vertxmesh.model.Checks;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.KeyMapping;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Phase;
-import dev.vertxmesh.protocol.Checks;
-import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.Term;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;

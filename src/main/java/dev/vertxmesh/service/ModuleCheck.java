@@ -1,7 +1,7 @@
 package dev.vertxmesh.service;
 
-import dev.vertxmesh.process.ApplicationJar;
-import dev.vertxmesh.process.Program;
+import dev.vertxmesh.artifact.ApplicationJar;
+import dev.vertxmesh.artifact.Program;
 import dev.vertxmesh.service.ClassFile.Use;
 import java.io.IOException;
 import java.net.URLClassLoader;

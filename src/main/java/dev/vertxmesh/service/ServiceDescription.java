@@ -1,21 +1,21 @@
 package dev.vertxmesh.service;
 
-import static dev.vertxmesh.protocol.OptionTable.ARGUMENTS;
-import static dev.vertxmesh.protocol.OptionTable.MAIN;
-import static dev.vertxmesh.protocol.OptionTable.MIN_HEALTHY;
-import static dev.vertxmesh.protocol.OptionTable.REPLICAS;
-import static dev.vertxmesh.protocol.OptionTable.RUNTIME;
-import static dev.vertxmesh.protocol.OptionTable.UPDATE_ORDER;
-import static dev.vertxmesh.protocol.OptionTable.VERTICLE;
+import static dev.vertxmesh.protocol.service.OptionTable.ARGUMENTS;
+import static dev.vertxmesh.protocol.service.OptionTable.MAIN;
+import static dev.vertxmesh.protocol.service.OptionTable.MIN_HEALTHY;
+import static dev.vertxmesh.protocol.service.OptionTable.REPLICAS;
+import static dev.vertxmesh.protocol.service.OptionTable.RUNTIME;
+import static dev.vertxmesh.protocol.service.OptionTable.UPDATE_ORDER;
+import static dev.vertxmesh.protocol.service.OptionTable.VERTICLE;
 
 import dev.vertxmesh.model.UpdateOrder;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
-import dev.vertxmesh.protocol.OptionTable;
-import dev.vertxmesh.protocol.ServiceDefinition;
-import dev.vertxmesh.protocol.ServiceDefinition.Standalone;
-import dev.vertxmesh.protocol.ServiceMessages.ServiceRuntime;
-import dev.vertxmesh.protocol.ServiceOption;
-import dev.vertxmesh.protocol.ServiceOption.Shown;
+import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
+import dev.vertxmesh.protocol.service.ServiceDefinition.Standalone;
+import dev.vertxmesh.protocol.service.ServiceOption;
+import dev.vertxmesh.protocol.service.ServiceOption.Shown;
+import dev.vertxmesh.protocol.service.ServiceRuntime;
 import dev.vertxmesh.settings.DurationText;
 import dev.vertxmesh.settings.UserText;
 import io.vertx.core.json.JsonArray;

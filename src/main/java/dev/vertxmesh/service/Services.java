@@ -1,6 +1,5 @@
 package dev.vertxmesh.service;
 
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.compat.CompatibleClient;
 import dev.vertxmesh.compat.OlderServiceHosts;
 import dev.vertxmesh.model.MeshEvent;
@@ -28,6 +27,7 @@ import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -1,15 +1,16 @@
 package dev.vertxmesh.service;
 
-import dev.vertxmesh.process.ApplicationJar;
-import dev.vertxmesh.process.ClassVersion;
-import dev.vertxmesh.process.Program;
+import dev.vertxmesh.artifact.ApplicationJar;
+import dev.vertxmesh.artifact.ClassVersion;
+import dev.vertxmesh.artifact.Program;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.OptionTable;
-import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
-import dev.vertxmesh.protocol.ServiceMessages.ServiceRuntime;
 import dev.vertxmesh.protocol.SpawnPermission;
+import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
+import dev.vertxmesh.protocol.service.ServiceOption;
+import dev.vertxmesh.protocol.service.ServiceRuntime;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import java.io.IOException;
@@ -154,10 +155,7 @@ public final class VersionResolver {
   }
 
   private boolean hasCommandLine() {
-    return OptionTable.MAIN
-            .of(request)
-            .filter(main -> !main.equals(ServiceMessages.NONE))
-            .isPresent()
+    return OptionTable.MAIN.of(request).filter(main -> !main.equals(ServiceOption.NONE)).isPresent()
         || OptionTable.ARGUMENTS.of(request).filter(arguments -> !arguments.isEmpty()).isPresent();
   }
 

@@ -1,6 +1,5 @@
 package dev.vertxmesh.storage;
 
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.Transport;
@@ -13,6 +12,7 @@ import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.registry.Records;
 import dev.vertxmesh.registry.Remnant;
+import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.storage.StoredMesh.Claim;

@@ -1,11 +1,11 @@
 package dev.vertxmesh.storage;
 
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.ControllerStore.Durability;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Remnant;
+import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.storage.StoredMesh.Revision;
 import io.vertx.core.Future;

@@ -1,9 +1,9 @@
 package dev.vertxmesh.storage;
 
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

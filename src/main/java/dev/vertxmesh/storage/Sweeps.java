@@ -1,7 +1,7 @@
 package dev.vertxmesh.storage;
 
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.registry.Members;
+import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;

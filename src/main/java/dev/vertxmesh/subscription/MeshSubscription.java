@@ -1,10 +1,5 @@
 package dev.vertxmesh.subscription;
 
-import dev.vertxmesh.agent.LocalHealth;
-import dev.vertxmesh.agent.LocalHealth.Limits;
-import dev.vertxmesh.agent.LocalHealthMonitor;
-import dev.vertxmesh.agent.PeriodicTask;
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
@@ -23,6 +18,11 @@ import dev.vertxmesh.protocol.ControllerMessages.Subscribe;
 import dev.vertxmesh.protocol.ControllerMessages.Unsubscribe;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.runtime.LocalHealth;
+import dev.vertxmesh.runtime.LocalHealth.Limits;
+import dev.vertxmesh.runtime.LocalHealthMonitor;
+import dev.vertxmesh.runtime.PeriodicTask;
+import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;

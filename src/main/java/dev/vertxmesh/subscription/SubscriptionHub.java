@@ -1,11 +1,5 @@
 package dev.vertxmesh.subscription;
 
-import dev.vertxmesh.agent.Contexts;
-import dev.vertxmesh.agent.LocalHealth;
-import dev.vertxmesh.agent.LocalHealthMonitor;
-import dev.vertxmesh.agent.LocalHub;
-import dev.vertxmesh.agent.PeriodicTask.Ticker;
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Notice;
 import dev.vertxmesh.model.Ranks;
@@ -17,6 +11,12 @@ import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.Contexts;
+import dev.vertxmesh.runtime.LocalHealth;
+import dev.vertxmesh.runtime.LocalHealthMonitor;
+import dev.vertxmesh.runtime.LocalHub;
+import dev.vertxmesh.runtime.PeriodicTask.Ticker;
+import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;

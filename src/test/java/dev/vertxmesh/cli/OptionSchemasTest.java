@@ -3,11 +3,11 @@ package dev.vertxmesh.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.model.ProbeUrl;
-import dev.vertxmesh.protocol.OptionTable;
-import dev.vertxmesh.protocol.ServiceOption;
-import dev.vertxmesh.protocol.ServiceOption.Scope;
-import dev.vertxmesh.protocol.ServiceOption.Shown;
-import dev.vertxmesh.protocol.ServiceOption.Syntax;
+import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.protocol.service.ServiceOption;
+import dev.vertxmesh.protocol.service.ServiceOption.Scope;
+import dev.vertxmesh.protocol.service.ServiceOption.Shown;
+import dev.vertxmesh.protocol.service.ServiceOption.Syntax;
 import dev.vertxmesh.settings.UserText;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.vertxmesh.FreePorts;
-import dev.vertxmesh.process.Jars;
+import dev.vertxmesh.artifact.Jars;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -13,7 +13,7 @@ import dev.vertxmesh.ServiceSpec;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.node.ClientNode;
 import dev.vertxmesh.protocol.MeshState;
-import dev.vertxmesh.protocol.ServiceMessages.ServiceRuntime;
+import dev.vertxmesh.protocol.service.ServiceRuntime;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;

@@ -2,9 +2,9 @@ package dev.vertxmesh.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vertxmesh.agent.AgentMetrics;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.runtime.AgentMetrics;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;

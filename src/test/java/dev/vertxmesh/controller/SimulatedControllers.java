@@ -1,8 +1,5 @@
 package dev.vertxmesh.controller;
 
-import dev.vertxmesh.agent.AgentMetrics;
-import dev.vertxmesh.agent.LocalHub;
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
@@ -12,6 +9,9 @@ import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.runtime.AgentMetrics;
+import dev.vertxmesh.runtime.LocalHub;
+import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import java.util.LinkedHashMap;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.vertxmesh.agent.LocalHub;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Kind;
 import dev.vertxmesh.model.Notice;
@@ -18,6 +17,7 @@ import dev.vertxmesh.protocol.ControllerMessages.Notices;
 import dev.vertxmesh.protocol.ControllerMessages.ReplayQuery;
 import dev.vertxmesh.protocol.ControllerMessages.SubscriberCount;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.runtime.LocalHub;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;

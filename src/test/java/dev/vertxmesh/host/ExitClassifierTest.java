@@ -2,10 +2,10 @@ package dev.vertxmesh.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vertxmesh.agent.Samples;
 import dev.vertxmesh.model.Exit;
 import dev.vertxmesh.model.Exit.ExitEvidence.Memory;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.runtime.Samples;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;

@@ -2,13 +2,13 @@ package dev.vertxmesh.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vertxmesh.agent.Samples;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.Exit;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.runtime.Samples;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;

@@ -1,6 +1,5 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.model.Exit;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.AgentMessages.StopAll;
@@ -17,6 +16,7 @@ import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Setting;
 import dev.vertxmesh.settings.Settings;

@@ -3,8 +3,8 @@ package dev.vertxmesh.host;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vertxmesh.protocol.OptionTable;
-import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

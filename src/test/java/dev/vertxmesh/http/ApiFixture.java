@@ -1,6 +1,6 @@
 package dev.vertxmesh.http;
 
-import dev.vertxmesh.agent.Contexts;
+import dev.vertxmesh.runtime.Contexts;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.SettingsLayer;
 import io.vertx.core.Context;

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.vertxmesh.FreePorts;
-import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.javaagent.FakeHost.Jvm;
 import dev.vertxmesh.model.Exit;
 import dev.vertxmesh.process.Jdks;
@@ -19,6 +18,7 @@ import dev.vertxmesh.protocol.ReplicaMessages;
 import dev.vertxmesh.protocol.ReplicaMessages.StartFailed;
 import dev.vertxmesh.protocol.ReplicaMessages.State;
 import dev.vertxmesh.protocol.ReplicaMessages.Thrown;
+import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import dev.vertxmesh.verdict.Evidence.Route;
 import java.io.IOException;
 import java.net.DatagramSocket;

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.vertxmesh.FreePorts;
+import dev.vertxmesh.artifact.Jars;
+import dev.vertxmesh.artifact.Program;
 import dev.vertxmesh.javaagent.FakeHost.Jvm;
-import dev.vertxmesh.process.Jars;
-import dev.vertxmesh.process.Program;
 import dev.vertxmesh.protocol.ReplicaMessages.Interrupted;
 import dev.vertxmesh.protocol.ReplicaMessages.State;
 import dev.vertxmesh.security.KeyFile;

@@ -3,7 +3,6 @@ package dev.vertxmesh.messaging;
 import static dev.vertxmesh.node.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
@@ -14,6 +13,7 @@ import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.Outcome;
+import dev.vertxmesh.runtime.Contexts;
 import dev.vertxmesh.subscription.FakeController;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.ActorSpec;
-import dev.vertxmesh.agent.AgentMetrics;
+import dev.vertxmesh.runtime.AgentMetrics;
 import dev.vertxmesh.testing.TestMesh;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.prometheusmetrics.PrometheusConfig;

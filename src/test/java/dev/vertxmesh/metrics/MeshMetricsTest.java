@@ -2,12 +2,12 @@ package dev.vertxmesh.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vertxmesh.agent.AgentMetrics;
-import dev.vertxmesh.agent.AgentMetrics.ProcSample;
 import dev.vertxmesh.metrics.MeshMetric.Label;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.ReplicaMessages.State;
+import dev.vertxmesh.runtime.AgentMetrics;
+import dev.vertxmesh.runtime.AgentMetrics.ProcSample;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

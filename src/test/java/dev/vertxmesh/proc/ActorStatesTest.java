@@ -2,12 +2,12 @@ package dev.vertxmesh.proc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vertxmesh.agent.Samples;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.runtime.Samples;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;

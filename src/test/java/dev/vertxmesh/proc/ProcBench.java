@@ -1,7 +1,5 @@
 package dev.vertxmesh.proc;
 
-import dev.vertxmesh.agent.Contexts;
-import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.RankReport.ResourceState;
@@ -27,7 +25,9 @@ import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors.Threading;
-import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
+import dev.vertxmesh.runtime.Contexts;
+import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import dev.vertxmesh.settings.EscapeAction;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.SettingsLayer;

@@ -2,7 +2,6 @@ package dev.vertxmesh.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action.Headers;
@@ -15,6 +14,7 @@ import dev.vertxmesh.protocol.ControllerMessages.SubscriberCount;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
 import dev.vertxmesh.protocol.EventBusClient.EncodedMessage;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.runtime.Contexts;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

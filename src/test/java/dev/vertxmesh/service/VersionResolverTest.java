@@ -1,16 +1,16 @@
 package dev.vertxmesh.service;
 
-import static dev.vertxmesh.process.Jars.entry;
-import static dev.vertxmesh.process.Jars.manifest;
+import static dev.vertxmesh.artifact.Jars.entry;
+import static dev.vertxmesh.artifact.Jars.manifest;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.vertxmesh.process.ApplicationArchive;
-import dev.vertxmesh.process.Jars;
+import dev.vertxmesh.artifact.ApplicationArchive;
+import dev.vertxmesh.artifact.Jars;
 import dev.vertxmesh.protocol.Json;
-import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.service.VersionResolver.Resolved;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.SettingsLayer;

@@ -1,8 +1,8 @@
 package dev.vertxmesh.simulation;
 
-import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.runtime.Deadlines;
 import java.time.Duration;
 
 /**

@@ -10,7 +10,7 @@ import dev.vertxmesh.model.Status;
 import dev.vertxmesh.proc.ActorStates;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
-import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.simulation.Version.Defect;
 import dev.vertxmesh.verdict.Evidence;
 import dev.vertxmesh.verdict.Evidence.Route;

@@ -1,8 +1,5 @@
 package dev.vertxmesh.simulation;
 
-import dev.vertxmesh.agent.HeldLeases.Lease;
-import dev.vertxmesh.agent.LeaseMonitor;
-import dev.vertxmesh.agent.PendingSpawns;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.RankReport;
@@ -26,6 +23,9 @@ import dev.vertxmesh.protocol.ProcMessages.ExamineProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.runtime.HeldLeases.Lease;
+import dev.vertxmesh.runtime.LeaseMonitor;
+import dev.vertxmesh.runtime.PendingSpawns;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -1,6 +1,5 @@
 package dev.vertxmesh.simulation;
 
-import dev.vertxmesh.agent.LeaseMonitor;
 import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Ranks;
@@ -18,6 +17,7 @@ import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.QuorumLease;
 import dev.vertxmesh.protocol.ServiceMessages;
+import dev.vertxmesh.runtime.LeaseMonitor;
 import dev.vertxmesh.verdict.Evidence;
 import io.vertx.core.Future;
 import java.util.List;

@@ -1,6 +1,5 @@
 package dev.vertxmesh.simulation;
 
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.controller.SimulatedControllers;
 import dev.vertxmesh.host.BeforeUpdateRuns;
 import dev.vertxmesh.host.SimulatedHostAgent;
@@ -24,6 +23,7 @@ import dev.vertxmesh.registry.Majority;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.MeshRegistry;
+import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.service.Deployer;
 import dev.vertxmesh.service.Services;
 import dev.vertxmesh.settings.MeshSettings;

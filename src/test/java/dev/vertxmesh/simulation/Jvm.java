@@ -1,8 +1,8 @@
 package dev.vertxmesh.simulation;
 
-import dev.vertxmesh.agent.PeriodicTask;
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
+import dev.vertxmesh.runtime.PeriodicTask;
+import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.eventbus.ReplyException;
 import java.time.Duration;
 import java.util.ArrayList;

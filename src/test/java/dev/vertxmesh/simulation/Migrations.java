@@ -3,7 +3,7 @@ package dev.vertxmesh.simulation;
 import dev.vertxmesh.host.BeforeUpdateRuns;
 import dev.vertxmesh.host.BeforeUpdateRuns.End;
 import dev.vertxmesh.host.BeforeUpdateRuns.Task;
-import dev.vertxmesh.protocol.OptionTable;
+import dev.vertxmesh.protocol.service.OptionTable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;

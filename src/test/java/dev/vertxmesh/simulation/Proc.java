@@ -1,6 +1,5 @@
 package dev.vertxmesh.simulation;
 
-import dev.vertxmesh.agent.Fence;
 import dev.vertxmesh.host.SimulatedHostAgent;
 import dev.vertxmesh.model.Exit;
 import dev.vertxmesh.model.Status;
@@ -10,6 +9,7 @@ import dev.vertxmesh.protocol.QuorumLease;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.ProcRecord;
+import dev.vertxmesh.runtime.Fence;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.simulation.Version.Defect;
 import io.vertx.core.Future;

@@ -1,6 +1,6 @@
 package dev.vertxmesh.simulation;
 
-import dev.vertxmesh.agent.Scheduler;
+import dev.vertxmesh.runtime.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 

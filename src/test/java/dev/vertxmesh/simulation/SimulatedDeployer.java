@@ -1,10 +1,10 @@
 package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
-import dev.vertxmesh.protocol.OptionTable;
-import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
-import dev.vertxmesh.protocol.ServiceMessages.ServiceRuntime;
+import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
+import dev.vertxmesh.protocol.service.ServiceRuntime;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.service.Deployer;
 import dev.vertxmesh.service.Services;

@@ -1,7 +1,5 @@
 package dev.vertxmesh.controller.event;
 
-import dev.vertxmesh.agent.LocalHealthMonitor;
-import dev.vertxmesh.agent.LocalHub;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.stored.SavedLog;
 import dev.vertxmesh.controller.stored.SavedMesh.Subscriber;
@@ -21,6 +19,8 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.EventBusClient.EncodedMessage;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.runtime.LocalHealthMonitor;
+import dev.vertxmesh.runtime.LocalHub;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;

@@ -1,11 +1,11 @@
 package dev.vertxmesh.controller.event;
 
-import dev.vertxmesh.agent.AgentMetrics.ControllerMetrics;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.reconciler.Assignments.Assignment;
 import dev.vertxmesh.reconciler.Slot;
 import dev.vertxmesh.reconciler.Slot.Outcome;
+import dev.vertxmesh.runtime.AgentMetrics.ControllerMetrics;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.Consumer;

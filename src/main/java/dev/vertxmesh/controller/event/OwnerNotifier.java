@@ -1,13 +1,13 @@
 package dev.vertxmesh.controller.event;
 
-import dev.vertxmesh.agent.LocalHealthMonitor;
-import dev.vertxmesh.agent.PeriodicTask;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.model.Notice;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh.Owner;
 import dev.vertxmesh.protocol.EventBusClient.EncodedMessage;
+import dev.vertxmesh.runtime.LocalHealthMonitor;
+import dev.vertxmesh.runtime.PeriodicTask;
 import dev.vertxmesh.settings.MeshSettings;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,6 +1,5 @@
 package dev.vertxmesh.controller.event;
 
-import dev.vertxmesh.agent.Traces;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshLifecycle;
 import dev.vertxmesh.controller.port.MeshView;
@@ -21,6 +20,7 @@ import dev.vertxmesh.reconciler.Desired;
 import dev.vertxmesh.reconciler.Plan;
 import dev.vertxmesh.reconciler.Rollout;
 import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.runtime.Traces;
 import dev.vertxmesh.service.Advice;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -1,6 +1,5 @@
 package dev.vertxmesh.controller.follow;
 
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.compat.OlderActorControllers;
 import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.controller.health.HealthGate;
@@ -19,6 +18,7 @@ import dev.vertxmesh.reconciler.Change.Stage;
 import dev.vertxmesh.reconciler.Observed.Check;
 import dev.vertxmesh.reconciler.Observed.Fault;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;

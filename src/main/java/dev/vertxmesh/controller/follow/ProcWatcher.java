@@ -1,6 +1,5 @@
 package dev.vertxmesh.controller.follow;
 
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.compat.UnlistedProcs;
 import dev.vertxmesh.controller.port.ControllerContext;
@@ -20,6 +19,7 @@ import dev.vertxmesh.reconciler.Observed.Target;
 import dev.vertxmesh.reconciler.Plan;
 import dev.vertxmesh.reconciler.Slot;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;

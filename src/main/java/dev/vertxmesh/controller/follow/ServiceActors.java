@@ -1,7 +1,5 @@
 package dev.vertxmesh.controller.follow;
 
-import dev.vertxmesh.agent.Deadlines;
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.controller.event.MeshMeters;
 import dev.vertxmesh.controller.port.ControllerContext;
@@ -28,6 +26,8 @@ import dev.vertxmesh.reconciler.Instance;
 import dev.vertxmesh.reconciler.Observed.Followers;
 import dev.vertxmesh.reconciler.Stop;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.runtime.Deadlines;
+import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.service.Advice;
 import dev.vertxmesh.service.Service;
 import io.vertx.core.Future;

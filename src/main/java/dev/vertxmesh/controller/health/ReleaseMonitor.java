@@ -2,8 +2,8 @@ package dev.vertxmesh.controller.health;
 
 import dev.vertxmesh.controller.health.MonitoredService.Replica;
 import dev.vertxmesh.model.Ranks;
-import dev.vertxmesh.protocol.OptionTable;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
+import dev.vertxmesh.protocol.service.OptionTable;
 import dev.vertxmesh.reconciler.Observed.Check;
 import dev.vertxmesh.reconciler.Observed.Fault;
 import dev.vertxmesh.reconciler.Rollout;

@@ -1,6 +1,5 @@
 package dev.vertxmesh.controller.health;
 
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.controller.health.MonitoredService.Replica;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshView;
@@ -13,6 +12,7 @@ import dev.vertxmesh.protocol.ProcMessages.ExamineProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.verdict.Sample;
 import io.vertx.core.Future;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package dev.vertxmesh.controller.loop;
 
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.controller.event.EventPublisher;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshView;
@@ -16,12 +15,13 @@ import dev.vertxmesh.protocol.BeforeUpdateMessages.RunStatus;
 import dev.vertxmesh.protocol.BeforeUpdateMessages.Start;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.InternalNames;
-import dev.vertxmesh.protocol.OptionTable;
-import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.reconciler.BeforeUpdate;
 import dev.vertxmesh.reconciler.Deployment;
 import dev.vertxmesh.reconciler.Desired;
 import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.Comparator;

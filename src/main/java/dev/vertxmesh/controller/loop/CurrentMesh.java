@@ -1,6 +1,5 @@
 package dev.vertxmesh.controller.loop;
 
-import dev.vertxmesh.agent.LocalHealthMonitor;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.PlanLoop.Intent;
@@ -24,6 +23,7 @@ import dev.vertxmesh.reconciler.Plan.Waiting;
 import dev.vertxmesh.reconciler.Policy;
 import dev.vertxmesh.reconciler.Shape;
 import dev.vertxmesh.reconciler.Stop;
+import dev.vertxmesh.runtime.LocalHealthMonitor;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Setting;
 import java.time.Duration;

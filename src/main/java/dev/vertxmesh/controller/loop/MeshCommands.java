@@ -1,6 +1,5 @@
 package dev.vertxmesh.controller.loop;
 
-import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.controller.event.EventPublisher;
 import dev.vertxmesh.controller.follow.MemberLookup;
 import dev.vertxmesh.controller.health.HealthGate;
@@ -20,8 +19,8 @@ import dev.vertxmesh.protocol.ControllerMessages.ScaleMesh;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.OptionTable;
 import dev.vertxmesh.protocol.RequestOutcome;
+import dev.vertxmesh.protocol.service.OptionTable;
 import dev.vertxmesh.reconciler.Assignments;
 import dev.vertxmesh.reconciler.Assignments.Assignment;
 import dev.vertxmesh.reconciler.Change.Reason;
@@ -32,6 +31,7 @@ import dev.vertxmesh.reconciler.Rollout;
 import dev.vertxmesh.reconciler.Shape;
 import dev.vertxmesh.reconciler.Slot;
 import dev.vertxmesh.reconciler.Stop;
+import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.service.HostSupport;
 import io.vertx.core.Future;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package dev.vertxmesh.controller.loop;
 
-import dev.vertxmesh.agent.RegistrationKeeper;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.protocol.Action;
@@ -15,6 +14,7 @@ import dev.vertxmesh.reconciler.Policy;
 import dev.vertxmesh.reconciler.Shape;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Records;
+import dev.vertxmesh.runtime.RegistrationKeeper;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,5 @@
 package dev.vertxmesh.controller.loop;
 
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.controller.member.MemberObserver;
 import dev.vertxmesh.controller.member.MemberSteps;
 import dev.vertxmesh.controller.port.ControllerContext;
@@ -17,6 +16,7 @@ import dev.vertxmesh.reconciler.Plan;
 import dev.vertxmesh.reconciler.Policy;
 import dev.vertxmesh.reconciler.Reconciler;
 import dev.vertxmesh.reconciler.Rollout;
+import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,5 @@
 package dev.vertxmesh.controller.loop;
 
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.controller.member.MemberSteps;
 import dev.vertxmesh.controller.member.MeshParts;
 import dev.vertxmesh.controller.port.ControllerContext;
@@ -23,6 +22,7 @@ import dev.vertxmesh.reconciler.Instance;
 import dev.vertxmesh.reconciler.Observed.Evidence;
 import dev.vertxmesh.reconciler.Observed.Report;
 import dev.vertxmesh.reconciler.Policy;
+import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.DurationText;
 import io.vertx.core.Future;
 import java.time.Duration;

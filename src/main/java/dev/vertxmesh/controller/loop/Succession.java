@@ -1,6 +1,5 @@
 package dev.vertxmesh.controller.loop;
 
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshLifecycle;
 import dev.vertxmesh.controller.stored.SavedMesh;
@@ -11,6 +10,7 @@ import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.ControllerStore.Durability;
 import dev.vertxmesh.registry.Lineage;
 import dev.vertxmesh.registry.Remnant;
+import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;

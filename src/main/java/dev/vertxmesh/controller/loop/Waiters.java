@@ -1,9 +1,9 @@
 package dev.vertxmesh.controller.loop;
 
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.controller.port.PlanLoop.Condition;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
 import dev.vertxmesh.reconciler.Plan;
+import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;

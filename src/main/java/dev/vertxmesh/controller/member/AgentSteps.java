@@ -1,6 +1,5 @@
 package dev.vertxmesh.controller.member;
 
-import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.Reports;
@@ -14,6 +13,7 @@ import dev.vertxmesh.reconciler.Observed.Report;
 import dev.vertxmesh.reconciler.Policy;
 import dev.vertxmesh.reconciler.Slot;
 import dev.vertxmesh.reconciler.Stop;
+import dev.vertxmesh.runtime.Deadlines;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.Collections;

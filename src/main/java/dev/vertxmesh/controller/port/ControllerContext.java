@@ -1,8 +1,5 @@
 package dev.vertxmesh.controller.port;
 
-import dev.vertxmesh.agent.AgentMetrics;
-import dev.vertxmesh.agent.LocalHealth;
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.MeshKind;
@@ -15,13 +12,16 @@ import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.Json;
-import dev.vertxmesh.protocol.ServiceDefinition;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Policy;
 import dev.vertxmesh.registry.MeshRegistry;
+import dev.vertxmesh.runtime.AgentMetrics;
+import dev.vertxmesh.runtime.LocalHealth;
+import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Setting;
 import dev.vertxmesh.settings.Settings;

@@ -1,14 +1,14 @@
 package dev.vertxmesh.controller.port;
 
-import dev.vertxmesh.agent.AgentMetrics;
-import dev.vertxmesh.agent.LocalHub;
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.runtime.AgentMetrics;
+import dev.vertxmesh.runtime.LocalHub;
+import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;

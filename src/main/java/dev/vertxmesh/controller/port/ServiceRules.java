@@ -1,12 +1,12 @@
 package dev.vertxmesh.controller.port;
 
-import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.controller.stored.Versions;
-import dev.vertxmesh.protocol.OptionTable;
-import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.reconciler.Instance;
 import dev.vertxmesh.reconciler.Policy;
 import dev.vertxmesh.reconciler.Rollout;
+import dev.vertxmesh.runtime.Deadlines;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;

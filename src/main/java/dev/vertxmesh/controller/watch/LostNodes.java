@@ -1,6 +1,5 @@
 package dev.vertxmesh.controller.watch;
 
-import dev.vertxmesh.agent.Scheduler;
 import dev.vertxmesh.controller.member.MemberObserver;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshView;
@@ -20,6 +19,7 @@ import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed.Evidence;
 import dev.vertxmesh.reconciler.Observed.Report;
 import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

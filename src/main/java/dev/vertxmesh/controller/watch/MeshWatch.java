@@ -1,6 +1,5 @@
 package dev.vertxmesh.controller.watch;
 
-import dev.vertxmesh.agent.LocalHealthMonitor;
 import dev.vertxmesh.controller.event.EventPublisher;
 import dev.vertxmesh.controller.event.RankEvents;
 import dev.vertxmesh.controller.member.MeshMembers;
@@ -17,6 +16,7 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.MeshState.Place;
 import dev.vertxmesh.reconciler.Policy;
+import dev.vertxmesh.runtime.LocalHealthMonitor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

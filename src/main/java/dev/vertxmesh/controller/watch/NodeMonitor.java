@@ -1,6 +1,5 @@
 package dev.vertxmesh.controller.watch;
 
-import dev.vertxmesh.agent.LocalHealthMonitor;
 import dev.vertxmesh.controller.member.MemberObserver;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshView;
@@ -11,6 +10,7 @@ import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.runtime.LocalHealthMonitor;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.TreeSet;

@@ -1,7 +1,5 @@
 package dev.vertxmesh.controller.watch;
 
-import dev.vertxmesh.agent.LocalHealthMonitor;
-import dev.vertxmesh.agent.PeriodicTask;
 import dev.vertxmesh.controller.member.PollRequest;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.model.Ranks;
@@ -12,6 +10,8 @@ import dev.vertxmesh.protocol.AgentMessages.StreamStates;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.MeshState.LeaseStatus;
+import dev.vertxmesh.runtime.LocalHealthMonitor;
+import dev.vertxmesh.runtime.PeriodicTask;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,5 @@
 package dev.vertxmesh.proc.delivery;
 
-import dev.vertxmesh.agent.Contexts;
-import dev.vertxmesh.agent.MessageSpans;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.proc.delivery.ActorRouter.Route;
@@ -17,6 +15,8 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.Payload;
 import dev.vertxmesh.protocol.Payloads;
+import dev.vertxmesh.runtime.Contexts;
+import dev.vertxmesh.runtime.MessageSpans;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;

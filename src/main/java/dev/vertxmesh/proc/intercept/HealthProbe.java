@@ -1,7 +1,7 @@
 package dev.vertxmesh.proc.intercept;
 
-import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.model.ProbeUrl;
+import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.serving.HealthVerdict;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -1,8 +1,8 @@
 package dev.vertxmesh.proc.intercept;
 
-import dev.vertxmesh.agent.Contexts;
-import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.logging.StderrLogging;
+import dev.vertxmesh.runtime.Contexts;
+import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.serving.PortBookings;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;

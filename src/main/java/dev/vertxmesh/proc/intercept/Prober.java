@@ -1,7 +1,7 @@
 package dev.vertxmesh.proc.intercept;
 
-import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.model.ProbeUrl;
+import dev.vertxmesh.runtime.Contexts;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;

@@ -1,8 +1,8 @@
 package dev.vertxmesh.proc.intercept;
 
-import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.model.ProbeUrl;
 import dev.vertxmesh.protocol.ApplicationMetrics;
+import dev.vertxmesh.runtime.Deadlines;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

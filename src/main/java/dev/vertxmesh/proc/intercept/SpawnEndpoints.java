@@ -1,14 +1,14 @@
 package dev.vertxmesh.proc.intercept;
 
-import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.model.ProbeUrl;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Secrets;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ApplicationMetrics;
-import dev.vertxmesh.protocol.OptionTable;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
-import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
+import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.serving.Examiner;
 import dev.vertxmesh.serving.Heap;
 import dev.vertxmesh.serving.Recorder;

@@ -1,7 +1,7 @@
 package dev.vertxmesh.proc.intercept;
 
-import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.proc.intercept.Proxies.Interceptor;
+import dev.vertxmesh.runtime.Contexts;
 import io.vertx.core.AbstractVerticle;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;

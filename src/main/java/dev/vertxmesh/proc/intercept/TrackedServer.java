@@ -1,6 +1,6 @@
 package dev.vertxmesh.proc.intercept;
 
-import dev.vertxmesh.agent.Contexts;
+import dev.vertxmesh.runtime.Contexts;
 import dev.vertxmesh.serving.Call;
 import dev.vertxmesh.serving.Shedding;
 import io.netty.channel.Channel;

@@ -1,8 +1,5 @@
 package dev.vertxmesh.proc.watchdog;
 
-import dev.vertxmesh.agent.LocalHealth;
-import dev.vertxmesh.agent.LocalHealthMonitor;
-import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Subject;
@@ -11,6 +8,9 @@ import dev.vertxmesh.proc.watchdog.BlockedLoop.Notice;
 import dev.vertxmesh.proc.watchdog.Pings.Verdict;
 import dev.vertxmesh.protocol.HostMessages.HangReport;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.runtime.LocalHealth;
+import dev.vertxmesh.runtime.LocalHealthMonitor;
+import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import dev.vertxmesh.serving.LoopWatch;
 import dev.vertxmesh.serving.Recorder;
 import dev.vertxmesh.settings.MeshSettings;

@@ -1,8 +1,8 @@
 package dev.vertxmesh.proc.watchdog;
 
-import dev.vertxmesh.agent.Fence;
-import dev.vertxmesh.agent.PeriodicTask.Ticker;
 import dev.vertxmesh.protocol.QuorumLease;
+import dev.vertxmesh.runtime.Fence;
+import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 
 /** Watches the quorum lease that the host passes on, without needing the host or an event loop. */
 public final class QuorumWatch {

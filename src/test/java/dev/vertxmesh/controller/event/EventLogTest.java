@@ -2,7 +2,6 @@ package dev.vertxmesh.controller.event;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vertxmesh.agent.Samples;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
@@ -10,6 +9,7 @@ import dev.vertxmesh.model.MeshEvent.Kind;
 import dev.vertxmesh.model.Notice;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.runtime.Samples;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,11 +2,11 @@ package dev.vertxmesh.controller.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vertxmesh.agent.Samples;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.runtime.Samples;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.params.ParameterizedTest;

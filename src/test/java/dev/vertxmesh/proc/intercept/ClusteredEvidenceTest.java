@@ -15,7 +15,7 @@ import dev.vertxmesh.protocol.ProcMessages.Examination;
 import dev.vertxmesh.protocol.ProcMessages.ExamineProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
-import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.serving.EvidenceContract;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.EventBus;

@@ -8,12 +8,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.vertxmesh.FreePorts;
-import dev.vertxmesh.agent.Contexts;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.node.TestCluster;
 import dev.vertxmesh.proc.ProcBench;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.runtime.Contexts;
 import dev.vertxmesh.security.KeyFile;
 import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.vertxmesh.FreePorts;
-import dev.vertxmesh.agent.Deadlines;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.node.TestCluster;
@@ -16,7 +15,8 @@ import dev.vertxmesh.proc.ProcBench;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ApplicationMetrics;
 import dev.vertxmesh.protocol.Json;
-import dev.vertxmesh.protocol.ServiceDefinition;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
+import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.security.KeyFile;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;

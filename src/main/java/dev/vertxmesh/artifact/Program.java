@@ -1,0 +1,264 @@
+package dev.vertxmesh.artifact;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipException;
+import java.util.zip.ZipFile;
+
+/**
+ * How {@code java} starts an uploaded application by its own {@code main}.
+ *
+ * @param words what follows the JVM's options: {@code -jar} and a jar, or a path and a class
+ * @param mainClass the application's main class; for Spring Boot the one behind its loader
+ * @param home where the application was unpacked, if it is an archive
+ * @param hasVertxLauncher whether the main class is, extends or calls a launcher of Vert.x
+ */
+public record Program(
+    List<String> words, String mainClass, Optional<Path> home, boolean hasVertxLauncher) {
+
+  private static final String JAR = ".jar";
+  private static final String MAIN_CLASS = "Main-Class";
+  private static final String QUALIFIED_NAME =
+      "\\p{javaJavaIdentifierStart}[\\p{javaJavaIdentifierPart}.]*";
+  private static final int MAX_CLASS_BYTES = 1 << 20;
+  private static final int MAX_SUGGESTIONS = 5;
+  private static final List<String> VERTX_LAUNCHERS =
+      List.of("io/vertx/core/Launcher", "io/vertx/launcher/application/VertxApplication");
+
+  /** The Java agent needs this module, which only a class path has by default. */
+  private static final String AGENT_MODULE = "--add-modules=java.instrument";
+
+  /**
+   * Finds the program in an upload. An archive is unpacked beside it, once for each {@code user},
+   * because its files are that user's working directory. Blocks.
+   *
+   * @param main a jar within the archive, a class, or {@code module/class}; otherwise a manifest
+   *     must name the class
+   * @throws IllegalArgumentException if there is no such program, saying what to do
+   */
+  public static Program of(Path upload, Optional<String> main, String user) throws IOException {
+    String name = String.valueOf(upload.getFileName());
+    try {
+      if (isArchive(upload)) {
+        return unpack(upload, upload.resolveSibling(user + ".files"), main);
+      }
+      ManifestClassPath.unpack(upload, upload.getParent());
+      if (main.filter(jar -> jar.endsWith(JAR) && !jar.equals(name)).isPresent()) {
+        throw new IllegalArgumentException(
+            "%s is a jar, so --main must name a class, not %s; --main none removes the option"
+                .formatted(name, main.get()));
+      }
+      return main.filter(type -> !type.endsWith(JAR)).isPresent()
+          ? ofClass(name, main.get(), List.of(upload), Optional.empty())
+          : ofJar(name, upload, Optional.empty());
+    } catch (ZipException damaged) {
+      throw new IllegalArgumentException(
+          "%s is not a usable archive (%s): build it again".formatted(name, damaged.getMessage()),
+          damaged);
+    }
+  }
+
+  /** The jar, or the elements of the class path or module path. */
+  List<Path> path() {
+    return Stream.of(words.get(1).split(File.pathSeparator)).map(Path::of).toList();
+  }
+
+  /** Whether an upload holds the files of an application, and is no jar itself. Blocks. */
+  public static boolean isArchive(Path upload) throws IOException {
+    return upload.toString().endsWith(ApplicationArchive.SUFFIX)
+        && ApplicationJar.attribute(upload, MAIN_CLASS).isEmpty();
+  }
+
+  /** Whether a class is, extends or calls a launcher of Vert.x. Blocks. */
+  public static boolean isVertxLauncher(String type, List<Path> classPath) throws IOException {
+    return read(type, classPath)
+        .filter(code -> VERTX_LAUNCHERS.stream().anyMatch(code::contains))
+        .isPresent();
+  }
+
+  /** Jars that the application has written to its directory are no part of the program. */
+  private static Program unpack(Path upload, Path directory, Optional<String> main)
+      throws IOException {
+    try (ZipFile zip = new ZipFile(upload.toFile())) {
+      Path marker = directory.resolveSibling(directory.getFileName() + Unpacker.MARKER_SUFFIX);
+      Unpacker.unpackOnce(zip, zip.stream().toList(), directory, marker);
+      Path home = directory.resolve(topDirectory(zip).orElse("")).normalize();
+      List<Path> jars =
+          zip.stream()
+              .map(entry -> directory.resolve(entry.getName()).normalize())
+              .filter(file -> file.startsWith(home) && isJar(file))
+              .distinct()
+              .sorted()
+              .toList();
+      return inArchive(String.valueOf(upload.getFileName()), home, jars, main);
+    }
+  }
+
+  /** Distributions of Gradle and Maven keep all their jars and more in one directory. */
+  private static Optional<String> topDirectory(ZipFile zip) {
+    List<String> names =
+        zip.stream().map(ZipEntry::getName).filter(name -> !name.startsWith("__MACOSX/")).toList();
+    return names.stream()
+        .filter(name -> name.endsWith(JAR) && name.contains("/"))
+        .map(name -> name.substring(0, name.indexOf('/') + 1))
+        .findFirst()
+        .filter(top -> !top.equals("lib/") && names.stream().allMatch(n -> n.startsWith(top)));
+  }
+
+  private static Program inArchive(String name, Path home, List<Path> jars, Optional<String> main)
+      throws IOException {
+    if (main.isPresent() && !main.get().endsWith(JAR)) {
+      if (main.get().contains("/")) {
+        return ofClass(name, main.get(), jars, Optional.of(home));
+      }
+      List<Path> classPath = new ArrayList<>(List.of(home));
+      for (Path jar : jars) {
+        classPath.add(read(main.get(), List.of(jar)).isPresent() ? 1 : classPath.size(), jar);
+      }
+      return ofClass(name, main.get(), classPath, Optional.of(home));
+    }
+    List<Path> executable = new ArrayList<>();
+    for (Path jar : jars) {
+      if (isExecutable(jar)) {
+        executable.add(jar);
+      }
+    }
+    List<Path> chosen =
+        main.isPresent()
+            ? jars.stream().filter(jar -> isNamed(jar, main.get(), home)).toList()
+            : executable.stream().filter(jar -> jar.getParent().equals(home)).toList();
+    if (chosen.size() != 1) {
+      throw new IllegalArgumentException(
+          "%s %s: name the jar or the class with --main%s"
+              .formatted(
+                  name,
+                  main.map(jar -> "does not contain " + jar)
+                      .orElse("does not have exactly one executable jar at its top"),
+                  suggest(executable, home)));
+    }
+    return ofJar(home.relativize(chosen.get(0)).toString(), chosen.get(0), Optional.of(home));
+  }
+
+  private static boolean isJar(Path file) {
+    String name = String.valueOf(file.getFileName());
+    return name.endsWith(JAR) && !name.startsWith(".") && Files.isRegularFile(file);
+  }
+
+  private static boolean isExecutable(Path jar) throws IOException {
+    try {
+      return ApplicationJar.attribute(jar, MAIN_CLASS).isPresent();
+    } catch (ZipException ignoredByTheJvm) {
+      return false;
+    }
+  }
+
+  private static boolean isNamed(Path jar, String name, Path home) {
+    return Stream.of(home, home.getParent())
+        .anyMatch(base -> base.resolve(name).normalize().equals(jar));
+  }
+
+  private static String suggest(List<Path> executable, Path home) {
+    return executable.isEmpty()
+        ? ""
+        : executable.stream()
+            .limit(MAX_SUGGESTIONS)
+            .map(jar -> home.relativize(jar).toString())
+            .collect(Collectors.joining(", ", ". These jars are executable: ", ""));
+  }
+
+  private static Program ofJar(String name, Path jar, Optional<Path> home) throws IOException {
+    String declared =
+        ApplicationJar.attribute(jar, MAIN_CLASS)
+            .orElseThrow(
+                () ->
+                    new IllegalArgumentException(
+                        name + " has no Main-Class in its manifest: name the class with --main"))
+            .replace('/', '.');
+    if (read(declared, List.of(jar)).isEmpty()) {
+      String remedy =
+          home.isEmpty()
+              ? "deploy the directory or archive that holds its libraries"
+              : "name the class with --main, so that all jars are on the class path";
+      throw new IllegalArgumentException(
+          "%s does not contain its Main-Class %s: %s".formatted(name, declared, remedy));
+    }
+    Optional<String> behindLoader =
+        ApplicationJar.attribute(jar, "Start-Class")
+            .filter(any -> declared.startsWith("org.springframework.boot.loader."));
+    String type = behindLoader.orElse(declared);
+    String resource = behindLoader.isPresent() ? BootLayout.CLASSES + type : type;
+    return new Program(
+        List.of("-jar", jar.toString()),
+        type,
+        home,
+        VERTX_LAUNCHERS.contains(type.replace('.', '/'))
+            || isVertxLauncher(resource, List.of(jar)));
+  }
+
+  /**
+   * {@code path} is the module path if {@code main} names a module, and otherwise the class path.
+   */
+  private static Program ofClass(String name, String main, List<Path> path, Optional<Path> home)
+      throws IOException {
+    String type = main.substring(main.indexOf('/') + 1);
+    if (!main.matches("(%s/)?%<s".formatted(QUALIFIED_NAME)) || read(type, path).isEmpty()) {
+      throw new IllegalArgumentException(
+          "%s does not contain the class %s: correct --main".formatted(name, main));
+    }
+    String joined =
+        path.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+    List<String> words =
+        main.equals(type)
+            ? List.of("-cp", joined, type)
+            : List.of("-p", joined, AGENT_MODULE, "-m", main);
+    return new Program(words, type, home, isVertxLauncher(type, path));
+  }
+
+  /** The bytes of a class as text, found as the JVM finds it: also by a manifest's Class-Path. */
+  private static Optional<String> read(String type, List<Path> classPath) throws IOException {
+    try (URLClassLoader loader = loader(classPath);
+        InputStream in = loader.getResourceAsStream(type.replace('.', '/') + ".class")) {
+      return in == null
+          ? Optional.empty()
+          : Optional.of(new String(in.readNBytes(MAX_CLASS_BYTES), StandardCharsets.ISO_8859_1));
+    }
+  }
+
+  /** Finds what is in a class path without wildcards, and nothing else but the JDK. */
+  public static URLClassLoader loader(List<Path> classPath) throws IOException {
+    List<URL> places = new ArrayList<>();
+    for (Path element : classPath) {
+      places.add(element.toUri().toURL());
+    }
+    return new URLClassLoader(places.toArray(URL[]::new), null) {
+      /** Bypasses the JVM's cache of jars, which closing this loader would close for all. */
+      @Override
+      public InputStream getResourceAsStream(String name) {
+        URL found = getResource(name);
+        if (found == null) {
+          return null;
+        }
+        try {
+          URLConnection connection = found.openConnection();
+          connection.setUseCaches(false);
+          return connection.getInputStream();
+        } catch (IOException unreadable) {
+          return null;
+        }
+      }
+    };
+  }
+}

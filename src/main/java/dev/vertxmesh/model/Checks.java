@@ -1,0 +1,55 @@
+package dev.vertxmesh.model;
+
+/** Internal: validates the fields of messages and the options of services. */
+public final class Checks {
+
+  private static final int MOST_CHARACTERS = 1000;
+
+  private Checks() {}
+
+  public static <T> T require(String field, T value) {
+    if (value == null) {
+      throw new IllegalArgumentException("field '" + field + "' is missing");
+    }
+    return value;
+  }
+
+  /**
+   * A text for logs and addresses.
+   *
+   * @throws IllegalArgumentException if it is longer than 1000 characters, or has a control
+   *     character
+   */
+  public static String line(String field, String value) {
+    String text = require(field, value);
+    if (text.length() > MOST_CHARACTERS) {
+      throw new IllegalArgumentException(
+          "field '%s' has %s characters; the most is %s"
+              .formatted(field, text.length(), MOST_CHARACTERS));
+    }
+    if (text.chars().anyMatch(LogText::breaks)) {
+      throw new IllegalArgumentException(
+          "field '" + field + "' has a line break or another control character");
+    }
+    return text;
+  }
+
+  public static <T> T orElse(T value, T otherwise) {
+    return value == null ? otherwise : value;
+  }
+
+  public static int atLeast(int least, String field, int value) {
+    if (value < least) {
+      throw new IllegalArgumentException(
+          "field '" + field + "' is " + value + "; the least is " + least);
+    }
+    return value;
+  }
+
+  public static Ranks someRanks(Ranks ranks) {
+    if (require("ranks", ranks).isEmpty()) {
+      throw new IllegalArgumentException("field 'ranks' names no rank");
+    }
+    return ranks;
+  }
+}

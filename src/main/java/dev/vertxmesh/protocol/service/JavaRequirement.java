@@ -1,0 +1,36 @@
+package dev.vertxmesh.protocol.service;
+
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * The Java that a version of a service needs.
+ *
+ * @param exact whether the service has chosen it; otherwise its jar needs at least that one
+ */
+public record JavaRequirement(int version, boolean exact) {
+
+  /** Every host has at least this version. */
+  public static final int OLDEST = 17;
+
+  /**
+   * A host that does not know the version of its default Java is given the benefit of the doubt.
+   */
+  public boolean isMetBy(List<Integer> installed) {
+    return exact
+        ? installed.contains(version)
+        : installed.isEmpty() || installed.stream().anyMatch(one -> one == 0 || one >= version);
+  }
+
+  /** As "host alpha has 17, 21". */
+  public static String describe(String host, List<Integer> installed) {
+    return installed.stream()
+        .map(one -> one == 0 ? "an unknown version" : one.toString())
+        .collect(Collectors.joining(", ", "host " + host + " has ", ""));
+  }
+
+  @Override
+  public String toString() {
+    return "Java " + version + (exact ? "" : " or newer");
+  }
+}

@@ -1,0 +1,107 @@
+package dev.vertxmesh.runtime;
+
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.vertx.core.Closeable;
+import io.vertx.core.Context;
+import io.vertx.core.Deployable;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.VertxInternal;
+import java.util.Iterator;
+import java.util.function.Supplier;
+
+/**
+ * The contexts that agents run on: the event loop on which messages from other nodes arrive, the
+ * first of its group, so that no message is handed to another thread.
+ */
+public final class Contexts {
+  private Contexts() {}
+
+  /** A fresh context on the event bus's loop, which belongs to no verticle. */
+  public static ContextInternal eventBus(Vertx vertx) {
+    return ((VertxInternal) vertx).contextBuilder().withEventLoop(first(vertx)).build();
+  }
+
+  /** A context there in place of a verticle's own: what is begun on it ends with the verticle. */
+  public static ContextInternal inPlaceOf(Context own) {
+    return ((ContextInternal) own).toBuilder().withEventLoop(first(own.owner())).build();
+  }
+
+  private static EventLoop first(Vertx vertx) {
+    return (EventLoop) ((VertxInternal) vertx).nettyEventLoopGroup().iterator().next();
+  }
+
+  /** A fresh context on any event loop, which belongs to no verticle. */
+  public static ContextInternal detached(Vertx vertx) {
+    return ((VertxInternal) vertx).createEventLoopContext();
+  }
+
+  /** Runs {@code task} for {@code context}: at once if this is its event loop, else in a turn. */
+  public static void dispatch(Context context, Runnable task) {
+    ((ContextInternal) context).emit(turn -> task.run());
+  }
+
+  /** A promise that completes on the caller's context. */
+  public static <T> Promise<T> promise(Vertx vertx) {
+    return ((VertxInternal) vertx).getOrCreateContext().promise();
+  }
+
+  /** Calls {@code hook} when {@code vertx} is closed, before its verticles end. */
+  public static void onClose(Vertx vertx, Closeable hook) {
+    ((VertxInternal) vertx).addCloseHook(hook);
+  }
+
+  public static <T> Future<T> run(Vertx vertx, Supplier<Future<T>> task) {
+    return on(detached(vertx), task);
+  }
+
+  public static <T> Future<T> on(Context context, Supplier<? extends Future<? extends T>> task) {
+    Promise<T> promise = Promise.promise();
+    context.runOnContext(
+        start -> {
+          try {
+            task.get().<T>map(result -> result).onComplete(promise);
+          } catch (RuntimeException | Error refused) {
+            promise.fail(refused);
+          }
+        });
+    return promise.future();
+  }
+
+  /** Deploys a verticle that does not end with the verticle that deploys it. */
+  public static Future<String> deploy(
+      Vertx vertx, Supplier<? extends Deployable> verticle, DeploymentOptions options) {
+    return run(vertx, () -> vertx.deployVerticle(verticle, options));
+  }
+
+  /**
+   * The context of a verticle that may block: on another event loop than the agents, if there is
+   * one.
+   */
+  public static ContextInternal avoidEventBus(Context own) {
+    ContextInternal given = (ContextInternal) own;
+    EventLoopGroup group = given.owner().nettyEventLoopGroup();
+    EventLoop first = first(given.owner());
+    if (isOnlyLoop(given.owner())
+        || !given.isEventLoopContext()
+        || given.nettyEventLoop() != first) {
+      return given;
+    }
+    EventLoop other = group.next();
+    while (other == first) {
+      other = group.next();
+    }
+    return given.toBuilder().withEventLoop(other).build();
+  }
+
+  /** Whether a node has only one event loop: code that blocks it also blocks its agents. */
+  public static boolean isOnlyLoop(Vertx vertx) {
+    Iterator<?> loops = ((VertxInternal) vertx).nettyEventLoopGroup().iterator();
+    loops.next();
+    return !loops.hasNext();
+  }
+}

@@ -1,0 +1,63 @@
+package dev.vertxmesh.runtime;
+
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.TimeoutException;
+
+/** An end to every wait, and how the deadline of a stop is shared out. */
+public final class Deadlines {
+  private static final int PARTS_FOR_ANSWERS = 4;
+  private static final int PARTS_FOR_AGENTS = 8;
+  private static final Duration TO_EXIT = Duration.ofSeconds(10);
+
+  private Deadlines() {}
+
+  /**
+   * What {@code future} becomes, or a {@link TimeoutException} after {@code limit}. It belongs to
+   * no context, so what follows it completes even when it closes {@code vertx}.
+   */
+  public static <T> Future<T> within(Vertx vertx, Duration limit, String what, Future<T> future) {
+    if (future.isComplete()) {
+      return future.succeeded()
+          ? Future.succeededFuture(future.result())
+          : Future.failedFuture(future.cause());
+    }
+    return Scheduler.of(vertx).within(limit, what, future);
+  }
+
+  /** How much of its deadline an actor may spend on earlier asks; the rest is for its own stop. */
+  public static Duration forAnswers(Duration deadline) {
+    return allButOne(PARTS_FOR_ANSWERS, deadline);
+  }
+
+  /** The deadline for the next level; the rest is for ending by force what has not ended. */
+  public static Duration forThoseBelow(Duration deadline) {
+    return allButOne(PARTS_FOR_AGENTS, deadline);
+  }
+
+  /** The deadline of a stop that leaves {@code time} for answers, and enough for a JVM to exit. */
+  public static Duration toAnswerFor(Duration time) {
+    Duration shared =
+        time.multipliedBy(PARTS_FOR_ANSWERS * PARTS_FOR_AGENTS)
+            .dividedBy((PARTS_FOR_ANSWERS - 1) * (PARTS_FOR_AGENTS - 1));
+    return Collections.max(List.of(shared, time.plus(TO_EXIT)));
+  }
+
+  /**
+   * How long a replica of a service may answer within the deadline of its stop: its own stop
+   * timeout, or the longer one from which the deadline was derived {@linkplain #toAnswerFor for a
+   * later version}.
+   */
+  public static Duration forRequests(Duration stopTimeout, Duration deadline) {
+    Duration derived =
+        Collections.min(List.of(forAnswers(forThoseBelow(deadline)), deadline.minus(TO_EXIT)));
+    return Collections.max(List.of(Collections.min(List.of(stopTimeout, deadline)), derived));
+  }
+
+  private static Duration allButOne(int parts, Duration deadline) {
+    return deadline.minus(deadline.dividedBy(parts));
+  }
+}

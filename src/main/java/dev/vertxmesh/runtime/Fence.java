@@ -1,0 +1,45 @@
+package dev.vertxmesh.runtime;
+
+import dev.vertxmesh.runtime.PeriodicTask.Ticker;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Runs an action when a deadline has passed, even if an extension arrives before that is noticed:
+ * by then the other hosts may have replaced what runs here. Safe from any thread.
+ */
+public final class Fence {
+
+  /** How often to {@link #check}. One timer would not do: timers stop while a machine sleeps. */
+  public static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
+
+  private final Ticker clock;
+  private final Runnable onExpired;
+  private Optional<Duration> deadline = Optional.empty();
+
+  /** Creates a fence that has no deadline until it is first extended. */
+  public Fence(Ticker clock, Runnable onExpired) {
+    this.clock = clock;
+    this.onExpired = onExpired;
+  }
+
+  /** Moves the deadline forward, never back. */
+  public synchronized void extend(Duration until) {
+    deadline = check().filter(later -> later.compareTo(until) > 0).or(() -> Optional.of(until));
+  }
+
+  /** Runs the action if it is due, and returns the deadline if that has not passed. */
+  public synchronized Optional<Duration> check() {
+    if (deadline.filter(time -> clock.now().compareTo(time) >= 0).isPresent()) {
+      deadline = Optional.empty();
+      onExpired.run();
+    }
+    return deadline;
+  }
+
+  /** Checks, and returns the pause before the next call. */
+  public Duration poll() {
+    check();
+    return CHECK_INTERVAL;
+  }
+}

@@ -1,0 +1,162 @@
+package dev.vertxmesh.runtime;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The leases of one agent: how long the ranks of each mesh may run without a message from their
+ * controller. A lease is a duration that the agent adds to its own clock, so that clocks are never
+ * compared.
+ *
+ * <p>Times are durations since an arbitrary moment, from a clock that never goes back.
+ */
+public final class HeldLeases {
+
+  private static final int LOOKS_PER_LEASE = 4;
+
+  public enum Outcome {
+    /** It is the first of this mesh, or of a newer epoch. */
+    GRANTED,
+    RENEWED,
+    /** The renewal is too late, and the next check ends the lease. */
+    LAPSED,
+    /** A newer epoch holds it: the sender must not be obeyed. */
+    STALE
+  }
+
+  /**
+   * One lease.
+   *
+   * @param holder the address of the controller
+   * @param epoch its term
+   * @param length zero for one that never lapses
+   * @param lapsesAt by the agent's clock
+   * @param excused whether it was extended since its last renewal, because the agent was frozen
+   */
+  public record Lease(
+      String mesh, String holder, long epoch, Duration length, Duration lapsesAt, boolean excused) {
+
+    boolean lapsed(Duration now) {
+      return !length.isZero() && now.compareTo(lapsesAt) > 0;
+    }
+
+    private Lease until(Duration later, boolean isExcused) {
+      return new Lease(mesh, holder, epoch, length, later, isExcused);
+    }
+  }
+
+  /** The highest epoch of a mesh whose lease has ended, and until when it counts. */
+  private record Past(long epoch, Duration until) {}
+
+  private final Duration retention;
+  private final boolean hasGrace;
+  private final Map<String, Lease> leases = new HashMap<>();
+  private final Map<String, Past> past = new HashMap<>();
+  private Optional<Duration> awakeUntil = Optional.empty();
+
+  /**
+   * Holds no lease yet.
+   *
+   * @param retention how long the epoch of a lease that has ended still excludes older ones; with
+   *     zero an older controller that was cut off could be obeyed again
+   * @param hasGrace whether a lease can be renewed after it has lapsed. If the ranks may have been
+   *     started elsewhere it must not be: the renewal may have waited in a socket during a freeze
+   */
+  public HeldLeases(Duration retention, boolean hasGrace) {
+    this.retention = retention;
+    this.hasGrace = hasGrace;
+  }
+
+  /** Takes a lease of {@code length} from {@code now} on; zero means never to lapse. */
+  public Outcome grant(String mesh, String holder, long epoch, Duration length, Duration now) {
+    Lease present = leases.get(mesh);
+    if (epoch < obeyed(mesh, now).orElse(epoch)) {
+      return Outcome.STALE;
+    }
+    boolean renews = present != null && present.epoch() == epoch;
+    if (renews && !hasGrace && present.lapsed(now)) {
+      return Outcome.LAPSED;
+    }
+    past.remove(mesh);
+    leases.put(mesh, new Lease(mesh, holder, epoch, length, sentBy(now).plus(length), false));
+    return renews ? Outcome.RENEWED : Outcome.GRANTED;
+  }
+
+  /**
+   * Without grace, a renewal that is read after {@code time} counts from then: the agent is frozen
+   * if it has not called this again by then, and renewals wait in its sockets.
+   */
+  public void awakeUntil(Duration time) {
+    awakeUntil = Optional.of(time);
+  }
+
+  private Duration sentBy(Duration now) {
+    return awakeUntil.filter(time -> !hasGrace && time.compareTo(now) < 0).orElse(now);
+  }
+
+  /** Renews the lease of {@code mesh} on behalf of its holder, unless it has already lapsed. */
+  public void renew(String mesh, Duration now) {
+    find(mesh)
+        .filter(lease -> !lease.lapsed(now))
+        .ifPresent(lease -> leases.put(mesh, lease.until(sentBy(now).plus(lease.length()), false)));
+  }
+
+  /** The epoch below which nobody is obeyed about {@code mesh}; none if there was none lately. */
+  public Optional<Long> obeyed(String mesh, Duration now) {
+    past.values().removeIf(one -> now.compareTo(one.until()) > 0);
+    return find(mesh)
+        .map(Lease::epoch)
+        .or(() -> Optional.ofNullable(past.get(mesh)).map(Past::epoch));
+  }
+
+  public Optional<Lease> end(String mesh, Duration now) {
+    Optional<Lease> ended = Optional.ofNullable(leases.remove(mesh));
+    ended.ifPresent(lease -> past.put(mesh, new Past(lease.epoch(), now.plus(retention))));
+    return ended;
+  }
+
+  public Optional<Lease> find(String mesh) {
+    return Optional.ofNullable(leases.get(mesh));
+  }
+
+  /**
+   * The agent itself was frozen, so that renewals may be waiting unread: leases that have lapsed
+   * meanwhile hold for a quarter of their length from now on, once for each renewal. An orphan ends
+   * at most half a lease after the end of the freeze.
+   *
+   * @return the leases that were extended
+   */
+  public List<Lease> excuse(Duration now) {
+    List<Lease> prolonged =
+        leases.values().stream()
+            .filter(lease -> lease.lapsed(now) && !lease.excused())
+            .map(lease -> lease.until(now.plus(interval(lease.length())), true))
+            .toList();
+    prolonged.forEach(lease -> leases.put(lease.mesh(), lease));
+    return prolonged;
+  }
+
+  /** Removes, and returns, the leases that have lapsed. */
+  public List<Lease> expired(Duration now) {
+    List<Lease> lapsed = leases.values().stream().filter(lease -> lease.lapsed(now)).toList();
+    lapsed.forEach(lease -> end(lease.mesh(), now));
+    return lapsed;
+  }
+
+  /** How often to check: a quarter of the shortest lease; none if no lease can lapse. */
+  public Optional<Duration> checkInterval() {
+    return leases.values().stream()
+        .map(Lease::length)
+        .filter(length -> !length.isZero())
+        .min(Duration::compareTo)
+        .map(HeldLeases::interval);
+  }
+
+  /** How often to check a lease of that length: a quarter of it. */
+  public static Duration interval(Duration length) {
+    return length.dividedBy(LOOKS_PER_LEASE);
+  }
+}

@@ -1,0 +1,160 @@
+package dev.vertxmesh.runtime;
+
+import dev.vertxmesh.logging.StderrLogging;
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.ReplicaReview;
+import dev.vertxmesh.protocol.ServiceMessages;
+import dev.vertxmesh.runtime.HeldLeases.Lease;
+import dev.vertxmesh.runtime.HeldLeases.Outcome;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Settings;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+
+/**
+ * Checks the leases of this proc, by its own clock, at a quarter of the shortest. If a check is
+ * late, this JVM was frozen: renewals may be waiting in its sockets, and are read first.
+ */
+public final class LeaseMonitor {
+
+  private static final Logger LOG = StderrLogging.logger(LeaseMonitor.class);
+  private static final Duration NEVER = Duration.ofDays(1);
+
+  /** How long the messages that waited during a freeze take to be read. */
+  private static final Duration BACKLOG = Duration.ofSeconds(1);
+
+  private final Scheduler scheduler;
+  private final String proc;
+  private final LocalHealth.Limits limits;
+  private final boolean hasGrace;
+  private final Consumer<Lease> onLapse;
+  private final HeldLeases leases;
+  private final PeriodicTask checks;
+  private Duration armed = NEVER;
+  private boolean resuming;
+
+  /** The clock of {@code scheduler} must keep running while the machine is suspended. */
+  public LeaseMonitor(
+      Scheduler scheduler, Settings settings, String proc, Consumer<Lease> onLapse) {
+    this.scheduler = scheduler;
+    this.proc = proc;
+    this.limits = LocalHealth.Limits.of(settings);
+    this.hasGrace = settings.get(MeshSettings.LEASE_GRACE);
+    this.onLapse = onLapse;
+    this.leases = new HeldLeases(settings.get(MeshSettings.ENDED_RETENTION), hasGrace);
+    this.checks = new PeriodicTask(scheduler, this::arm, this::check);
+  }
+
+  /** Grants or renews a lease; rejects it with STALE_EPOCH if a later term holds it. */
+  public void grant(String mesh, String holder, long epoch, Duration length) {
+    Duration now = scheduler.now();
+    Optional<Long> before = leases.find(mesh).map(Lease::epoch);
+    Outcome outcome = leases.grant(mesh, holder, epoch, length, now);
+    if (outcome == Outcome.STALE) {
+      throw ErrorCode.STALE_EPOCH.because(
+          "epoch %s of %s is over on proc %s: it accepts epoch %s"
+              .formatted(epoch, mesh, proc, leases.obeyed(mesh, now).orElseThrow()));
+    }
+    if (outcome == Outcome.GRANTED) {
+      LOG.info(
+          "lease of {} on proc {}: {} → held by epoch {}: granted by {} {}",
+          mesh,
+          proc,
+          before.map(held -> "held by epoch " + held).orElse("none"),
+          epoch,
+          holder,
+          length.equals(ReplicaReview.KEPT_LEASE)
+              ? "without expiry"
+              : "for " + length.toMillis() + " ms");
+    }
+    checkSooner(length);
+  }
+
+  /**
+   * Grants or renews the lease of the actors of {@code mesh}. The actor of a service is kept for as
+   * long as its proc is.
+   */
+  public void grantToActors(String mesh, String holder, long epoch, Duration length) {
+    boolean kept =
+        leases
+            .find(ServiceMessages.procMesh(mesh))
+            .filter(own -> own.length().equals(ReplicaReview.KEPT_LEASE))
+            .isPresent();
+    grant(mesh, holder, epoch, kept ? ReplicaReview.KEPT_LEASE : length);
+  }
+
+  public void renew(String mesh) {
+    leases.renew(mesh, scheduler.now());
+  }
+
+  public static Cause lapsed(Lease lease) {
+    return Cause.of(
+        DetectedBy.LEASE,
+        "lease expired: no message from controller %s for %s ms"
+            .formatted(lease.holder(), lease.length().toMillis()));
+  }
+
+  public void end(String mesh) {
+    leases
+        .end(mesh, scheduler.now())
+        .ifPresent(
+            lease ->
+                LOG.info(
+                    "lease of {} on proc {}: held by epoch {} → none: the mesh has stopped here",
+                    mesh,
+                    proc,
+                    lease.epoch()));
+  }
+
+  /** When the lease of {@code mesh} expires; empty if there is none that can. */
+  public Optional<Duration> deadline(String mesh) {
+    return leases.find(mesh).filter(lease -> !lease.length().isZero()).map(Lease::lapsesAt);
+  }
+
+  public void stop() {
+    checks.stop();
+  }
+
+  /** The other leases are covered already; reading them at each renewal would be quadratic. */
+  private void checkSooner(Duration length) {
+    Duration wanted = length.isZero() ? NEVER : HeldLeases.interval(length);
+    if (!checks.isRunning() || wanted.compareTo(armed) < 0) {
+      checks.stop();
+      checks.start();
+    }
+  }
+
+  private Duration arm() {
+    armed = leases.checkInterval().orElse(NEVER);
+    if (resuming) {
+      return Collections.min(List.of(armed, BACKLOG));
+    }
+    leases.awakeUntil(scheduler.now().plus(armed));
+    return armed;
+  }
+
+  private void check(Duration due, Duration now) {
+    Duration late = now.minus(due);
+    boolean frozen = late.compareTo(limits.lateAtMost(armed).late()) > 0;
+    leases.awakeUntil(due);
+    resuming = frozen && !hasGrace;
+    if (frozen && hasGrace) {
+      for (Lease lease : leases.excuse(now)) {
+        LOG.warn(
+            "proc {}: observer degraded: its own timer was {} ms late; the lease of {}, which"
+                + " has expired, is extended by {} ms more",
+            proc,
+            late.toMillis(),
+            lease.mesh(),
+            lease.lapsesAt().minus(now).toMillis());
+      }
+    }
+    leases.expired(now).forEach(onLapse);
+  }
+}

@@ -1,0 +1,104 @@
+package dev.vertxmesh.runtime;
+
+import dev.vertxmesh.runtime.LocalHealth.Change;
+import java.time.Duration;
+import java.util.function.BiConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Measures how late the timers of its node are, to distinguish a freeze of this JVM from the
+ * silence of others. Belongs to the context that starts it; the observers of a node share a timer.
+ */
+public final class LocalHealthMonitor {
+
+  private static final Logger LOG = LoggerFactory.getLogger(LocalHealthMonitor.class);
+  private static final int PULSES_PER_LIMIT = 2;
+
+  private final Scheduler scheduler;
+  private final String observer;
+  private final LocalHealth health;
+  private final BiConsumer<Change, String> listener;
+  private final Duration interval;
+  private Runnable stopBeats = () -> {};
+  private Duration due = Duration.ZERO;
+
+  /** Calls {@code listener} when it becomes degraded or recovers, with the reason. */
+  public LocalHealthMonitor(
+      Scheduler scheduler,
+      String observer,
+      LocalHealth.Limits limits,
+      BiConsumer<Change, String> listener) {
+    this.scheduler = scheduler;
+    this.observer = observer;
+    this.health = new LocalHealth(limits);
+    this.listener = listener;
+    this.interval = limits.late().dividedBy(PULSES_PER_LIMIT);
+  }
+
+  public void start() {
+    due = scheduler.now().plus(interval);
+    health.expect(due);
+    stopBeats = scheduler.every(interval, this::beat);
+  }
+
+  public void stop() {
+    stopBeats.run();
+  }
+
+  private void beat() {
+    Duration now = scheduler.now();
+    Duration late = now.minus(due);
+    due = now.plus(interval);
+    health.expect(due);
+    tell(health.timer(late, now));
+  }
+
+  /** It has checked everything that it watches, and so many are missing. */
+  public void sight(int lost, int watched) {
+    tell(health.sight(lost, watched, scheduler.now()));
+  }
+
+  public boolean mayJudge() {
+    return health.mayJudge(scheduler.now());
+  }
+
+  public void merged() {
+    health.merged(scheduler.now());
+  }
+
+  /** Whether a node that it sees leave the cluster has left. */
+  public boolean maySeeDepartures() {
+    return health.maySeeDepartures(scheduler.now());
+  }
+
+  /** Whether an answer that did not come is really missing, and not only unread. */
+  public boolean isInTime() {
+    return health.isInTime(scheduler.now());
+  }
+
+  public LocalHealth.Limits limits() {
+    return health.limits();
+  }
+
+  private void tell(Change change) {
+    if (change != Change.NOTHING) {
+      log(LOG, observer, health, change);
+      listener.accept(change, health.reason());
+    }
+  }
+
+  /** Logs the change of an observer, with the numbers. */
+  public static void log(Logger log, String observer, LocalHealth health, Change change) {
+    switch (change) {
+      case NOTHING -> {}
+      case DEGRADED ->
+          log.warn(
+              "{}: observer healthy → degraded: {}; silence does not count as a failure for {} ms",
+              observer,
+              health.reason(),
+              health.limits().hold().toMillis());
+      case RECOVERED -> log.info("{}: observer degraded → healthy: {}", observer, health.reason());
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package dev.vertxmesh.runtime;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.Supplier;
+
+/** Work that is repeated by a one-shot timer: rounds never overlap. */
+public final class PeriodicTask {
+
+  private final Scheduler scheduler;
+  private final Supplier<Duration> interval;
+  private final Round round;
+  private long timer = Scheduler.NO_TIMER;
+  private boolean running;
+
+  @FunctionalInterface
+  public interface Round {
+    /** Does the work of the round that should have begun at {@code due}. */
+    void run(Duration due, Duration now);
+  }
+
+  /** Reads {@code interval}, which is at least 1 ms, before each round: it may change. */
+  public PeriodicTask(Scheduler scheduler, Supplier<Duration> interval, Round round) {
+    this.scheduler = scheduler;
+    this.interval = interval;
+    this.round = round;
+  }
+
+  /** Begins: the first round comes one interval from now. Does nothing if it runs already. */
+  public void start() {
+    if (!running) {
+      running = true;
+      arm();
+    }
+  }
+
+  public void stop() {
+    running = false;
+    scheduler.cancel(timer);
+    timer = Scheduler.NO_TIMER;
+  }
+
+  public boolean isRunning() {
+    return running;
+  }
+
+  private void arm() {
+    Duration wait = interval.get();
+    Duration due = scheduler.now().plus(wait);
+    timer = scheduler.after(wait, () -> runThenArm(due));
+  }
+
+  private void runThenArm(Duration due) {
+    timer = Scheduler.NO_TIMER;
+    try {
+      round.run(due, scheduler.now());
+    } finally {
+      if (running && timer == Scheduler.NO_TIMER) {
+        arm();
+      }
+    }
+  }
+
+  /** A clock for durations: time since an arbitrary moment, never going back. */
+  @FunctionalInterface
+  public interface Ticker {
+
+    Duration now();
+
+    static Ticker system() {
+      return () -> Duration.ofNanos(System.nanoTime());
+    }
+
+    /** Goes on while the machine is suspended, and is not set as the time of day is; on Linux. */
+    static Ticker sinceBoot() {
+      return new BootTicker(Path.of("/proc/uptime"));
+    }
+  }
+
+  /** The time of {@link Ticker#system()}, and that in which it stood still. */
+  static final class BootTicker implements Ticker {
+
+    /** The kernel tells hundredths of a second. */
+    private static final Duration ERROR = Duration.ofSeconds(1);
+
+    private final Path uptime;
+    private volatile Duration suspended = Duration.ZERO;
+
+    BootTicker(Path uptime) {
+      this.uptime = uptime;
+    }
+
+    @Override
+    public Duration now() {
+      Duration awake = Duration.ofNanos(System.nanoTime());
+      try {
+        String seconds = Files.readString(uptime).split(" ", 2)[0];
+        Duration found =
+            Duration.ofMillis((long) (Double.parseDouble(seconds) * 1000)).minus(awake);
+        suspended = found.minus(suspended).abs().compareTo(ERROR) > 0 ? found : suspended;
+      } catch (IOException | NumberFormatException unreadable) {
+        // What is known already still holds.
+      }
+      return awake.plus(suspended);
+    }
+  }
+}

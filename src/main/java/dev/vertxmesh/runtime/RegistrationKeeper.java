@@ -1,0 +1,148 @@
+package dev.vertxmesh.runtime;
+
+import dev.vertxmesh.protocol.Endpoint;
+import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.registry.Membership.MembershipChange;
+import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Settings;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the entries of an agent in the registry, and its address: the cluster may lose either.
+ * Belongs to the context that starts it.
+ */
+public final class RegistrationKeeper {
+
+  private static final Logger LOG = LoggerFactory.getLogger(RegistrationKeeper.class);
+
+  private final String who;
+  private final Endpoint consumer;
+  private final Transport client;
+  private final AgentMetrics meters;
+  private final Supplier<Future<Integer>> entries;
+  private final Function<Handler<MembershipChange>, Registration> watch;
+  private final PeriodicTask rounds;
+  private Optional<Registration> watching = Optional.empty();
+  private boolean answered = true;
+  private long corrections;
+
+  /**
+   * The registration of one agent.
+   *
+   * @param entries corrects the entries in the registry, and gives how many were missing or wrong
+   * @param watch calls a handler at each change of the membership
+   */
+  public RegistrationKeeper(
+      Vertx vertx,
+      Settings settings,
+      String who,
+      Endpoint consumer,
+      Supplier<Future<Integer>> entries,
+      Function<Handler<MembershipChange>, Registration> watch) {
+    this(
+        Scheduler.of(vertx),
+        new EventBusClient(vertx),
+        AgentMetrics.of(vertx),
+        settings,
+        who,
+        consumer,
+        entries,
+        watch);
+  }
+
+  public RegistrationKeeper(
+      Scheduler scheduler,
+      Transport client,
+      AgentMetrics meters,
+      Settings settings,
+      String who,
+      Endpoint consumer,
+      Supplier<Future<Integer>> entries,
+      Function<Handler<MembershipChange>, Registration> watch) {
+    Duration interval = settings.get(MeshSettings.REGISTRY_RECONCILE_INTERVAL);
+    this.who = who;
+    this.consumer = consumer;
+    this.client = client;
+    this.meters = meters;
+    this.entries = entries;
+    this.watch = watch;
+    this.rounds =
+        new PeriodicTask(scheduler, () -> scheduler.coalesced(interval), (due, now) -> look());
+  }
+
+  public void begin() {
+    rounds.start();
+    watching = Optional.of(watch.apply(this::onMembershipChange));
+    reconcile();
+  }
+
+  public void end() {
+    rounds.stop();
+    watching.ifPresent(Registration::close);
+  }
+
+  private void onMembershipChange(MembershipChange change) {
+    if (change.addressesForgotten()) {
+      LOG.info("{} registers its address again", who);
+      reopen();
+    }
+    if (change.entriesForgotten()) {
+      reconcile();
+    }
+  }
+
+  private void look() {
+    reconcile()
+        .compose(known -> client.isListed(consumer.address()))
+        .onSuccess(
+            listed -> {
+              if (!listed && rounds.isRunning()) {
+                LOG.warn("the cluster has lost the address of {}", who);
+                reopen();
+              }
+            });
+  }
+
+  private Future<Integer> reconcile() {
+    return entries
+        .get()
+        .onSuccess(
+            count -> {
+              answered = true;
+              meters.reconciled(count);
+              corrections += count;
+              if (count > 0) {
+                LOG.warn(
+                    "the registry was wrong about {}: {} entries corrected, {} so far",
+                    who,
+                    count,
+                    corrections);
+              }
+            })
+        .onFailure(this::onNoAnswer);
+  }
+
+  /** Logged once, until the registry answers again. */
+  private void onNoAnswer(Throwable failure) {
+    if (answered) {
+      LOG.warn("the entries of {}: {}", who, failure.getMessage());
+    }
+    answered = false;
+  }
+
+  private void reopen() {
+    if (rounds.isRunning()) {
+      consumer.reopen().onFailure(failure -> LOG.warn("the address of {}", who, failure));
+    }
+  }
+}

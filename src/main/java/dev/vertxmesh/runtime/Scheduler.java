@@ -1,0 +1,76 @@
+package dev.vertxmesh.runtime;
+
+import dev.vertxmesh.runtime.PeriodicTask.Ticker;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * The clock, the timers and the randomness of one event loop. A simulation replaces it to run the
+ * shipped classes on virtual time.
+ */
+public interface Scheduler extends Ticker {
+
+  /** An id that no timer has; cancelling it has no effect. */
+  long NO_TIMER = -1;
+
+  /** Schedules on the Vert.x context of each caller. */
+  static Scheduler of(Vertx vertx) {
+    return of(vertx, Ticker.system());
+  }
+
+  /** Schedules on the Vert.x context of each caller, and reads the time from {@code ticker}. */
+  static Scheduler of(Vertx vertx, Ticker ticker) {
+    return new VertxScheduler(vertx, ticker);
+  }
+
+  /** Runs {@code task} once after {@code delay}, and returns the id of the timer. */
+  long after(Duration delay, Runnable task);
+
+  /** Completes after {@code delay}. */
+  default Future<Void> delay(Duration delay) {
+    return Future.future(due -> after(delay, due::complete));
+  }
+
+  /**
+   * The delay until the next round of a task with that interval. It may differ by a few percent, so
+   * that the rounds of many tasks share one wake-up; the mean stays {@code interval}.
+   */
+  default Duration coalesced(Duration interval) {
+    return interval;
+  }
+
+  void cancel(long timer);
+
+  /** Runs {@code task} after the tasks that are already queued. */
+  void execute(Runnable task);
+
+  /** Queues tasks on the context that is current now, from any thread. */
+  Executor here();
+
+  /**
+   * Runs {@code task} repeatedly. Tasks with the same interval may share one timer.
+   *
+   * @return cancels the repetition
+   */
+  Runnable every(Duration interval, Runnable task);
+
+  /** A random number between -1 and 1. */
+  double jitter();
+
+  /** The result of {@code future}, or a {@link TimeoutException} that names {@code what}. */
+  default <T> Future<T> within(Duration limit, String what, Future<T> future) {
+    Promise<T> result = Promise.promise();
+    long timer =
+        after(
+            limit,
+            () ->
+                result.tryFail(
+                    new TimeoutException(what + " took longer than " + limit.toMillis() + " ms")));
+    future.onComplete(done -> cancel(timer)).onComplete(result::tryComplete, result::tryFail);
+    return result.future();
+  }
+}

@@ -1,0 +1,5 @@
+/**
+ * Internal: the contexts, timers, leases, state reports and tracing that agents and controllers
+ * share.
+ */
+package dev.vertxmesh.runtime;

@@ -1,0 +1,113 @@
+package dev.vertxmesh.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.runtime.LocalHealth.Change;
+import dev.vertxmesh.runtime.LocalHealth.Limits;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+class LocalHealthMonitorTest {
+
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Limits LIMITS = new Limits(Duration.ofMillis(100), Duration.ofSeconds(3));
+
+  private final Vertx vertx = Vertx.vertx();
+  private final AtomicReference<Duration> clock = new AtomicReference<>(Duration.ofSeconds(-50));
+
+  /** How far each look at the clock moves it: so time passes with the pulses, however late. */
+  private final AtomicReference<Duration> step = new AtomicReference<>(Duration.ZERO);
+
+  private final List<Change> heard = new CopyOnWriteArrayList<>();
+  private final LocalHealthMonitor self =
+      new LocalHealthMonitor(
+          Scheduler.of(vertx, this::now), "test", LIMITS, (change, reason) -> heard.add(change));
+
+  @AfterEach
+  void close() throws Exception {
+    self.stop();
+    vertx.close().await(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private void later(Duration time) {
+    clock.updateAndGet(now -> now.plus(time));
+  }
+
+  private Duration now() {
+    return clock.updateAndGet(now -> now.plus(step.get()));
+  }
+
+  @Test
+  @DisplayName("a freeze is known before the pulse tells it, is told once, and is over")
+  void freeze() throws Exception {
+    vertx
+        .<Void>executeBlocking(
+            () -> {
+              self.start();
+              assertThat(self.mayJudge()).isTrue();
+              later(Duration.ofSeconds(10));
+              assertThat(self.mayJudge()).isFalse();
+              return null;
+            })
+        .await(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+
+    Awaitility.await().atMost(PATIENCE).until(() -> heard.contains(Change.DEGRADED));
+    assertThat(self.mayJudge()).isFalse();
+    step.set(Duration.ofMillis(40));
+    Awaitility.await().atMost(PATIENCE).until(() -> heard.contains(Change.RECOVERED));
+    step.set(Duration.ZERO);
+    assertThat(self.mayJudge()).isTrue();
+    assertThat(heard).containsExactly(Change.DEGRADED, Change.RECOVERED);
+  }
+
+  @Test
+  @DisplayName("a loss of sight is told, and one that was never started judges by that alone")
+  void lossOfSight() {
+    self.sight(1, 3);
+    assertThat(heard).isEmpty();
+    self.sight(2, 3);
+    assertThat(heard).containsExactly(Change.DEGRADED);
+    assertThat(self.mayJudge()).isFalse();
+  }
+
+  @Test
+  @DisplayName("the end of one observer, with its verticle, ends no other one of the node")
+  void shared() throws Exception {
+    AtomicReference<Duration> other = new AtomicReference<>(Duration.ZERO);
+    LocalHealthMonitor first =
+        new LocalHealthMonitor(
+            Scheduler.of(vertx, other::get), "first", LIMITS, (change, reason) -> {});
+    VerticleBase verticle =
+        new VerticleBase() {
+          @Override
+          public Future<?> start() {
+            first.start();
+            return Future.succeededFuture();
+          }
+
+          @Override
+          public Future<?> stop() {
+            first.stop();
+            return Future.succeededFuture();
+          }
+        };
+    String deployment =
+        vertx.deployVerticle(verticle).await(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+    self.start();
+    vertx.undeploy(deployment).await(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+
+    later(Duration.ofSeconds(10));
+
+    Awaitility.await().atMost(PATIENCE).until(() -> heard.contains(Change.DEGRADED));
+  }
+}
