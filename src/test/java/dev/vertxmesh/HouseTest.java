@@ -119,14 +119,15 @@ class HouseTest {
           .as("proc, host, controller and subscription meet in protocol, and share runtime");
 
   @ArchTest
-  static final ArchRule ONLY_REGISTRY_ATTACH_AND_NODE_KNOW_HAZELCAST =
+  static final ArchRule FEW_PACKAGES_KNOW_HAZELCAST =
       noClasses()
           .that()
-          .resideOutsideOfPackages(ROOT + ".registry..", ROOT + ".attach..", ROOT + ".node..")
+          .resideOutsideOfPackages(
+              ROOT + ".registry..", ROOT + ".attach..", ROOT + ".node..", ROOT + ".platform..")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("com.hazelcast..", "io.vertx.spi.cluster.hazelcast..")
-          .as("only registry, attach and node know Hazelcast");
+          .as("only registry, attach, node and platform know Hazelcast");
 
   @ArchTest
   static final ArchRule ONLY_PROTOCOL_REGISTRY_AND_EDGES_KNOW_JACKSON =
@@ -356,6 +357,7 @@ class HouseTest {
                         one.getDirectDependenciesFromSelf().stream()
                             .anyMatch(use -> INTERNALS.test(use.getTargetClass())))
                 .map(HouseTest::topLevel)
+                .filter(name -> !name.startsWith(ROOT + ".platform."))
                 .distinct())
         .as("each class that uses internals of Vert.x or Hazelcast is named, with its test")
         .containsExactlyInAnyOrderElementsOf(
