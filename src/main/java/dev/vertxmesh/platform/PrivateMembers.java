@@ -1,5 +1,7 @@
 package dev.vertxmesh.platform;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 
@@ -16,6 +18,16 @@ final class PrivateMembers {
       return field;
     } catch (NoSuchFieldException missing) {
       throw new LinkageError(owner.getName() + "." + name, missing);
+    }
+  }
+
+  /** As {@link #field}, for a field with a generic type, or one that is written. */
+  static VarHandle handle(Class<?> owner, String name) {
+    try {
+      return MethodHandles.privateLookupIn(owner, MethodHandles.lookup())
+          .unreflectVarHandle(field(owner, name));
+    } catch (IllegalAccessException denied) {
+      throw new LinkageError(owner.getName() + "." + name, denied);
     }
   }
 

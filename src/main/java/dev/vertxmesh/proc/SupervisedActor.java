@@ -1,5 +1,6 @@
 package dev.vertxmesh.proc;
 
+import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.proc.intercept.Caller;
 import dev.vertxmesh.proc.intercept.Endpoints;
 import dev.vertxmesh.proc.intercept.Listeners;
@@ -15,7 +16,11 @@ import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.VerticleBase;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Deploys one verticle of a user, unmodified, and detects exceptions on its context. It does not
@@ -23,6 +28,8 @@ import java.util.Optional;
  * exception after the verticle has replaced its context's exception handler.
  */
 final class SupervisedActor implements Deployable, Caller {
+
+  private static final Logger LOG = LoggerFactory.getLogger(SupervisedActor.class);
 
   private final AgentContext agent;
   private final Spawn spawn;
@@ -35,7 +42,7 @@ final class SupervisedActor implements Deployable, Caller {
   interface Supervisor {
     SpawnEndpoints endpoints();
 
-    /** What records that the actors hold an event loop, once their start is over. */
+    /** Records for how long the actors block an event loop; empty until they have started. */
     Optional<Recorder> recorder();
 
     void onStart(int rank, Context context);
@@ -91,9 +98,21 @@ final class SupervisedActor implements Deployable, Caller {
     return startsFirst() ? Optional.of(group) : Optional.empty();
   }
 
-  /** The config of a service is the user's alone, so its contexts hold its address instead. */
   @Override
-  public void identify(Context verticleContext) {
+  public Context context() {
+    return context;
+  }
+
+  @Override
+  public Future<?> startChild(Deployable child, Context childContext) throws Exception {
+    adopt(childContext);
+    return agent.forActors().start(child, childContext);
+  }
+
+  /** Prepares the context of the actor, or of one of its children. */
+  private void adopt(Context verticleContext) {
+    SupervisedVertx.adopt(verticleContext, this);
+    // The config of a service is the user's alone, so its contexts hold its address instead.
     if (isService()) {
       verticleContext.put(ActorAddress.CONTEXT_KEY, address());
     }
@@ -110,8 +129,11 @@ final class SupervisedActor implements Deployable, Caller {
   }
 
   private Future<?> start() throws Exception {
-    context.exceptionHandler(failure -> supervisor.onEscape(rank, failure));
-    identify(context);
+    context.exceptionHandler(this::onException);
+    adopt(context);
+    spawn
+        .service()
+        .ifPresent(service -> Deployments.setInstanceCount(context, service.instances()));
     supervisor.onStart(rank, context);
     meters().ifPresent(meters -> meters.actorStarting(address()));
     verticle = spawn.type().create();
@@ -125,6 +147,19 @@ final class SupervisedActor implements Deployable, Caller {
     return awaited;
   }
 
+  /** Vert.x calls its global exception handler only for contexts that have none. */
+  private void onException(Throwable failure) {
+    supervisor.onEscape(rank, failure);
+    Handler<Throwable> global = context.owner().exceptionHandler();
+    if (global != null) {
+      try {
+        global.handle(failure);
+      } catch (Throwable thrown) {
+        LOG.error("the exception handler of Vert.x failed", thrown);
+      }
+    }
+  }
+
   /** The first instance of a service is the actor, and the others are its children. */
   private Future<?> withOtherInstances(Future<?> started) {
     Optional<ServiceDefinition> service = spawn.service();
@@ -132,7 +167,25 @@ final class SupervisedActor implements Deployable, Caller {
       return started;
     }
     DeploymentOptions options = spawn.options(rank).setInstances(service.get().instances() - 1);
-    return Future.join(started, agent.forActors().deployChildren(context, spawn.type(), options));
+    return Future.join(started, agent.vertx().deployVerticle(OtherInstance::new, options));
+  }
+
+  /** Reports the instance count of the whole service, although its deployment has one less. */
+  private final class OtherInstance extends VerticleBase {
+
+    private Deployable instance;
+
+    @Override
+    public Future<?> start() throws Exception {
+      Deployments.setInstanceCount(this.context, spawn.service().orElseThrow().instances());
+      instance = spawn.type().create();
+      return agent.forActors().start(instance, this.context);
+    }
+
+    @Override
+    public Future<?> stop() throws Exception {
+      return instance.undeploy(this.context);
+    }
   }
 
   @Override

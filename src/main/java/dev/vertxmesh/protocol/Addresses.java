@@ -1,5 +1,6 @@
 package dev.vertxmesh.protocol;
 
+import java.util.List;
 import java.util.Optional;
 
 /** The addresses of the event bus; never one per rank or subscriber. */
@@ -7,7 +8,28 @@ public final class Addresses {
 
   private static final String ROOT = "mesh.";
 
+  private static final List<String> PREFIXES =
+      List.of(
+          host(""),
+          proc(""),
+          controller(""),
+          spawn(""),
+          quorum(""),
+          hub(""),
+          registry(""),
+          store(""),
+          traffic(""),
+          events(""));
+
   private Addresses() {}
+
+  /** Whether {@code address} is one of this class. An actor's inbox belongs to the application. */
+  public static boolean isInternal(String address) {
+    return address.startsWith(ROOT)
+        && (address.equals(results())
+            || address.equals(spawn())
+            || PREFIXES.stream().anyMatch(address::startsWith));
+  }
 
   public static String host(String name) {
     return ROOT + "host." + name;

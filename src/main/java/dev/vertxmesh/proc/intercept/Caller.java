@@ -2,6 +2,7 @@ package dev.vertxmesh.proc.intercept;
 
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
+import io.vertx.core.Future;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.deployment.DeploymentContext;
 import java.util.Optional;
@@ -22,8 +23,11 @@ public interface Caller {
   /** The name under which it shares ports with the actors of other procs, if it does. */
   Optional<String> portGroup();
 
-  /** Marks the context of one of its verticles as belonging to it. */
-  void identify(Context context);
+  /** The context of the actor itself, which closes after those of its children. */
+  Context context();
+
+  /** Starts a verticle that the actor has deployed. It is called on that verticle's context. */
+  Future<?> startChild(Deployable verticle, Context context) throws Exception;
 
   /** A verticle that another one has deployed. */
   interface Descendant {

@@ -1,12 +1,14 @@
 package dev.vertxmesh.proc.intercept;
 
+import dev.vertxmesh.platform.Consumers;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import io.vertx.core.Context;
 import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.MessageConsumerOptions;
+import java.lang.reflect.Method;
 import java.util.Objects;
-import java.util.Optional;
 
 /** The event bus of actors: it tracks their consumers and reports what their handlers throw. */
 final class SupervisedEventBus {
@@ -20,8 +22,7 @@ final class SupervisedEventBus {
             bus,
             (method, arguments) ->
                 switch (method.getName()) {
-                  case "consumer" -> consumer(bus, arguments, false);
-                  case "localConsumer" -> consumer(bus, arguments, true);
+                  case "consumer", "localConsumer" -> consumer(bus, method, arguments);
                   case "registerCodec", "registerDefaultCodec" ->
                       codecs.register(method, arguments);
                   case "unregisterCodec", "unregisterDefaultCodec" ->
@@ -30,23 +31,25 @@ final class SupervisedEventBus {
                 });
   }
 
-  private static Object consumer(EventBus bus, Object[] arguments, boolean local)
+  private static Object consumer(EventBus bus, Method method, Object[] arguments)
       throws ReflectiveOperationException {
+    Class<?> first = method.getParameterTypes()[0];
+    if (first == Context.class) {
+      return track((MessageConsumer<?>) method.invoke(bus, arguments)).proxy();
+    }
     MessageConsumerOptions options =
-        arguments[0] instanceof MessageConsumerOptions given
-            ? given
-            : options((String) arguments[0], local);
-    MessageConsumer<Object> consumer = bus.consumer(options);
-    // The router already waits for the asks in an inbox; only a health gate needs them counted.
-    Optional<Endpoints> endpoints =
-        Caller.current()
-            .filter(actor -> actor.startsFirst() || !ActorAddress.isInbox(consumer.address()))
-            .map(Caller::endpoints);
-    TrackedConsumer tracked = new TrackedConsumer(consumer, options.isLocalOnly(), endpoints);
+        first == String.class
+            ? options((String) arguments[0], method.getName().equals("localConsumer"))
+            : (MessageConsumerOptions) arguments[0];
+    TrackedConsumer tracked = track(bus.consumer(options));
     if (arguments.length > 1) {
       tracked.setHandler(Objects.requireNonNull(arguments[1], "handler"));
     }
     return tracked.proxy();
+  }
+
+  private static TrackedConsumer track(MessageConsumer<?> consumer) {
+    return new TrackedConsumer(consumer, Caller.of(Consumers.contextOf(consumer)));
   }
 
   /** The mesh limits an inbox itself; Vert.x would drop what a paused one has accepted. */

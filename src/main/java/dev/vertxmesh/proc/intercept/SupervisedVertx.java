@@ -1,43 +1,38 @@
 package dev.vertxmesh.proc.intercept;
 
+import dev.vertxmesh.platform.CloseHooks;
 import dev.vertxmesh.proc.intercept.Proxies.Interceptor;
 import dev.vertxmesh.runtime.Contexts;
 import io.vertx.core.AbstractVerticle;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
-import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.EventBus;
+import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.http.HttpServerBuilder;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.net.ServerSSLOptions;
-import java.lang.reflect.Method;
 import java.util.Arrays;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 
 /**
- * The Vertx that all actors of a proc are given. Vert.x 5.2 swallows exceptions that the handler of
- * an event-bus consumer throws, and tells an actor nothing of exceptions in verticles that it
- * deployed; this one reports both to the actor's context, so that the actor fails. The sender of a
- * request gets the exception as its answer, where Vert.x would let it wait. It also records each
- * actor's {@link Endpoints}.
+ * The Vertx that all actors of a proc are given. It records each actor's {@link Endpoints}, and
+ * reports to the actor's context what Vert.x would not: exceptions in consumers, which Vert.x 5.2
+ * swallows, and those in child verticles.
  */
 public final class SupervisedVertx {
 
-  private final Vertx vertx;
   private final Vertx supervised;
   private final Listeners listeners = new Listeners();
 
   public SupervisedVertx(Vertx vertx) {
     EventBus eventBus = SupervisedEventBus.of(vertx.eventBus());
-    this.vertx = vertx;
+    ChildVerticle.superviseAll(Contexts.eventBus(vertx).owner());
     this.supervised =
         (Vertx)
             Proxies.of(
@@ -45,7 +40,6 @@ public final class SupervisedVertx {
                 (method, arguments) ->
                     switch (method.getName()) {
                       case "eventBus" -> eventBus;
-                      case "deployVerticle" -> deployVerticle(method, arguments);
                       case "createHttpServer", "createNetServer", "httpServerBuilder" ->
                           supervise(method.invoke(vertx, arguments), enablesTls(arguments));
                       case "close" -> refuseClose();
@@ -74,6 +68,18 @@ public final class SupervisedVertx {
     return done.future();
   }
 
+  /** Supervises what {@code actor} does on the current context, also through an injected Vertx. */
+  public static void adopt(Context context, Caller actor) {
+    UncaughtExceptions.install();
+    CloseHooks.observe(
+        context,
+        hook -> {
+          if (hook instanceof MessageConsumer<?> consumer) {
+            TrackedConsumer.adopt(consumer, actor);
+          }
+        });
+  }
+
   /** Starts {@code verticle} on {@code context}, as {@link Deployable#deploy} does. */
   public Future<?> start(Deployable verticle, Context context) throws Exception {
     if (verticle instanceof VerticleBase base) {
@@ -83,7 +89,13 @@ public final class SupervisedVertx {
     if (verticle instanceof AbstractVerticle traditional) {
       Promise<Void> started = ((ContextInternal) context).promise();
       traditional.init(supervised, context);
-      traditional.start(started);
+      try {
+        traditional.start(started);
+      } catch (Throwable failure) {
+        if (!started.tryFail(failure)) {
+          report(context, failure);
+        }
+      }
       return started.future();
     }
     Interceptor owner =
@@ -92,7 +104,7 @@ public final class SupervisedVertx {
     return verticle.deploy((Context) Proxies.of(context, owner));
   }
 
-  /** An actor that closes its Vertx fails, and the others of its proc go on. */
+  /** An actor that closes its Vertx fails, and the other actors of its proc keep running. */
   private static Future<Void> refuseClose() {
     Exception refused =
         new UnsupportedOperationException(
@@ -105,95 +117,8 @@ public final class SupervisedVertx {
     return Future.failedFuture(refused);
   }
 
-  // Verticles that an actor deploys
-
-  private Object deployVerticle(Method method, Object[] arguments) throws Exception {
-    DeploymentOptions options =
-        arguments.length > 1 ? (DeploymentOptions) arguments[1] : new DeploymentOptions();
-    if (ContextInternal.current() == null || options.isHa()) {
-      return method.invoke(vertx, arguments);
-    }
-    Future<?> deployed = deployChild(method, arguments, options);
-    Caller.current()
-        .filter(Caller::startsFirst)
-        .ifPresent(actor -> actor.endpoints().awaitAtStart(deployed));
-    return deployed;
-  }
-
-  private Future<?> deployChild(Method method, Object[] arguments, DeploymentOptions options)
-      throws Exception {
-    ContextInternal parent = ContextInternal.current();
-    if (arguments[0] instanceof Deployable verticle) {
-      return vertx.deployVerticle(new Child(parent, () -> verticle), options);
-    }
-    if (arguments[0] instanceof Supplier<?> supplier) {
-      return vertx.deployVerticle(() -> made(parent, (Deployable) supplier.get()), options);
-    }
-    try {
-      return type(arguments[0], options.getClassLoader())
-          .compose(type -> deployChildren(parent, type, options));
-    } catch (IllegalArgumentException notSimplyAClass) {
-      return (Future<?>) method.invoke(vertx, arguments);
-    }
-  }
-
-  /** Deploys children of the verticle on whose context, {@code parent}, this is called. */
-  public Future<String> deployChildren(Context parent, ActorType type, DeploymentOptions options) {
-    return vertx.deployVerticle(() -> new Child((ContextInternal) parent, type::create), options);
-  }
-
-  private Child made(ContextInternal parent, Deployable verticle) {
-    return verticle == null ? null : new Child(parent, () -> verticle);
-  }
-
-  private Future<ActorType> type(Object verticle, ClassLoader given) {
-    if (verticle instanceof Class<?> type) {
-      return Future.succeededFuture(ActorType.load(type.getName(), type.getClassLoader()));
-    }
-    ClassLoader loader = given == null ? Thread.currentThread().getContextClassLoader() : given;
-    String name = String.valueOf(verticle);
-    return ActorType.fromFactory(vertx, name, loader)
-        .orElseGet(() -> Future.succeededFuture(ActorType.load(name, loader)));
-  }
-
-  /** A verticle whose exceptions are those of the verticle that deployed it. */
-  private final class Child implements Deployable, Caller.Descendant {
-
-    private final ContextInternal parent;
-    private final Optional<Caller> actor;
-    private final Callable<? extends Deployable> maker;
-    private Context context;
-    private Deployable verticle;
-
-    Child(ContextInternal parent, Callable<? extends Deployable> maker) {
-      this.parent = parent;
-      this.actor = Caller.of(parent);
-      this.maker = maker;
-    }
-
-    @Override
-    public Optional<Caller> actor() {
-      return actor;
-    }
-
-    @Override
-    public Future<?> deploy(Context own) throws Exception {
-      context = Contexts.avoidEventBus(own);
-      context.exceptionHandler(parent::reportException);
-      actor.ifPresent(owner -> owner.identify(context));
-      return call(
-          own,
-          context,
-          () -> {
-            verticle = maker.call();
-            return start(verticle, context);
-          });
-    }
-
-    @Override
-    public Future<?> undeploy(Context own) throws Exception {
-      return call(own, context, () -> verticle.undeploy(context));
-    }
+  static void report(Context context, Throwable failure) {
+    ((ContextInternal) context).reportException(failure);
   }
 
   // Servers

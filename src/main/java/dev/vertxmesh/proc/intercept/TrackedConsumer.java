@@ -1,6 +1,9 @@
 package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.model.Cause.ExceptionInfo;
+import dev.vertxmesh.platform.Consumers;
+import dev.vertxmesh.protocol.ActorAddress;
+import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.serving.Call;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -9,8 +12,6 @@ import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.ReplyException;
-import io.vertx.core.eventbus.impl.BodyReadStream;
-import io.vertx.core.eventbus.impl.clustered.ClusteredMessage;
 import io.vertx.core.internal.ContextInternal;
 import java.lang.reflect.Method;
 import java.util.Objects;
@@ -30,16 +31,31 @@ final class TrackedConsumer {
   private static final Method PROCESSOR =
       Proxies.method(TrackedConsumer.class, "processor", Function.class);
 
-  private final MessageConsumer<Object> consumer;
-  private final boolean local;
+  private final MessageConsumer<?> consumer;
   private final Optional<Endpoints> endpoints;
   private volatile boolean pointToPoint;
 
-  /** Without {@code endpoints}, it only reports exceptions. */
-  TrackedConsumer(MessageConsumer<Object> consumer, boolean local, Optional<Endpoints> endpoints) {
+  /** Without an {@code actor}, it only reports exceptions. */
+  TrackedConsumer(MessageConsumer<?> consumer, Optional<Caller> actor) {
     this.consumer = consumer;
-    this.local = local;
-    this.endpoints = endpoints;
+    // The router already waits for the asks in an inbox; only a health gate needs them counted.
+    this.endpoints =
+        actor
+            .filter(owner -> owner.startsFirst() || !ActorAddress.isInbox(consumer.address()))
+            .map(Caller::endpoints);
+  }
+
+  /** Tracks a consumer that {@code actor} is registering on an event bus that is not supervised. */
+  static void adopt(MessageConsumer<?> consumer, Caller actor) {
+    Consumers.foreignProcessor(consumer)
+        .filter(any -> !Addresses.isInternal(consumer.address()))
+        .ifPresent(
+            processor -> {
+              TrackedConsumer tracked = new TrackedConsumer(consumer, Optional.of(actor));
+              tracked.install(processor);
+              // The registration is not finished yet, and holds locks of Vert.x.
+              Consumers.contextOf(consumer).runOnContext(turn -> tracked.addToEndpoints());
+            });
   }
 
   MessageConsumer<?> consumer() {
@@ -47,7 +63,7 @@ final class TrackedConsumer {
   }
 
   boolean isLocal() {
-    return local;
+    return Consumers.isLocalOnly(consumer);
   }
 
   /** Whether it has received a message that was not published. */
@@ -63,7 +79,7 @@ final class TrackedConsumer {
                 switch (method.getName()) {
                   case "handler" -> setHandler(arguments[0]);
                   case "processor" -> PROCESSOR.invoke(this, arguments);
-                  case "bodyStream" -> new BodyReadStream<>(proxy());
+                  case "bodyStream" -> Consumers.bodyStream(proxy());
                   default -> method.invoke(consumer, arguments);
                 });
   }
@@ -72,28 +88,30 @@ final class TrackedConsumer {
     return HANDLER.invoke(this, handler);
   }
 
-  MessageConsumer<Object> handler(Handler<Message<Object>> handler) {
-    if (handler == null) {
-      return processor(null);
-    }
-    return processor(
-        message -> {
-          handler.handle(message);
-          return Future.succeededFuture();
-        });
+  MessageConsumer<?> handler(Handler<Message<Object>> handler) {
+    return processor(handler == null ? null : Consumers.asProcessor(handler));
   }
 
-  MessageConsumer<Object> processor(Function<Message<Object>, Future<?>> processor) {
+  MessageConsumer<?> processor(Function<Message<Object>, Future<?>> processor) {
     if (processor == null) {
-      return consumer.processor(null);
+      return consumer.handler(null);
     }
-    consumer.processor(
+    install(processor);
+    addToEndpoints();
+    return consumer;
+  }
+
+  private void install(Function<Message<Object>, Future<?>> processor) {
+    Consumers.setProcessor(
+        consumer,
         message ->
             endpoints.isPresent()
                 ? track(processor, message, endpoints.get())
                 : process(processor, message, escaped -> {}));
+  }
+
+  private void addToEndpoints() {
     endpoints.ifPresent(owner -> owner.add(this));
-    return consumer;
   }
 
   private Future<?> track(
@@ -101,7 +119,7 @@ final class TrackedConsumer {
     if (!pointToPoint && message.isSend()) {
       pointToPoint = true;
     }
-    boolean remote = message instanceof ClusteredMessage<?, ?> clustered && clustered.isFromWire();
+    boolean remote = Consumers.isFromAnotherNode(message);
     Call call = owner.onMessage(consumer.address());
     if (message.replyAddress() != null) {
       return process(processor, new OpenRequest(message, owner, remote, call), call::threw);

@@ -1,0 +1,63 @@
+package dev.vertxmesh.platform;
+
+import io.vertx.core.Closeable;
+import io.vertx.core.Context;
+import io.vertx.core.internal.CloseFuture;
+import io.vertx.core.internal.ContextInternal;
+import java.lang.invoke.VarHandle;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * The close hooks of a verticle. Each of its consumers and timers is one, no matter through which
+ * reference to Vert.x it was created.
+ */
+public final class CloseHooks {
+
+  private static final VarHandle HOOKS = PrivateMembers.handle(CloseFuture.class, "children");
+
+  private CloseHooks() {}
+
+  /** Runs {@code task} when the verticle of {@code context} is undeployed, or now if it is. */
+  public static void onClose(Context context, Runnable task) {
+    Closeable hook =
+        closed -> {
+          task.run();
+          closed.succeed();
+        };
+    if (!((ContextInternal) context).closeFuture().add(hook)) {
+      task.run();
+    }
+  }
+
+  /**
+   * Passes each hook that is added from now on to {@code listener}, which replaces any earlier one.
+   * Vert.x holds the lock of the hooks during the call, so the listener must not wait for another.
+   */
+  public static void observe(Context context, Consumer<Closeable> listener) {
+    CloseFuture owner = ((ContextInternal) context).closeFuture();
+    synchronized (owner) {
+      Map<Closeable, CloseFuture> present = (Map<Closeable, CloseFuture>) HOOKS.get(owner);
+      HOOKS.set(owner, new ObservedHooks(present == null ? Map.of() : present, listener));
+    }
+  }
+
+  private static final class ObservedHooks extends HashMap<Closeable, CloseFuture> {
+
+    private static final long serialVersionUID = 1L;
+
+    private final transient Consumer<Closeable> listener;
+
+    ObservedHooks(Map<Closeable, CloseFuture> present, Consumer<Closeable> listener) {
+      super(present);
+      this.listener = listener;
+    }
+
+    @Override
+    public CloseFuture put(Closeable hook, CloseFuture owner) {
+      listener.accept(hook);
+      return super.put(hook, owner);
+    }
+  }
+}

@@ -1,0 +1,107 @@
+package dev.vertxmesh.platform;
+
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.MessageConsumer;
+import io.vertx.core.eventbus.impl.BodyReadStream;
+import io.vertx.core.eventbus.impl.HandlerRegistration;
+import io.vertx.core.eventbus.impl.MessageConsumerImpl;
+import io.vertx.core.eventbus.impl.clustered.ClusteredMessage;
+import io.vertx.core.streams.ReadStream;
+import java.lang.invoke.VarHandle;
+import java.lang.reflect.Method;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The private state of event-bus consumers. Vert.x 5.2 keeps a consumer's handler as a processor,
+ * which returns a future; here the handlers of earlier versions take that form too.
+ */
+public final class Consumers {
+
+  private static final Optional<Method> SET_PROCESSOR =
+      Arrays.stream(MessageConsumer.class.getMethods())
+          .filter(method -> method.getName().equals("processor"))
+          .findAny();
+
+  private static final Method SET_HANDLER =
+      PrivateMembers.method(MessageConsumer.class, "handler", Handler.class);
+  private static final VarHandle HANDLER =
+      PrivateMembers.handle(
+          MessageConsumerImpl.class, SET_PROCESSOR.isPresent() ? "processor" : "handler");
+  private static final VarHandle LOCAL_ONLY =
+      PrivateMembers.handle(MessageConsumerImpl.class, "localOnly");
+  private static final VarHandle CONTEXT =
+      PrivateMembers.handle(HandlerRegistration.class, "context");
+
+  /** Marks a processor that was set through this class. */
+  private record Marked(Function<Message<Object>, Future<?>> processor)
+      implements Function<Message<Object>, Future<?>>, Handler<Message<Object>> {
+
+    @Override
+    public Future<?> apply(Message<Object> message) {
+      return processor.apply(message);
+    }
+
+    @Override
+    public void handle(Message<Object> message) {
+      apply(message);
+    }
+  }
+
+  private Consumers() {}
+
+  /** Sets the handler of {@code consumer}, and registers it if necessary. */
+  public static void setProcessor(
+      MessageConsumer<?> consumer, Function<Message<Object>, Future<?>> processor) {
+    try {
+      SET_PROCESSOR.orElse(SET_HANDLER).invoke(consumer, new Marked(processor));
+    } catch (ReflectiveOperationException failure) {
+      throw failure.getCause() instanceof RuntimeException thrown
+          ? thrown
+          : new IllegalStateException("cannot consume " + consumer.address(), failure);
+    }
+  }
+
+  /**
+   * The handler of a consumer that is being registered, unless {@link #setProcessor} has set it.
+   */
+  public static Optional<Function<Message<Object>, Future<?>>> foreignProcessor(
+      MessageConsumer<?> consumer) {
+    if (!(consumer instanceof MessageConsumerImpl<?>) || HANDLER.get(consumer) instanceof Marked) {
+      return Optional.empty();
+    }
+    return SET_PROCESSOR.isPresent()
+        ? Optional.ofNullable((Function<Message<Object>, Future<?>>) HANDLER.get(consumer))
+        : Optional.ofNullable((Handler<Message<Object>>) HANDLER.get(consumer))
+            .map(Consumers::asProcessor);
+  }
+
+  public static Function<Message<Object>, Future<?>> asProcessor(Handler<Message<Object>> handler) {
+    return message -> {
+      handler.handle(message);
+      return Future.succeededFuture();
+    };
+  }
+
+  /** The context on which the handler of {@code consumer} runs. */
+  public static Context contextOf(MessageConsumer<?> consumer) {
+    return (Context) CONTEXT.get(consumer);
+  }
+
+  public static boolean isLocalOnly(MessageConsumer<?> consumer) {
+    return (boolean) LOCAL_ONLY.get(consumer);
+  }
+
+  /** The body stream of a consumer that is not Vert.x's own. */
+  public static <T> ReadStream<T> bodyStream(MessageConsumer<T> consumer) {
+    return new BodyReadStream<>(consumer);
+  }
+
+  public static boolean isFromAnotherNode(Message<?> message) {
+    return message instanceof ClusteredMessage<?, ?> clustered && clustered.isFromWire();
+  }
+}

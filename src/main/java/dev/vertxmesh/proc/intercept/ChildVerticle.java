@@ -1,0 +1,62 @@
+package dev.vertxmesh.proc.intercept;
+
+import dev.vertxmesh.platform.Deployments;
+import dev.vertxmesh.runtime.Contexts;
+import io.vertx.core.Context;
+import io.vertx.core.Deployable;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.Optional;
+
+/** A verticle that an actor has deployed, directly or not. Its exceptions go to its parent. */
+final class ChildVerticle implements Deployable, Caller.Descendant {
+
+  private final Context parent;
+  private final Caller actor;
+  private final Deployable verticle;
+  private Context context;
+
+  private ChildVerticle(Context parent, Caller actor, Deployable verticle) {
+    this.parent = parent;
+    this.actor = actor;
+    this.verticle = verticle;
+  }
+
+  /** Supervises whatever is deployed from the context of an actor, and nothing else. */
+  static void superviseAll(Vertx vertx) {
+    Deployments.listen(
+        vertx,
+        new Deployments.Listener() {
+          @Override
+          public Deployable onVerticle(Context parent, Deployable verticle) {
+            return Caller.of(parent)
+                .<Deployable>map(actor -> new ChildVerticle(parent, actor, verticle))
+                .orElse(verticle);
+          }
+
+          @Override
+          public void onDeployment(Context parent, Future<?> deployed) {
+            Caller.of(parent)
+                .filter(Caller::startsFirst)
+                .ifPresent(actor -> actor.endpoints().awaitAtStart(deployed));
+          }
+        });
+  }
+
+  @Override
+  public Optional<Caller> actor() {
+    return Optional.of(actor);
+  }
+
+  @Override
+  public Future<?> deploy(Context own) throws Exception {
+    context = Contexts.avoidEventBus(own);
+    context.exceptionHandler(failure -> SupervisedVertx.report(parent, failure));
+    return SupervisedVertx.call(own, context, () -> actor.startChild(verticle, context));
+  }
+
+  @Override
+  public Future<?> undeploy(Context own) throws Exception {
+    return SupervisedVertx.call(own, context, () -> verticle.undeploy(context));
+  }
+}
