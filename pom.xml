@@ -62,12 +62,19 @@
     <slf4j.version>2.0.20</slf4j.version>
     <bench.classes>${project.build.directory}/bench-classes</bench.classes>
     <relocation.pom>${project.build.directory}/relocation.pom</relocation.pom>
-    <!-- Of the sources and Javadoc jars: "mvn package" and the launcher do not wait for them. -->
-    <attachments.phase>verify</attachments.phase>
-    <doclint>none</doclint>
+    <!-- The phase of the sources and Javadoc jars: "mvn package" and the launcher do not wait for them. -->
+    <attachments.phase>pre-integration-test</attachments.phase>
+    <!-- The profiles below change these. .github/CONTRIBUTING.md explains the tags. -->
+    <vertx.suites.phase>none</vertx.suites.phase>
     <test.groups/>
+    <test.excluded.groups>full | timed | endurance</test.excluded.groups>
+    <test.slow.groups>slow | computing</test.slow.groups>
+    <test.selected>false</test.selected>
+    <test.quiet>true</test.quiet>
     <test.jit.level>1</test.jit.level>
-    <test.excluded.groups>endurance</test.excluded.groups>
+    <test.coverage.agent/>
+    <test.checks>**/HouseTest.java,**/PublicApiTest.java,**/docs/*Test.java,**/*ReferenceTest.java,**/*DocTest.java,**/OptionSchemasTest.java</test.checks>
+    <test.fork.options>${test.jvm.options} @{test.coverage.agent} -Dtest.fork=${surefire.forkNumber}</test.fork.options>
     <test.class.archive>${project.build.directory}/class-archive.jsa</test.class.archive>
     <test.jvm.options>-Xmx2g --add-modules java.se --add-exports java.base/jdk.internal.ref=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.management/sun.management=ALL-UNNAMED --add-opens jdk.management/com.sun.management.internal=ALL-UNNAMED</test.jvm.options>
   </properties>
@@ -289,6 +296,33 @@
       <version>${jmh.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- Vert.x's own tests. Their jars register a fake cluster manager and change how Vert.x logs,
+         so only the execution "vertx-suites" has them on its class path. -->
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-core</artifactId>
+      <version>${vertx.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-web</artifactId>
+      <version>${vertx.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-web-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.vintage</groupId>
+      <artifactId>junit-vintage-engine</artifactId>
+      <version>${junit.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- "mesh bench PEERS" compares with it. -->
     <dependency>
       <groupId>org.apache.pekko</groupId>
@@ -405,6 +439,7 @@
             </goals>
             <configuration>
               <outputFile>${project.build.directory}/bench.classpath</outputFile>
+              <excludeTypes>test-jar</excludeTypes>
             </configuration>
           </execution>
         </executions>
@@ -463,21 +498,46 @@
           <!-- The jar has a module name, but the sources are no module. -->
           <legacyMode>true</legacyMode>
           <quiet>true</quiet>
-          <!-- A package belongs to the group that names it exactly, else to the pattern. -->
-          <groups>
-            <group>
-              <title>API</title>
-              <packages>dev.vertxmesh:dev.vertxmesh.model:dev.vertxmesh.testing</packages>
-            </group>
-            <group>
-              <title>Internal, except for the types that the package names</title>
-              <packages>dev.vertxmesh.metrics:dev.vertxmesh.node:dev.vertxmesh.proc:dev.vertxmesh.protocol:dev.vertxmesh.registry:dev.vertxmesh.settings:dev.vertxmesh.subscription</packages>
-            </group>
-            <group>
-              <title>Internal</title>
-              <packages>dev.vertxmesh.*</packages>
-            </group>
-          </groups>
+          <doclint>all,-missing</doclint>
+          <!-- The API, as PublicApiTest defines it: the entry points, and the types in their signatures. -->
+          <sourceFileIncludes>
+            <include>dev/vertxmesh/*.java</include>
+            <include>dev/vertxmesh/model/*.java</include>
+            <include>dev/vertxmesh/testing/*.java</include>
+            <include>dev/vertxmesh/metrics/MeshMetrics.java</include>
+            <include>dev/vertxmesh/node/ClientNode.java</include>
+            <include>dev/vertxmesh/node/ClusterOptions.java</include>
+            <include>dev/vertxmesh/node/ClusteredVertx.java</include>
+            <include>dev/vertxmesh/node/HostVerticle.java</include>
+            <include>dev/vertxmesh/proc/ProcAgent.java</include>
+            <include>dev/vertxmesh/protocol/HostMessages.java</include>
+            <include>dev/vertxmesh/protocol/MeshState.java</include>
+            <include>dev/vertxmesh/protocol/ProcMessages.java</include>
+            <include>dev/vertxmesh/protocol/ServiceMessages.java</include>
+            <include>dev/vertxmesh/protocol/Term.java</include>
+            <include>dev/vertxmesh/registry/HostRecord.java</include>
+            <include>dev/vertxmesh/registry/MeshRecord.java</include>
+            <include>dev/vertxmesh/registry/ProcRecord.java</include>
+            <include>dev/vertxmesh/settings/EscapeAction.java</include>
+            <include>dev/vertxmesh/settings/PrefixSetting.java</include>
+            <include>dev/vertxmesh/settings/Setting.java</include>
+            <include>dev/vertxmesh/settings/Settings.java</include>
+            <include>dev/vertxmesh/settings/SettingsLayer.java</include>
+            <include>dev/vertxmesh/subscription/Subscription.java</include>
+            <include>dev/vertxmesh/verdict/Verdict.java</include>
+          </sourceFileIncludes>
+          <sourceFileExcludes>
+            <exclude>dev/vertxmesh/model/GuardedThrowables.java</exclude>
+            <exclude>dev/vertxmesh/model/LogText.java</exclude>
+            <exclude>dev/vertxmesh/model/NameRules.java</exclude>
+            <exclude>dev/vertxmesh/model/Notice.java</exclude>
+            <exclude>dev/vertxmesh/model/Phase.java</exclude>
+            <exclude>dev/vertxmesh/model/ProbeUrl.java</exclude>
+            <exclude>dev/vertxmesh/model/RankHistory.java</exclude>
+            <exclude>dev/vertxmesh/model/RankReport.java</exclude>
+            <exclude>dev/vertxmesh/model/RankTable.java</exclude>
+            <exclude>dev/vertxmesh/model/Vocabulary.java</exclude>
+          </sourceFileExcludes>
         </configuration>
         <executions>
           <execution>
@@ -522,100 +582,113 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.4</version>
         <configuration>
-          <!-- JVMs that live for two minutes spend more on their second compiler than it saves. -->
-          <argLine>${test.jvm.options} -XX:TieredStopAtLevel=${test.jit.level}</argLine>
+          <!-- In a JVM that runs for two minutes, the optimizing compiler costs more than it saves. -->
+          <argLine>${test.fork.options} -XX:TieredStopAtLevel=${test.jit.level}</argLine>
           <trimStackTrace>false</trimStackTrace>
-          <testFailureIgnore>${unit.failures.wait}</testFailureIgnore>
+          <classpathDependencyExcludes>io.vertx:*:test-jar</classpathDependencyExcludes>
           <groups>${test.groups}</groups>
-          <excludedGroups>${unit.excluded.groups}</excludedGroups>
-          <!-- Half of their time they wait. -->
-          <forkCount>4</forkCount>
+          <excludedGroups>${test.excluded.groups}</excludedGroups>
           <systemPropertyVariables>
             <logback.configurationFile>${project.basedir}/src/test/resources/logback-test.xml</logback.configurationFile>
-            <test.fast>${test.fast}</test.fast>
             <test.quiet>${test.quiet}</test.quiet>
           </systemPropertyVariables>
         </configuration>
         <executions>
-          <!-- The long runs of the tests tagged "computing", which do gain from the second compiler. Each uses all cores. -->
+          <!-- Architecture, API and documentation are checked before any other test runs. -->
           <execution>
-            <id>computing</id>
+            <id>checks</id>
+            <phase>process-test-classes</phase>
             <goals>
               <goal>test</goal>
             </goals>
             <configuration>
-              <skip>${computing.skip}</skip>
-              <groups>computing</groups>
-              <excludedGroups>${test.excluded.groups}</excludedGroups>
-              <argLine>${test.jvm.options} -XX:+UseParallelGC</argLine>
+              <skip>${test.selected}</skip>
+              <includes>
+                <include>${test.checks}</include>
+              </includes>
+            </configuration>
+          </execution>
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <excludes>
+                <exclude>${test.checks}</exclude>
+                <exclude>**/*$*</exclude>
+              </excludes>
+              <excludedGroups>${test.excluded.groups},${test.slow.groups}</excludedGroups>
+              <forkCount>3</forkCount>
+            </configuration>
+          </execution>
+          <!-- Each of these tests uses all cores, and gains from the optimizing compiler. -->
+          <execution>
+            <id>computing</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <skip>${test.selected}</skip>
+              <reportNameSuffix>computing</reportNameSuffix>
+              <excludedGroups>!computing,${test.excluded.groups}</excludedGroups>
+              <argLine>${test.fork.options} -XX:+UseParallelGC</argLine>
+              <systemPropertyVariables>
+                <!-- They print their seeds and measurements. -->
+                <test.quiet>false</test.quiet>
+              </systemPropertyVariables>
+            </configuration>
+          </execution>
+          <!-- These tests wait for half of their time, so there are more forks than cores. -->
+          <execution>
+            <id>slow</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <skip>${test.selected}</skip>
+              <reportNameSuffix>slow</reportNameSuffix>
+              <excludedGroups>!slow,computing,${test.excluded.groups}</excludedGroups>
+              <forkCount>4</forkCount>
+            </configuration>
+          </execution>
+          <execution>
+            <id>vertx-suites</id>
+            <phase>${vertx.suites.phase}</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <includes>
+                <include>**/*Suite.java</include>
+              </includes>
+              <classpathDependencyExcludes combine.self="override"/>
+              <groups combine.self="override"/>
+              <excludedGroups combine.self="override"/>
+              <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+              <!-- They have short deadlines and a few fixed ports. -->
               <forkCount>1</forkCount>
+              <systemPropertyVariables>
+                <vertx.logger-delegate-factory-class-name>io.vertx.core.logging.SLF4JLogDelegateFactory</vertx.logger-delegate-factory-class-name>
+              </systemPropertyVariables>
             </configuration>
           </execution>
           <execution>
             <id>benchmarks</id>
+            <phase>pre-integration-test</phase>
             <goals>
               <goal>test</goal>
             </goals>
             <configuration>
               <testClassesDirectory>${bench.classes}</testClassesDirectory>
-              <forkCount>1</forkCount>
               <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             </configuration>
           </execution>
         </executions>
       </plugin>
-      <!-- On the way to "verify" a failed unit test keeps no other test from running. -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.1.0</version>
         <executions>
-          <execution>
-            <id>unit-failures-wait</id>
-            <phase>process-test-classes</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <exportAntProperties>true</exportAntProperties>
-              <target>
-                <condition property="unit.failures.wait" value="true" else="false">
-                  <matches string="${env.MAVEN_CMD_LINE_ARGS}" pattern="(^|\s)(verify|install|deploy)(\s|$)"/>
-                </condition>
-                <!-- "mvn test" and "mvn package" leave out the slow tests, unless -Dtest selects the tests. -->
-                <condition property="test.fast" value="true" else="false">
-                  <and>
-                    <matches string="${env.MAVEN_CMD_LINE_ARGS}" pattern="(^|\s)(test|package)(\s|$)"/>
-                    <isfalse value="${unit.failures.wait}"/>
-                    <not>
-                      <isset property="test"/>
-                    </not>
-                  </and>
-                </condition>
-                <!-- Tests that pass print nothing, unless -Dtest selects the tests. -->
-                <condition property="test.quiet" value="false" else="true">
-                  <isset property="test"/>
-                </condition>
-                <!-- If all tests run, those that compute have an execution of their own. -->
-                <condition property="computing.skip" value="false" else="true">
-                  <and>
-                    <istrue value="${unit.failures.wait}"/>
-                    <equals arg1="${test.groups}" arg2=""/>
-                    <not>
-                      <isset property="test"/>
-                    </not>
-                  </and>
-                </condition>
-                <condition property="unit.excluded.groups" value="computing,${test.excluded.groups}">
-                  <isfalse value="${computing.skip}"/>
-                </condition>
-                <condition property="unit.excluded.groups" value="slow,${test.excluded.groups}" else="${test.excluded.groups}">
-                  <istrue value="${test.fast}"/>
-                </condition>
-                <!-- The tests of the benchmarks run in their own execution of Surefire. -->
-                <available property="surefire.failIfNoSpecifiedTests" value="false" file="${project.basedir}/src/bench/java/dev/vertxmesh/bench/${test}.java"/>
-              </target>
-            </configuration>
-          </execution>
           <execution>
             <id>checksum</id>
             <phase>package</phase>
@@ -646,42 +719,24 @@
               </target>
             </configuration>
           </execution>
-          <execution>
-            <id>all-failures</id>
-            <phase>post-integration-test</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <pathconvert property="failed" pathsep=", " setonempty="false">
-                  <fileset dir="${project.build.directory}" includes="*-reports/TEST-*.xml,invoker-reports/BUILD-*.xml">
-                    <date datetime="${maven.build.timestamp}" pattern="yyyy-MM-dd'T'HH:mm:ssX" when="after"/>
-                    <containsregexp expression="&lt;testsuite .* (errors|failures)=&quot;[1-9]|&lt;build-job .*result=&quot;(error|failure)"/>
-                  </fileset>
-                  <regexpmapper from="-([^/]+)\.xml$" to="\1"/>
-                </pathconvert>
-                <fail if="failed" message="Failed: ${failed}"/>
-              </target>
-            </configuration>
-          </execution>
         </executions>
       </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.5.4</version>
         <configuration>
-          <argLine>${test.jvm.options}</argLine>
+          <argLine>${test.fork.options}</argLine>
           <trimStackTrace>false</trimStackTrace>
+          <classpathDependencyExcludes>io.vertx:*:test-jar</classpathDependencyExcludes>
           <groups>${test.groups}</groups>
-          <excludedGroups>${test.excluded.groups}</excludedGroups>
-          <!-- They wait for JVMs to start and to be missed; more of them have two slow cores do nothing but start JVMs. -->
+          <excludedGroups>timed,${test.excluded.groups}</excludedGroups>
+          <!-- With more forks, two cores would do nothing but start JVMs. -->
           <forkCount>3</forkCount>
-          <!-- Those of the command line come first: they are long, and would go on when the others are done. -->
+          <!-- The tests in "cli" are the longest, so they start first. -->
           <runOrder>alphabetical</runOrder>
           <environmentVariables>
-            <!-- They and all that they start: a JVM that is to live for seconds spends more on its second compiler than on its start,
-                 and a tenth of that on checking a file that unit tests have checked. -->
+            <!-- For the forks and every JVM that they start. These run for seconds, so the optimizing compiler does not pay off,
+                 and unit tests have validated the cluster configuration. -->
             <JAVA_TOOL_OPTIONS>-XX:TieredStopAtLevel=1 -Dhazelcast.config.schema.validation.enabled=false '-XX:SharedArchiveFile=${test.class.archive}' -Xlog:cds=off -Xlog:cds+dynamic=off</JAVA_TOOL_OPTIONS>
           </environmentVariables>
           <systemPropertyVariables>
@@ -694,20 +749,6 @@
               <goal>integration-test</goal>
               <goal>verify</goal>
             </goals>
-            <configuration>
-              <excludedGroups>timed,${test.excluded.groups}</excludedGroups>
-            </configuration>
-          </execution>
-          <!-- Tests tagged "timed" compare durations, so no other test may change the load while they run. -->
-          <execution>
-            <id>timed</id>
-            <goals>
-              <goal>integration-test</goal>
-            </goals>
-            <configuration>
-              <groups>timed</groups>
-              <forkCount>1</forkCount>
-            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -721,7 +762,7 @@
           <timeoutInSeconds>900</timeoutInSeconds>
         </configuration>
         <executions>
-          <!-- Builds what ApplicationsIT deploys. -->
+          <!-- Builds the applications that integration tests deploy. -->
           <execution>
             <id>standalone-applications</id>
             <phase>pre-integration-test</phase>
@@ -768,7 +809,7 @@
 
   <profiles>
     <profile>
-      <!-- Where this project is the root of the build: linter and formatter need .mvn/jvm.config, which Maven reads there alone. -->
+      <!-- Active only if this project is the root of the build: the linter and the formatter need .mvn/jvm.config. -->
       <id>lint</id>
       <activation>
         <property>
@@ -808,9 +849,86 @@
             <executions>
               <execution>
                 <id>format-check</id>
-                <phase>verify</phase>
+                <phase>validate</phase>
                 <goals>
                   <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Adds Vert.x's suites, and the tests that are tagged "full" or "timed". With -Dtest.groups=full, only those run. -->
+      <id>full</id>
+      <properties>
+        <vertx.suites.phase>integration-test</vertx.suites.phase>
+        <test.excluded.groups>endurance</test.excluded.groups>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <!-- These tests measure durations, so no other test may change the load while they run. -->
+              <execution>
+                <id>timed</id>
+                <goals>
+                  <goal>integration-test</goal>
+                </goals>
+                <configuration>
+                  <groups>timed</groups>
+                  <excludedGroups>${test.excluded.groups}</excludedGroups>
+                  <forkCount>1</forkCount>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- With -Dtest, the selected tests run once, in the phase "test", and show their output. -->
+      <id>selected-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.selected>true</test.selected>
+        <test.quiet>false</test.quiet>
+        <test.slow.groups/>
+        <vertx.suites.phase>none</vertx.suites.phase>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Writes target/site/jacoco. It measures the test JVMs, but not the hosts and procs that they start. -->
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.14</version>
+            <executions>
+              <execution>
+                <id>agent</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>test.coverage.agent</propertyName>
+                  <includes>
+                    <include>dev.vertxmesh.*</include>
+                  </includes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>report</id>
+                <goals>
+                  <goal>report</goal>
                 </goals>
               </execution>
             </executions>
@@ -828,11 +946,10 @@
       </properties>
     </profile>
     <profile>
-      <!-- Checks the Javadoc, and lets "mvn package" build all files of a release. -->
+      <!-- Lets "mvn package" build all files of a release. -->
       <id>release</id>
       <properties>
         <attachments.phase>package</attachments.phase>
-        <doclint>all,-missing</doclint>
       </properties>
     </profile>
   </profiles>

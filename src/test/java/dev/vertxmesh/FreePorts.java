@@ -10,9 +10,19 @@ import java.util.stream.IntStream;
  * Ports for servers that a test starts later. They are below the ephemeral range, where the kernel
  * may give a free port to another socket at any moment. A foreign server among the ports of a
  * cluster would also delay each join.
+ *
+ * <p>Each test JVM of a build has a range of its own, so no two of them choose the same free port.
  */
 public final class FreePorts {
 
+  private static final int RANGES = 8;
+  private static final int RANGE_SIZE = 2_500;
+
+  /** Maven numbers its forks. A JVM outside of a build chooses its range by its pid. */
+  private static final int FORK =
+      Integer.getInteger("test.fork", (int) ProcessHandle.current().pid());
+
+  private static final int FIRST = 10_000 + (FORK % RANGES) * RANGE_SIZE;
   private static final BitSet GIVEN = new BitSet();
 
   private FreePorts() {}
@@ -25,10 +35,13 @@ public final class FreePorts {
   public static synchronized int firstOf(int count) {
     int first =
         ThreadLocalRandom.current()
-            .ints(10_000, 30_000)
+            .ints(RANGE_SIZE, FIRST, FIRST + RANGE_SIZE - count)
             .filter(port -> IntStream.range(port, port + count).allMatch(FreePorts::isFree))
             .findFirst()
-            .orElseThrow();
+            .orElseThrow(
+                () ->
+                    new IllegalStateException(
+                        "no " + count + " consecutive ports are free in the range from " + FIRST));
     GIVEN.set(first, first + count);
     return first;
   }

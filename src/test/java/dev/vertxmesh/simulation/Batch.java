@@ -29,18 +29,30 @@ final class Batch {
     this.failures = failures;
   }
 
-  /** Runs {@code count} seeds on all processors, without a log. */
-  static Batch of(long first, long count) {
+  /** Runs the seeds on all processors, without a log. */
+  static Batch of(long... seeds) {
     Coverage coverage = new Coverage();
     List<Failure> failures =
         SimulationLog.muted(
             () ->
-                LongStream.range(first, first + count)
+                LongStream.of(seeds)
                     .parallel()
                     .mapToObj(seed -> run(seed, new RandomRun(seed, false), coverage))
                     .flatMap(Optional::stream)
                     .toList());
-    return new Batch(count, failures, coverage);
+    return new Batch(seeds.length, failures, coverage);
+  }
+
+  /**
+   * Runs a range of seeds, which {@code simulation.first} and {@code simulation.seeds} override.
+   */
+  static Batch range(long defaultFirst, long defaultCount) {
+    long first = Long.getLong("simulation.first", defaultFirst);
+    long count = Long.getLong("simulation.seeds", defaultCount);
+    System.out.printf("Running -Dsimulation.first=%s -Dsimulation.seeds=%s%n", first, count);
+    Batch batch = of(LongStream.range(first, first + count).toArray());
+    System.out.println("What the checks have judged in " + count + " seeds:\n" + batch.coverage);
+    return batch;
   }
 
   /** Runs one seed, and prints all its messages and the log. */

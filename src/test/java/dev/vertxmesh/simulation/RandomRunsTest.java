@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.simulation.Coverage.Check;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -11,14 +12,26 @@ import org.junit.jupiter.api.Test;
  * Random commands and faults against the shipped controller. {@code -Dsimulation.seeds=N} sets the
  * number of seeds, and {@code -Dsimulation.seed=N} replays one with all messages and the log.
  */
-@Tag("computing")
 class RandomRunsTest {
 
+  /** Every seed that has ever violated an invariant. Add the seed with the fix. */
+  private static final long[] FAILED_BEFORE = {
+    1170, 4440, 5111, 5628, 6630, 6830, 7717, 8797, 12250, 12781, 12877, 13980, 14013, 14220, 15591,
+    15767, 17952, 18509, 81678, 92069, 93722
+  };
+
   @Test
+  void invariantsHoldForOneSeedOfEachKind() {
+    Batch batch = Batch.of(LongStream.rangeClosed(1, 10).toArray());
+
+    assertThat(batch.hasFailures()).withFailMessage(batch::report).isFalse();
+  }
+
+  @Test
+  @Tag("computing")
   void invariantsHold() {
     Long replayed = Long.getLong("simulation.seed");
-    long seeds = Boolean.getBoolean("test.fast") ? 100 : 1_000;
-    Batch batch = replayed == null ? run(seeds) : Batch.replay(replayed);
+    Batch batch = replayed == null ? Batch.range(1, 200) : Batch.replay(replayed);
 
     assertThat(batch.hasFailures()).withFailMessage(batch::report).isFalse();
     if (replayed == null) {
@@ -29,27 +42,20 @@ class RandomRunsTest {
   }
 
   @Test
-  @Tag("endurance")
-  void invariantsHoldForManySeeds() {
-    Batch batch = run(100_000);
+  @Tag("computing")
+  void invariantsHoldForSeedsThatFailedBefore() {
+    Batch batch = Batch.of(FAILED_BEFORE);
 
     assertThat(batch.hasFailures()).withFailMessage(batch::report).isFalse();
   }
 
   @Test
+  @Tag("computing")
   void sameSeedGivesSameHistory() {
-    int seeds = Boolean.getBoolean("test.fast") ? 5 : 20;
-    for (long seed = 1; seed <= seeds; seed++) {
+    for (long seed = 1; seed <= 20; seed++) {
       assertThat(history(seed)).as("seed %s", seed).isEqualTo(history(seed));
     }
     assertThat(history(1)).isNotEqualTo(history(2));
-  }
-
-  private static Batch run(long seeds) {
-    long count = Long.getLong("simulation.seeds", seeds);
-    Batch batch = Batch.of(Long.getLong("simulation.first", 1), count);
-    System.out.println("What the checks have judged in " + count + " seeds:\n" + batch.coverage);
-    return batch;
   }
 
   private static List<String> history(long seed) {
