@@ -98,7 +98,7 @@ class HouseTest {
           "attach/MapSerializer",
           "cli/Rollout",
           "cli/YamlNode",
-          "host/ReplicaArchive",
+          "host/service/ReplicaArchive",
           "node/ClusterStartException",
           "node/HazelcastFiles",
           "proc/intercept/Listeners",

@@ -1,6 +1,8 @@
 package dev.vertxmesh.host;
 
 import dev.vertxmesh.attach.AttachedNodes.Attachment;
+import dev.vertxmesh.host.service.ReplicaArchive;
+import dev.vertxmesh.host.state.UploadedJars;
 import dev.vertxmesh.model.Exit;
 import dev.vertxmesh.process.LaunchPlan;
 import dev.vertxmesh.process.LaunchedProcess;

@@ -1,5 +1,9 @@
 package dev.vertxmesh.host;
 
+import dev.vertxmesh.host.state.ExitClassifier;
+import dev.vertxmesh.host.state.LaunchedProc;
+import dev.vertxmesh.host.state.Procs;
+import dev.vertxmesh.host.state.Replica;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.Exit;
@@ -90,7 +94,7 @@ final class ExitReporter {
                         : "";
                 Cause known =
                     proc.replica()
-                        .flatMap(StandaloneReplica::startFailure)
+                        .flatMap(Replica::startFailure)
                         .orElseGet(() -> Cause.of(DetectedBy.START, failure.getMessage() + advice));
                 Cause cause =
                     known.says(placeOf(proc) + known.message()).found(proc.alive(procs.host()));
@@ -106,9 +110,7 @@ final class ExitReporter {
     Memory memory =
         ExitClassifier.memory(remains.exit(), remains.output(), signalled, remains.lackedMemory());
     ExitEvidence found = proc.postMortem(procs.host(), process, memory, remains.crashReport());
-    proc.replica()
-        .flatMap(StandaloneReplica::earlierStop)
-        .ifPresent(reason -> procs.stopping(proc, reason));
+    proc.replica().flatMap(Replica::earlierStop).ifPresent(reason -> procs.stopping(proc, reason));
     if (proc.stopReason().isEmpty()) {
       unasked(proc, remains, found);
       over(proc);
@@ -135,7 +137,7 @@ final class ExitReporter {
                   exit.signal().isPresent() ? exit.toString() : "exit code " + exit.code();
             };
     String reason = proc.stopReason().orElseThrow();
-    int requests = proc.replica().map(StandaloneReplica::interrupted).orElse(0);
+    int requests = proc.replica().map(Replica::interrupted).orElse(0);
     Cause cause =
         Cause.of(DetectedBy.REQUEST, "it was stopped (" + reason + "): " + how)
             .interrupting(requests);
@@ -145,7 +147,7 @@ final class ExitReporter {
   private void unasked(LaunchedProc proc, ProcessExit remains, ExitEvidence found) {
     Exit exit = remains.exit();
     List<String> output = remains.lastLines(tailLines);
-    boolean startFailed = proc.replica().flatMap(StandaloneReplica::startFailure).isPresent();
+    boolean startFailed = proc.replica().flatMap(Replica::startFailure).isPresent();
     if (proc.isReady() || (procs.hasServed(proc) && !startFailed)) {
       procs.exited(proc, exit, output, found);
       return;
@@ -163,7 +165,7 @@ final class ExitReporter {
                 proc.replica().isPresent() ? "" : remains.advice());
     Cause cause =
         proc.replica()
-            .flatMap(StandaloneReplica::startFailure)
+            .flatMap(Replica::startFailure)
             .map(
                 known ->
                     known.says(

@@ -1,5 +1,8 @@
 package dev.vertxmesh.host;
 
+import dev.vertxmesh.host.service.StandaloneReplica;
+import dev.vertxmesh.host.state.LaunchedProc;
+import dev.vertxmesh.host.state.Procs;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
@@ -41,7 +44,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Also passes on reports of blocked event loops, which may block the proc's own messages.
  */
-final class HeartbeatMonitor {
+final class HeartbeatMonitor implements StandaloneReplica.Monitor {
 
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatMonitor.class);
   private static final int ROUNDS_PER_TIMEOUT = 4;
@@ -218,7 +221,8 @@ final class HeartbeatMonitor {
   }
 
   /** Reports an event that does not change the status of the ranks. */
-  void warn(String mesh, Ranks ranks, long incarnation, MeshEvent event) {
+  @Override
+  public void warn(String mesh, Ranks ranks, long incarnation, MeshEvent event) {
     ResourceState state = new ResourceState(Status.RUNNING, incarnation, 0, Optional.of(event));
     StateReport report =
         new StateReport(mesh, procs.host(), true, List.of(new RankReport(ranks, state)));
@@ -234,7 +238,8 @@ final class HeartbeatMonitor {
   }
 
   /** Kills a proc and reports it as timed out, unless it has exited or is being killed. */
-  void terminate(LaunchedProc proc, Cause cause) {
+  @Override
+  public void terminate(LaunchedProc proc, Cause cause) {
     if (proc.isGivenUp() || proc.hasExited()) {
       return;
     }

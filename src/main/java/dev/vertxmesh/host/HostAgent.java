@@ -2,7 +2,19 @@ package dev.vertxmesh.host;
 
 import dev.vertxmesh.agent.AgentVerticle;
 import dev.vertxmesh.artifact.Build;
-import dev.vertxmesh.host.LaunchPlanner.ProcPlan;
+import dev.vertxmesh.host.service.BeforeUpdateLauncher;
+import dev.vertxmesh.host.service.BeforeUpdateRuns;
+import dev.vertxmesh.host.service.DeployingHost;
+import dev.vertxmesh.host.service.MaskedLogs;
+import dev.vertxmesh.host.service.ReplicaHandover;
+import dev.vertxmesh.host.service.ReplicaKeeper;
+import dev.vertxmesh.host.service.WorkingDirectories;
+import dev.vertxmesh.host.state.HostAgentOptions;
+import dev.vertxmesh.host.state.HostRegistration;
+import dev.vertxmesh.host.state.ProcPlan;
+import dev.vertxmesh.host.state.Procs;
+import dev.vertxmesh.host.state.Replica;
+import dev.vertxmesh.host.state.UploadedJars;
 import dev.vertxmesh.process.LaunchPlan;
 import dev.vertxmesh.process.OrphanReaper;
 import dev.vertxmesh.process.ProcessLauncher;
@@ -351,7 +363,7 @@ public final class HostAgent extends AgentVerticle {
           new BeforeUpdateRuns(
               scheduler,
               record.startedAt().toEpochMilli(),
-              new BeforeUpdateLauncher(vertx, jars, planner, launcher));
+              new BeforeUpdateLauncher(vertx, jars, planner::beforeUpdate, launcher));
       this.registration = new HostRegistration(vertx, directory, record, consumer(), settings);
     }
 
@@ -366,7 +378,10 @@ public final class HostAgent extends AgentVerticle {
               request -> reload.onRequest(request, vertx, procs, handover))
           .onMessage(Action.DESCRIBE_HOST, anyBody -> Future.succeededFuture(describe()))
           .on(Action.WAIT_STATUS, WaitStatus.class, question -> procs.waiters().await(question))
-          .on(Action.READ_LOG, ReadLog.class, new MaskedLogs(logs, procs, beforeUpdates)::onReadLog)
+          .on(
+              Action.READ_LOG,
+              ReadLog.class,
+              new MaskedLogs(logs::onReadLog, procs, beforeUpdates)::onReadLog)
           .on(Action.LIST_EXITS, ListExits.class, logs::onListExits)
           .on(Action.READ_JAR, ReadJar.class, jars::onReadJar)
           .on(Action.UPLOAD_JAR, UploadJar.class, jars::onUpload)
@@ -460,7 +475,7 @@ public final class HostAgent extends AgentVerticle {
      * program without those ports, which would replace them before it serves.
      */
     private Future<List<Integer>> expectedPorts(SpawnProcs request) {
-      Optional<StandaloneReplica> local = procs.predecessor(request);
+      Optional<Replica> local = procs.predecessor(request);
       if (local.isPresent()) {
         return local.get().currentPorts();
       } else if (!request.isStandalone() || request.incarnation() == 1) {

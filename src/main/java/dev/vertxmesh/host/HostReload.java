@@ -1,5 +1,8 @@
 package dev.vertxmesh.host;
 
+import dev.vertxmesh.host.service.ReplicaHandover;
+import dev.vertxmesh.host.state.LaunchedProc;
+import dev.vertxmesh.host.state.Procs;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.ReloadHost;
 import dev.vertxmesh.protocol.HostMessages.Reloading;

@@ -3,6 +3,12 @@ package dev.vertxmesh.host;
 import dev.vertxmesh.artifact.ApplicationJar;
 import dev.vertxmesh.artifact.ClassVersion;
 import dev.vertxmesh.artifact.Program;
+import dev.vertxmesh.host.service.StandaloneLaunch;
+import dev.vertxmesh.host.service.WorkingDirectories;
+import dev.vertxmesh.host.state.HostAgentOptions;
+import dev.vertxmesh.host.state.JoinInfo;
+import dev.vertxmesh.host.state.ProcPlan;
+import dev.vertxmesh.host.state.UploadedJars;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.process.LaunchPlan;
 import dev.vertxmesh.protocol.BeforeUpdateMessages.Start;
@@ -470,65 +476,5 @@ final class LaunchPlanner {
     return Arrays.stream(classPath.split(File.pathSeparator))
         .map(element -> Path.of(element).toAbsolutePath().toString())
         .toList();
-  }
-
-  /**
-   * A proc that is to be started, as the controller of that epoch has asked.
-   *
-   * @param version its classes, for people; "" if it has those of the host alone
-   */
-  record ProcPlan(String id, SpawnProcs request, int rank, String version, LaunchPlan launch) {
-
-    String mesh() {
-      return request.mesh();
-    }
-
-    long epoch() {
-      return request.epoch();
-    }
-
-    long incarnation() {
-      return request.incarnation();
-    }
-
-    /** Whether the host starts it by itself, in place of a replica that has failed. */
-    boolean isStandIn() {
-      return request.standIn().isPresent();
-    }
-
-    boolean fastFailover() {
-      return request.fastFailover().orElse(false);
-    }
-
-    Optional<Duration> startTimeout() {
-      return request.service().flatMap(OptionTable.START_TIMEOUT::of);
-    }
-
-    Optional<Duration> stopTimeout() {
-      return request.service().flatMap(OptionTable.STOP_TIMEOUT::of);
-    }
-
-    /** For people: "rank 3 of procs". */
-    String place() {
-      return "rank " + rank + " of " + mesh();
-    }
-  }
-
-  /** What procs need to know of the cluster, and the address of this node; "" if unknown. */
-  record JoinInfo(String clusterName, String address) {
-
-    /** The system property by which the launchers of Vert.x name Hazelcast's configuration. */
-    private static final String CONFIG_PROPERTY = "vertx.hazelcast.config";
-
-    /** The settings of the cluster for procs, where the host's own settings have none. */
-    private Map<String, String> settings() {
-      String file = System.getProperty(CONFIG_PROPERTY, "");
-      Map<String, String> texts = new HashMap<>();
-      texts.put(MeshSettings.CLUSTER_NAME.name(), clusterName);
-      texts.put(MeshSettings.CLUSTER_INTERFACE.name(), address);
-      texts.put(MeshSettings.CLUSTER_CONFIG.name(), file.startsWith("classpath:") ? "" : file);
-      texts.values().removeIf(String::isEmpty);
-      return texts;
-    }
   }
 }

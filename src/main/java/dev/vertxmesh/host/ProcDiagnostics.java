@@ -1,5 +1,7 @@
 package dev.vertxmesh.host;
 
+import dev.vertxmesh.host.state.LaunchedProc;
+import dev.vertxmesh.host.state.Procs;
 import dev.vertxmesh.process.LaunchedProcess;
 import dev.vertxmesh.process.ProcessGroup.Signal;
 import dev.vertxmesh.protocol.AgentMessages.DumpThreads;

@@ -1,5 +1,7 @@
 package dev.vertxmesh.host;
 
+import dev.vertxmesh.host.state.LaunchedProc;
+import dev.vertxmesh.host.state.Procs;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.protocol.ErrorCode;

@@ -1,6 +1,9 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.host.LaunchPlanner.ProcPlan;
+import dev.vertxmesh.host.service.ExitHistory;
+import dev.vertxmesh.host.state.LaunchedProc;
+import dev.vertxmesh.host.state.ProcPlan;
+import dev.vertxmesh.host.state.Procs;
 import dev.vertxmesh.model.Exit;
 import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.model.RankReport.ResourceState;
@@ -206,7 +209,7 @@ final class ProcLogs {
    * each with {@code .1}, and what a crashing JVM leaves in {@code <proc>.hs_err.log}. No other
    * host writes to this folder. Every call blocks.
    */
-  static final class Folder {
+  static final class Folder implements ExitHistory.Logs {
 
     /** What the names of a proc's files end in, copies before what they are copies of. */
     private static final List<String> ENDINGS =
@@ -260,15 +263,15 @@ final class ProcLogs {
           .forEach(this::delete);
     }
 
-    /** At most {@link ExitHistory#TAIL_BYTES}; empty if there is no such log. */
-    String tail(String proc, LogStream stream) throws IOException {
+    @Override
+    public String tail(String proc, LogStream stream) throws IOException {
       return read(new ReadLog(proc, stream, false, ReadLog.TAIL, ExitHistory.TAIL_BYTES), false)
           .map(LogPart::text)
           .orElse("");
     }
 
-    /** Milliseconds since the epoch; 0 if there is no log. */
-    long lastWrite(String proc) {
+    @Override
+    public long lastWrite(String proc) {
       return ENDINGS.stream()
           .mapToLong(ending -> folder.resolve(proc + ending).toFile().lastModified())
           .max()

@@ -1,6 +1,10 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.host.LaunchPlanner.ProcPlan;
+import dev.vertxmesh.host.state.HostRegistration;
+import dev.vertxmesh.host.state.LaunchedProc;
+import dev.vertxmesh.host.state.ProcLauncher;
+import dev.vertxmesh.host.state.ProcPlan;
+import dev.vertxmesh.host.state.Procs;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.LeaveHost;

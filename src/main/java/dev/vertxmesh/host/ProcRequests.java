@@ -1,6 +1,10 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.host.LaunchPlanner.ProcPlan;
+import dev.vertxmesh.host.service.StopDeadlines;
+import dev.vertxmesh.host.state.LaunchedProc;
+import dev.vertxmesh.host.state.ProcLauncher;
+import dev.vertxmesh.host.state.ProcPlan;
+import dev.vertxmesh.host.state.Procs;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.AgentMessages.GetStates;
@@ -86,13 +90,6 @@ final class ProcRequests {
         .on(Action.GET_STATES, GetStates.class, this::onGetStates)
         .on(Action.STREAM_STATES, StreamStates.class, this::onStreamStates);
     return endpoint;
-  }
-
-  /** Whether a reload can leave {@code proc} running. */
-  static boolean isAdoptable(LaunchedProc proc) {
-    return StandaloneLaunch.mayOutliveHost(proc.plan().request())
-        && proc.hasBegunServing()
-        && !proc.state().state().status().isTerminating();
   }
 
   /**

@@ -1,7 +1,14 @@
 package dev.vertxmesh.host;
 
 import dev.vertxmesh.attach.AttachedNodes.Attachment;
-import dev.vertxmesh.host.LaunchPlanner.ProcPlan;
+import dev.vertxmesh.host.service.ReplicaHandover;
+import dev.vertxmesh.host.service.StandaloneReplica;
+import dev.vertxmesh.host.state.HostRegistration;
+import dev.vertxmesh.host.state.LaunchedProc;
+import dev.vertxmesh.host.state.ProcLauncher;
+import dev.vertxmesh.host.state.ProcPlan;
+import dev.vertxmesh.host.state.Procs;
+import dev.vertxmesh.host.state.Replica;
 import dev.vertxmesh.process.LaunchedProcess;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
@@ -142,7 +149,7 @@ final class ProcRunner implements ProcLauncher {
   private void resumeStop(LaunchedProc proc) {
     Duration deadline = Deadlines.toAnswerFor(proc.plan().stopTimeout().orElse(exitTimeout));
     proc.replica()
-        .flatMap(StandaloneReplica::earlierStop)
+        .flatMap(Replica::earlierStop)
         .ifPresent(reason -> end(List.of(proc), reason, deadline));
   }
 
@@ -169,7 +176,7 @@ final class ProcRunner implements ProcLauncher {
             ended -> vertx.setTimer(LaunchedProcess.TIDY_AFTER.toMillis(), reported -> node.end()));
     process.remains().onSuccess(remains -> exits.exited(proc, process, remains));
     return proc.replica()
-        .map(StandaloneReplica::start)
+        .map(Replica::start)
         .orElseGet(process::ready)
         .onSuccess(address -> fencer.onReady(proc))
         .compose(

@@ -9,7 +9,7 @@ import com.hazelcast.spi.properties.HazelcastProperty;
 import dev.vertxmesh.controller.MeshSpawnService;
 import dev.vertxmesh.controller.stored.SavedMesh;
 import dev.vertxmesh.host.HostAgent;
-import dev.vertxmesh.host.ReplicaRecords;
+import dev.vertxmesh.host.service.ReplicaRecords;
 import dev.vertxmesh.http.ApiServer;
 import dev.vertxmesh.javaagent.JavaAgent;
 import dev.vertxmesh.logging.LogSetup;

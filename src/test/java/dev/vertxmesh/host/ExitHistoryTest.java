@@ -2,6 +2,7 @@ package dev.vertxmesh.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.host.service.ExitHistory;
 import dev.vertxmesh.protocol.HostMessages.LogStream;
 import dev.vertxmesh.protocol.HostMessages.ReplicaExit;
 import java.io.IOException;

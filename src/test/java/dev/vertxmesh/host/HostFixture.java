@@ -3,7 +3,9 @@ package dev.vertxmesh.host;
 import static org.awaitility.Awaitility.await;
 
 import dev.vertxmesh.attach.AttachedNodes.Attachment;
-import dev.vertxmesh.host.LaunchPlanner.JoinInfo;
+import dev.vertxmesh.host.state.HostAgentOptions;
+import dev.vertxmesh.host.state.HostRegistration;
+import dev.vertxmesh.host.state.JoinInfo;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.RankReport;
@@ -349,27 +351,27 @@ final class HostFixture implements AutoCloseable {
     }
 
     @Override
-    Future<Void> joinQuorum(HostAgentOptions options, Consumer<QuorumLease> leases) {
+    public Future<Void> joinQuorum(HostAgentOptions options, Consumer<QuorumLease> leases) {
       return Future.succeededFuture();
     }
 
     @Override
-    Future<?> leaveQuorum() {
+    public Future<?> leaveQuorum() {
       return Future.succeededFuture();
     }
 
     @Override
-    boolean hasQuorum() {
+    public boolean hasQuorum() {
       return true;
     }
 
     @Override
-    List<String> clusterIds() {
+    public List<String> clusterIds() {
       return List.of();
     }
 
     @Override
-    List<String> unreachableHosts() {
+    public List<String> unreachableHosts() {
       return List.of();
     }
 

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.vertxmesh.host.LaunchPlanner.JoinInfo;
-import dev.vertxmesh.host.LaunchPlanner.ProcPlan;
+import dev.vertxmesh.host.state.HostAgentOptions;
+import dev.vertxmesh.host.state.JoinInfo;
+import dev.vertxmesh.host.state.ProcPlan;
+import dev.vertxmesh.host.state.UploadedJars;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.process.LaunchPlan;

@@ -1,5 +1,10 @@
 package dev.vertxmesh.host;
 
+import dev.vertxmesh.host.service.BeforeUpdateRuns;
+import dev.vertxmesh.host.service.ReplicaHandover;
+import dev.vertxmesh.host.service.ReplicaKeeper;
+import dev.vertxmesh.host.state.HostRegistration;
+import dev.vertxmesh.host.state.Procs;
 import dev.vertxmesh.model.Exit;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.AgentMessages.StopAll;
@@ -114,22 +119,23 @@ public final class SimulatedHostAgent {
   private static HostRegistration.Directory directory(Environment host) {
     return new HostRegistration.Directory(null, null) {
       @Override
-      Future<Void> tellController(String mesh, Duration patience, Supplier<Future<Void>> tell) {
+      public Future<Void> tellController(
+          String mesh, Duration patience, Supplier<Future<Void>> tell) {
         return host.tellController(mesh, patience, tell);
       }
 
       @Override
-      Registration watch(Handler<MembershipChange> handler) {
+      public Registration watch(Handler<MembershipChange> handler) {
         return host.members().watch(handler);
       }
 
       @Override
-      boolean hasQuorum() {
+      public boolean hasQuorum() {
         return host.quorum().holds();
       }
 
       @Override
-      Future<Boolean> isStored(String mesh) {
+      public Future<Boolean> isStored(String mesh) {
         return host.storage().controllers().find(mesh).map(Optional::isPresent);
       }
     };
@@ -195,7 +201,7 @@ public final class SimulatedHostAgent {
         .within(
             limit.plus(requests.stopExtension()),
             "the shutdown",
-            requests.shutDown(request, limit, proc -> reloads && ProcRequests.isAdoptable(proc)))
+            requests.shutDown(request, limit, proc -> reloads && ReplicaHandover.isAdoptable(proc)))
         .<Void>mapEmpty()
         .recover(late -> killAll(reloads))
         .transform(
@@ -210,7 +216,7 @@ public final class SimulatedHostAgent {
   private Future<Void> killAll(boolean reloads) {
     return Future.join(
             procs.live().stream()
-                .filter(proc -> !(reloads && ProcRequests.isAdoptable(proc)))
+                .filter(proc -> !(reloads && ReplicaHandover.isAdoptable(proc)))
                 .map(proc -> launcher.kill(proc, SHUTDOWN))
                 .toList())
         .mapEmpty();

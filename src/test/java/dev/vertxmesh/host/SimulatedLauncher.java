@@ -1,7 +1,10 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.host.LaunchPlanner.ProcPlan;
 import dev.vertxmesh.host.SimulatedHostAgent.Child;
+import dev.vertxmesh.host.state.LaunchedProc;
+import dev.vertxmesh.host.state.ProcLauncher;
+import dev.vertxmesh.host.state.ProcPlan;
+import dev.vertxmesh.host.state.Procs;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.Exit;

@@ -1,8 +1,8 @@
 package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.controller.SimulatedControllers;
-import dev.vertxmesh.host.BeforeUpdateRuns;
 import dev.vertxmesh.host.SimulatedHostAgent;
+import dev.vertxmesh.host.service.BeforeUpdateRuns;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;

@@ -1,8 +1,8 @@
 package dev.vertxmesh.simulation;
 
-import dev.vertxmesh.host.BeforeUpdateRuns;
-import dev.vertxmesh.host.BeforeUpdateRuns.End;
-import dev.vertxmesh.host.BeforeUpdateRuns.Task;
+import dev.vertxmesh.host.service.BeforeUpdateRuns;
+import dev.vertxmesh.host.service.BeforeUpdateRuns.End;
+import dev.vertxmesh.host.service.BeforeUpdateRuns.Task;
 import dev.vertxmesh.protocol.service.OptionTable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -1,0 +1,72 @@
+package dev.vertxmesh.host.service;
+
+import dev.vertxmesh.host.service.BeforeUpdateRuns.End;
+import dev.vertxmesh.host.service.BeforeUpdateRuns.Task;
+import dev.vertxmesh.host.state.UploadedJars;
+import dev.vertxmesh.model.Secrets;
+import dev.vertxmesh.process.LaunchPlan;
+import dev.vertxmesh.process.LaunchedProcess;
+import dev.vertxmesh.process.ProcessLauncher;
+import dev.vertxmesh.protocol.BeforeUpdateMessages.Start;
+import dev.vertxmesh.protocol.service.ServiceSecrets;
+import dev.vertxmesh.runtime.PeriodicTask.Ticker;
+import dev.vertxmesh.runtime.Scheduler;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Starts a before-update as a JVM, whose Java agent ends it at its deadline and with this host. */
+public record BeforeUpdateLauncher(
+    Vertx vertx, UploadedJars jars, Planner planner, ProcessLauncher launcher)
+    implements BeforeUpdateRuns.Launcher {
+
+  /** Plans the process of one run. Blocks. */
+  public interface Planner {
+    LaunchPlan plan(String mesh, String run, Start start, Duration deadline) throws IOException;
+  }
+
+  private static final int SEARCHED_LINES = 400;
+  private static final int QUOTED_LINES = 10;
+
+  /** A host that is not frozen kills it first, and knows why. */
+  private static final Duration HOST_FIRST = Duration.ofSeconds(1);
+
+  @Override
+  public Future<Task> launch(String mesh, String run, Start start) {
+    jars.requirePermission();
+    Duration deadline =
+        Ticker.sinceBoot()
+            .now()
+            .plusMillis(start.deadline())
+            .plus(HOST_FIRST)
+            .minus(Scheduler.of(vertx).now());
+    return jars.provide(List.of(start.jar()))
+        .compose(
+            there -> vertx.executeBlocking(() -> planner.plan(mesh, run, start, deadline), false))
+        .compose(launcher::launch)
+        .map(
+            process ->
+                new Task(ended(process, ServiceSecrets.of(mesh, start.service())), process::kill));
+  }
+
+  private static Future<End> ended(LaunchedProcess process, Secrets secrets) {
+    Future<Optional<String>> failure =
+        process.ended().map(exit -> Optional.of(exit.toString()).filter(any -> !exit.isClean()));
+    return failure
+        .compose(known -> process.kill())
+        .compose(gone -> process.tail(SEARCHED_LINES))
+        .map(lines -> new End(failure.result(), last(lines).stream().map(secrets::mask).toList()));
+  }
+
+  /** The frames of a stack trace would push its exception out of the last lines. */
+  private static List<String> last(List<String> lines) {
+    List<String> kept =
+        lines.stream()
+            .filter(line -> !line.matches("\\s+(at \\S+\\(|\\.\\.\\. \\d).*|\\s*"))
+            .toList();
+    return kept.subList(Math.max(0, kept.size() - QUOTED_LINES), kept.size());
+  }
+}

@@ -1,0 +1,158 @@
+package dev.vertxmesh.host.service;
+
+import dev.vertxmesh.process.UserDirectory;
+import dev.vertxmesh.protocol.HostMessages.LogStream;
+import dev.vertxmesh.protocol.HostMessages.ReplicaExit;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.storage.AtomicFiles;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * How the replicas of services on this host have exited, with their last lines: one file each, in
+ * the state directory. Every call blocks, and calls must not overlap.
+ */
+public final class ExitHistory {
+
+  /** The logs of the procs of this host. */
+  public interface Logs {
+    /** At most {@link #TAIL_BYTES}; empty if there is no such log. */
+    String tail(String proc, LogStream stream) throws IOException;
+
+    /** Milliseconds since the epoch; 0 if there is no log. */
+    long lastWrite(String proc);
+  }
+
+  /** How much of the end of each stream is kept. */
+  public static final int TAIL_BYTES = 16 * 1024;
+
+  /** How many failures of a service are kept, and how many of its other exits. */
+  public static final int MOST_OF_A_KIND = 20;
+
+  private static final Logger LOG = LoggerFactory.getLogger(ExitHistory.class);
+  private static final int FORMAT = 1;
+  private static final int MOST = 500;
+  private static final int ALWAYS_KEPT = 5;
+  private static final String ENDING = ".json";
+
+  private final Path folder;
+  private final Logs logs;
+  private final Map<String, ReplicaExit> exits = new HashMap<>();
+
+  /** The content of a file; while the replica is {@code running}, only its start is known. */
+  record Stored(int format, ReplicaExit exit, boolean running, String out, String err) {}
+
+  public ExitHistory(Path folder, Logs logs) {
+    this.folder = folder;
+    this.logs = logs;
+  }
+
+  /** Reads the files. A replica that they list as running has died with its host, or is adopted. */
+  public void open(Set<String> adopted) throws IOException {
+    List<Stored> all =
+        UserDirectory.list(folder).stream()
+            .filter(file -> file.toString().endsWith(ENDING))
+            .flatMap(file -> read(file).stream())
+            .filter(one -> !(one.running() && adopted.contains(one.exit().proc())))
+            .toList();
+    all.stream()
+        .filter(one -> !one.running())
+        .forEach(one -> exits.put(one.exit().proc(), one.exit()));
+    for (ReplicaExit replica : all.stream().filter(Stored::running).map(Stored::exit).toList()) {
+      long seen = Math.max(logs.lastWrite(replica.proc()), replica.started().toEpochMilli());
+      exited(replica.ended(Instant.ofEpochMilli(seen), true, "its host crashed or lost power"));
+    }
+  }
+
+  public void started(ReplicaExit replica) throws IOException {
+    write(new Stored(FORMAT, replica, true, "", ""));
+  }
+
+  public void exited(ReplicaExit exit) throws IOException {
+    // A full disk must not hide the exit while this host runs.
+    exits.put(exit.proc(), exit);
+    List<ReplicaExit> alike =
+        of(exit.service()).stream().filter(other -> other.failed() == exit.failed()).toList();
+    if (alike.size() > MOST_OF_A_KIND) {
+      delete(leastInformative(alike));
+    }
+    if (exits.size() > MOST) {
+      delete(Collections.min(exits.values(), Comparator.comparing(ReplicaExit::ended)));
+    }
+    if (exits.containsKey(exit.proc())) {
+      String out = logs.tail(exit.proc(), LogStream.OUT);
+      write(new Stored(FORMAT, exit, false, out, logs.tail(exit.proc(), LogStream.ERR)));
+    }
+  }
+
+  /** The repetition that follows most closely, so that a crash loop displaces no other crash. */
+  private static ReplicaExit leastInformative(List<ReplicaExit> oldestFirst) {
+    return IntStream.range(1, oldestFirst.size() - ALWAYS_KEPT)
+        .filter(at -> kind(oldestFirst.get(at)).equals(kind(oldestFirst.get(at - 1))))
+        .boxed()
+        .min(
+            Comparator.comparingLong(
+                at ->
+                    oldestFirst.get(at).ended().toEpochMilli()
+                        - oldestFirst.get(at - 1).ended().toEpochMilli()))
+        .map(oldestFirst::get)
+        .orElse(oldestFirst.get(0));
+  }
+
+  /** Process ids and times differ between repetitions. */
+  private static String kind(ReplicaExit exit) {
+    return exit.jar() + exit.cause().replaceAll("\\d+", "");
+  }
+
+  /** The exits of a service, oldest first. */
+  public List<ReplicaExit> of(String service) {
+    return exits.values().stream()
+        .filter(exit -> exit.service().equals(service))
+        .sorted(Comparator.comparing(ReplicaExit::ended))
+        .toList();
+  }
+
+  /** The last lines of a replica that has exited. */
+  public Optional<String> tail(String proc, LogStream stream) {
+    return Optional.ofNullable(exits.get(proc))
+        .flatMap(exit -> read(file(exit)))
+        .map(stored -> stream == LogStream.OUT ? stored.out() : stored.err());
+  }
+
+  private Path file(ReplicaExit exit) {
+    return folder.resolve(exit.proc() + ENDING);
+  }
+
+  private void write(Stored stored) throws IOException {
+    AtomicFiles.write(file(stored.exit()), Json.toBuffer(stored).getBytes());
+  }
+
+  private void delete(ReplicaExit exit) throws IOException {
+    exits.remove(exit.proc());
+    Files.deleteIfExists(file(exit));
+  }
+
+  private static Optional<Stored> read(Path file) {
+    try {
+      Buffer content = Buffer.buffer(Files.readAllBytes(file));
+      return Optional.of(Json.readNews(Stored.class, content.toJsonObject()))
+          .filter(stored -> stored.format() == FORMAT && stored.exit() != null);
+    } catch (IOException | RuntimeException unreadable) {
+      LOG.warn("{} is ignored: {}", file, unreadable.getMessage());
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,179 @@
+package dev.vertxmesh.host.service;
+
+import dev.vertxmesh.compat.Releases;
+import dev.vertxmesh.host.state.LaunchedProc;
+import dev.vertxmesh.host.state.ProcPlan;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.ReplicaReview;
+import dev.vertxmesh.protocol.ReplicaReview.Replica;
+import dev.vertxmesh.protocol.ReplicaReview.Verdict;
+import dev.vertxmesh.runtime.Deadlines;
+import dev.vertxmesh.settings.MeshSettings;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The replicas of one service on this host. The host has the controller review them, and drains
+ * those that are no longer wanted. While it has no quorum or gets no answer, {@link StandIns}
+ * restarts those that fail.
+ */
+final class KeptService {
+
+  private static final Logger LOG = LoggerFactory.getLogger(KeptService.class);
+
+  /** Between two reviews while the controller manages all replicas. */
+  private static final Duration ROUTINE = Duration.ofSeconds(15);
+
+  /** A controller that is handed over, or a host that is starting, needs a moment. */
+  private static final Duration PATIENCE = Duration.ofSeconds(4);
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+  private final ReplicaKeeper.Ports host;
+  private final String mesh;
+  private final StandIns standIns;
+  private Duration nextReview;
+  private Optional<Duration> unsupervisedSince = Optional.empty();
+
+  /** Since when the controller is of an earlier release, which reviews nothing. */
+  private Optional<Duration> olderSince = Optional.empty();
+
+  private boolean reviewing;
+
+  KeptService(ReplicaKeeper.Ports host, String mesh) {
+    this.host = host;
+    this.mesh = mesh;
+    this.standIns = new StandIns(host, mesh);
+    this.nextReview = now();
+  }
+
+  private Duration now() {
+    return host.scheduler().now();
+  }
+
+  private boolean hasLasted(Optional<Duration> since, Duration time) {
+    return since.filter(begin -> now().minus(begin).compareTo(time) >= 0).isPresent();
+  }
+
+  /** Whether nothing is left to look after, or the leases of an earlier release apply. */
+  boolean isOver() {
+    return standIns.failed().isEmpty()
+        && host.procs().of(mesh).stream()
+            .noneMatch(proc -> olderSince.isEmpty() || proc.plan().isStandIn());
+  }
+
+  void round() {
+    standIns.observe();
+    List<LaunchedProc> replicas =
+        Stream.concat(
+                host.procs().of(mesh).stream().filter(StandIns::isUp), standIns.failed().stream())
+            .toList();
+    if (!host.directory().hasQuorum()) {
+      onUnsupervised();
+    } else if (!reviewing
+        && !replicas.isEmpty()
+        && (now().compareTo(nextReview) >= 0 || !standIns.failed().isEmpty())) {
+      review(replicas);
+    }
+    standIns.checkActors(hasLasted(unsupervisedSince, PATIENCE));
+    if (hasLasted(unsupervisedSince, PATIENCE)) {
+      standIns.restart();
+    }
+  }
+
+  private void onUnsupervised() {
+    unsupervisedSince = unsupervisedSince.or(() -> Optional.of(now()));
+    nextReview = now();
+  }
+
+  private void review(List<LaunchedProc> replicas) {
+    ReplicaReview review =
+        new ReplicaReview(mesh, replicas.stream().map(KeptService::describe).toList());
+    reviewing = true;
+    Future<Verdict> answer =
+        host.client()
+            .ask(
+                Addresses.controller(mesh), Action.REVIEW_REPLICAS, review, Verdict.class, TIMEOUT);
+    // Without a limit of its own, the request would wait for a registry that is being split.
+    host.scheduler()
+        .within(TIMEOUT, "the review", answer)
+        .onSuccess(verdict -> onVerdict(replicas, verdict))
+        .<Void>mapEmpty()
+        .recover(failure -> onNoVerdict(replicas, failure))
+        .onComplete(done -> reviewing = false);
+  }
+
+  private static Replica describe(LaunchedProc proc) {
+    ProcPlan plan = proc.plan();
+    return new Replica(plan.id(), plan.epoch(), plan.rank(), plan.incarnation(), plan.isStandIn());
+  }
+
+  private void onVerdict(List<LaunchedProc> replicas, Verdict verdict) {
+    unsupervisedSince = Optional.empty();
+    olderSince = Optional.empty();
+    boolean managed = replicas.stream().allMatch(proc -> verdict.assigned().contains(proc.id()));
+    nextReview = managed ? now().plus(ROUTINE) : now();
+    replicas.stream()
+        .filter(proc -> verdict.startFirst().contains(proc.id()))
+        .forEach(standIns::keep);
+    drain(
+        replicas.stream().filter(proc -> verdict.unwanted().contains(proc.id())),
+        "its service no longer needs it");
+  }
+
+  private Future<Void> onNoVerdict(List<LaunchedProc> replicas, Throwable failure) {
+    if (Releases.isTooNew(failure)) {
+      onOlderController(replicas);
+      return Future.succeededFuture();
+    }
+    onUnsupervised();
+    if (!EventBusClient.isNobodyThere(failure) || !hasLasted(unsupervisedSince, PATIENCE)) {
+      return Future.succeededFuture();
+    }
+    return host.scheduler()
+        .within(TIMEOUT, "the store", host.directory().isStored(mesh))
+        .onSuccess(
+            stored -> drain(replicas.stream().filter(any -> !stored), "its service was stopped"))
+        .mapEmpty();
+  }
+
+  /** It restarts failed ranks as well, but cannot say when they are ready. */
+  private void onOlderController(List<LaunchedProc> replicas) {
+    unsupervisedSince = Optional.empty();
+    olderSince = olderSince.or(() -> Optional.of(now()));
+    nextReview = now().plus(ROUTINE);
+    standIns.failed().forEach(standIns::dismiss);
+    drain(
+        replicas.stream()
+            .filter(proc -> proc.plan().isStandIn() && hasLasted(olderSince, startLimit(proc))),
+        "its controller has replaced it");
+  }
+
+  private Duration startLimit(LaunchedProc proc) {
+    return proc.plan()
+        .startTimeout()
+        .orElseGet(() -> host.settings().get(MeshSettings.PROC_SPAWN_MAX_IDLE));
+  }
+
+  private void drain(Stream<LaunchedProc> unwanted, String reason) {
+    for (LaunchedProc proc : unwanted.toList()) {
+      standIns.dismiss(proc);
+      if (StandIns.isUp(proc)) {
+        Duration time =
+            proc.plan()
+                .stopTimeout()
+                .orElseGet(() -> host.settings().get(MeshSettings.PROCESS_EXIT_TIMEOUT));
+        host.runner()
+            .end(List.of(proc), reason, Deadlines.toAnswerFor(time))
+            .onFailure(failure -> LOG.error("{} could not be drained", proc.id(), failure));
+      }
+    }
+  }
+}

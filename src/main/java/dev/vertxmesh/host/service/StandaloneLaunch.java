@@ -1,0 +1,143 @@
+package dev.vertxmesh.host.service;
+
+import dev.vertxmesh.artifact.ClassVersion;
+import dev.vertxmesh.artifact.Program;
+import dev.vertxmesh.host.state.HostAgentOptions;
+import dev.vertxmesh.javaagent.JavaAgent;
+import dev.vertxmesh.process.LaunchPlan;
+import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
+import dev.vertxmesh.protocol.ReplicaMessages.AgentOptions;
+import dev.vertxmesh.protocol.ServiceMessages;
+import dev.vertxmesh.protocol.SpawnPermission;
+import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
+import dev.vertxmesh.protocol.service.ServiceDefinition.Standalone;
+import dev.vertxmesh.runtime.PeriodicTask.Ticker;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.storage.AtomicFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * How the replicas of a standalone service start: by the application's own {@code main}, with the
+ * Java agent.
+ *
+ * @param directory their working directory, unless the service names one
+ */
+public record StandaloneLaunch(
+    List<String> command, List<String> arguments, Path directory, AgentOptions agent) {
+
+  /** The options of procs that concern the JVM alone; the others configure the host's libraries. */
+  private static final String JVM_OPTIONS =
+      "-XX:(\\+ExitOnOutOfMemoryError|ErrorFile=.*)|-Dvertx.cacheDirBase=.*";
+
+  private static final Duration BEAT_WITHOUT_HANG_TIMEOUT = Duration.ofMillis(2500);
+  private static final Duration PORT_PATIENCE_WITHOUT_TIMEOUT = Duration.ofMinutes(1);
+
+  /**
+   * Prepares the files of a spawn. Blocks.
+   *
+   * @param jvmOptions those of the spawn and the service
+   * @param expectedPorts the ports of other replicas of the service
+   * @param readyTimeout the start timeout unless the service has its own; zero for none
+   */
+  public static StandaloneLaunch prepare(
+      HostAgentOptions host,
+      String cluster,
+      SpawnProcs request,
+      Path upload,
+      List<String> jvmOptions,
+      List<Integer> expectedPorts,
+      Duration readyTimeout)
+      throws IOException {
+    Settings settings = host.settings();
+    ServiceDefinition service = request.service().orElseThrow();
+    Standalone standalone = service.standalone().orElseThrow();
+    Program program =
+        Program.of(upload, standalone.main(), WorkingDirectories.name(request.mesh(), service));
+    List<String> command = command(host, service, program, jvmOptions);
+
+    List<String> arguments = new ArrayList<>(standalone.arguments());
+    if (!service.config().isEmpty()) {
+      arguments.addAll(List.of("-conf", writeConfig(service, upload).toString()));
+    }
+    if (service.instances() > 1) {
+      arguments.addAll(List.of("-instances", String.valueOf(service.instances())));
+    }
+
+    String name = ServiceMessages.serviceOf(request.mesh());
+    Path directory = directory(host, program, name, service);
+    Duration start = OptionTable.START_TIMEOUT.of(service).orElse(readyTimeout);
+    Duration hang =
+        OptionTable.HANG_TIMEOUT.of(service).orElse(settings.get(MeshSettings.HANG_TIMEOUT));
+    AgentOptions agent =
+        new AgentOptions(
+            // As a clustered replica books them, so that a change of runtime can overlap.
+            cluster + "/" + name,
+            OptionTable.HEALTH.of(service),
+            expectedPorts,
+            // A version may give up a port on purpose, which the release checks then judge.
+            start.isZero() ? PORT_PATIENCE_WITHOUT_TIMEOUT : start.multipliedBy(3).dividedBy(4),
+            hang.isZero() ? BEAT_WITHOUT_HANG_TIMEOUT : hang.dividedBy(4),
+            hang,
+            settings.get(MeshSettings.LIFELINE_CLOSE_GRACE),
+            Optional.of(request.lease())
+                .filter(lease -> !lease.isZero())
+                .map(Ticker.sinceBoot().now()::plus),
+            mayOutliveHost(request)
+                ? settings.get(MeshSettings.HOST_DETACHED_TIMEOUT)
+                : Duration.ZERO,
+            settings.get(MeshSettings.HOST_LOG_LIMIT));
+    return new StandaloneLaunch(command, arguments, directory, agent);
+  }
+
+  /** Fast failover needs a host that kills the replica when it loses quorum. */
+  public static boolean mayOutliveHost(SpawnProcs request) {
+    return request.isStandalone() && !request.fastFailover().orElse(false);
+  }
+
+  /** The words that start {@code program} with the Java agent, if this host allows it. Blocks. */
+  public static List<String> command(
+      HostAgentOptions host, ServiceDefinition service, Program program, List<String> jvmOptions)
+      throws IOException {
+    Settings settings = host.settings();
+    SpawnPermission.require(program.mainClass(), settings.get(MeshSettings.SPAWN_ALLOW), false);
+
+    String java = host.javaFor(service, ClassVersion.of(program));
+    List<String> command = new ArrayList<>(List.of(java));
+    LaunchPlan.standardOptions(java).stream()
+        .filter(option -> option.matches(JVM_OPTIONS))
+        .forEach(command::add);
+    command.add(LaunchPlan.OWN_TEMPORARY);
+    command.addAll(JavaAgent.jvmOptions(host.directory()));
+    command.addAll(jvmOptions);
+    command.addAll(program.words());
+    return command;
+  }
+
+  public static Path directory(
+      HostAgentOptions host, Program program, String name, ServiceDefinition service)
+      throws IOException {
+    return program.home().isPresent()
+        ? WorkingDirectories.ship(service, program.home().get())
+        : WorkingDirectories.prepare(host.services(), name, service);
+  }
+
+  /** A file keeps secrets out of the process list. It is removed together with the upload. */
+  private static synchronized Path writeConfig(ServiceDefinition service, Path upload)
+      throws IOException {
+    byte[] config = service.config().toBuffer().getBytes();
+    Path file = upload.resolveSibling("conf-" + UUID.nameUUIDFromBytes(config) + ".json");
+    if (!Files.exists(file)) {
+      AtomicFiles.write(file, config);
+    }
+    return file;
+  }
+}

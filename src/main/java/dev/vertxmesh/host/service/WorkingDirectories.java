@@ -1,0 +1,151 @@
+package dev.vertxmesh.host.service;
+
+import dev.vertxmesh.process.UserDirectory;
+import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
+import dev.vertxmesh.protocol.service.ServiceFiles;
+import dev.vertxmesh.storage.AtomicFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * The working directories of services, with the files that are shipped to them. Each set of files
+ * has its own directory, because two versions run side by side during an update. What the
+ * application has written to one of them is linked into the others, and is never moved, replaced or
+ * deleted. Methods that declare an IOException block.
+ */
+public final class WorkingDirectories {
+
+  /** Longer than a before-update may run, and than a planned replica waits for its start. */
+  public static final Duration GRACE = Duration.ofHours(1);
+
+  /** Has the digest and the name of a shipped file on each line. The number is its format. */
+  private static final String INDEX = ".mesh-files.1";
+
+  private WorkingDirectories() {}
+
+  /** {@code name}, followed by a digest of the service's files if it has any. */
+  public static String name(String name, ServiceDefinition service) {
+    return OptionTable.FILES
+        .of(service)
+        .map(files -> new TreeMap<>(files).toString().getBytes(StandardCharsets.UTF_8))
+        .map(all -> name + "@" + digest(all))
+        .orElse(name);
+  }
+
+  /** Prepares the directory below {@code root} in which that version of a service runs. */
+  public static synchronized Path prepare(Path root, String name, ServiceDefinition service)
+      throws IOException {
+    Path directory = ship(service, UserDirectory.make(root.resolve(name(name, service))));
+    for (Path other : UserDirectory.latestFirst(root)) {
+      if (!other.equals(directory) && (other.getFileName() + "@").startsWith(name + "@")) {
+        link(other, directory, shipped(other).keySet(), shipped(directory).keySet());
+      }
+    }
+    return Files.setLastModifiedTime(directory, FileTime.from(Instant.now()));
+  }
+
+  /** Writes the files that are missing. The first time they also replace those of an archive. */
+  static synchronized Path ship(ServiceDefinition service, Path directory) throws IOException {
+    boolean isNew = !Files.exists(directory.resolve(INDEX));
+    StringBuilder index = new StringBuilder();
+    for (Map.Entry<String, byte[]> file : service.files().entrySet()) {
+      Path target = directory.resolve(file.getKey());
+      if (isNew || !Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+        AtomicFiles.write(target, file.getValue());
+      }
+      index.append(digest(file.getValue())).append(' ').append(file.getKey()).append('\n');
+    }
+    if (isNew && !index.isEmpty()) {
+      AtomicFiles.write(
+          directory.resolve(INDEX), index.toString().getBytes(StandardCharsets.UTF_8));
+    }
+    return directory;
+  }
+
+  /** Links what the application has written to {@code from}, unless {@code to} has that name. */
+  private static void link(Path from, Path to, Set<Path> shippedThere, Set<Path> shippedHere)
+      throws IOException {
+    for (Path entry : UserDirectory.list(from)) {
+      Path target = to.resolve(entry.getFileName());
+      if (Files.isSymbolicLink(entry) || entry.endsWith(INDEX) || shippedThere.contains(entry)) {
+        continue;
+      }
+      if (holdsAny(entry, shippedThere) || holdsAny(target, shippedHere)) {
+        if (!Files.isSymbolicLink(target) && !Files.isRegularFile(target)) {
+          link(entry, target, shippedThere, shippedHere);
+        }
+        continue;
+      }
+      try {
+        Files.createDirectories(to);
+        Files.createSymbolicLink(target, entry);
+      } catch (FileAlreadyExistsException present) {
+        // It is linked already, or the application has written its own.
+      }
+    }
+    removeBrokenLinks(from, to);
+  }
+
+  /** The old replica may have deleted a file, such as a lock, that the next one has to create. */
+  private static void removeBrokenLinks(Path from, Path to) throws IOException {
+    for (Path entry : UserDirectory.list(to)) {
+      if (Files.isSymbolicLink(entry)
+          && Files.readSymbolicLink(entry).equals(from.resolve(entry.getFileName()))
+          && !Files.exists(entry)) {
+        Files.deleteIfExists(entry);
+      }
+    }
+  }
+
+  private static boolean holdsAny(Path directory, Set<Path> files) {
+    return files.stream().anyMatch(file -> file.getParent().startsWith(directory));
+  }
+
+  /** Deletes the unchanged shipped files of the directories whose names are not {@code used}. */
+  public static synchronized void removeUnused(Path root, Set<String> used, Instant now)
+      throws IOException {
+    for (Path directory : UserDirectory.list(root)) {
+      if (used.contains(directory.getFileName().toString())
+          || Files.getLastModifiedTime(directory).toInstant().plus(GRACE).isAfter(now)) {
+        continue;
+      }
+      for (Map.Entry<Path, String> file : shipped(directory).entrySet()) {
+        Path path = file.getKey();
+        if (Files.isRegularFile(path)
+            && Files.size(path) <= ServiceFiles.MAX_BYTES
+            && digest(Files.readAllBytes(path)).equals(file.getValue())) {
+          Files.delete(path);
+        }
+      }
+    }
+  }
+
+  /** The digest of each file that was shipped to a directory. */
+  private static Map<Path, String> shipped(Path directory) throws IOException {
+    Path index = directory.resolve(INDEX);
+    Map<Path, String> files = new HashMap<>();
+    for (String line : Files.exists(index) ? Files.readAllLines(index) : List.<String>of()) {
+      String[] parts = line.split(" ", 2);
+      files.put(directory.resolve(parts[parts.length - 1]), parts[0]);
+    }
+    return files;
+  }
+
+  private static String digest(byte[] content) {
+    return Long.toHexString(UUID.nameUUIDFromBytes(content).getLeastSignificantBits());
+  }
+}

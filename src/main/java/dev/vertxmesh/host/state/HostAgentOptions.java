@@ -1,0 +1,225 @@
+package dev.vertxmesh.host.state;
+
+import dev.vertxmesh.model.NameRules;
+import dev.vertxmesh.process.JavaInstallations;
+import dev.vertxmesh.process.LaunchPlan;
+import dev.vertxmesh.process.UserDirectory;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.InternalNames;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.service.JavaRequirement;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
+import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.security.KeyFile;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.settings.SettingsLayer;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The configuration of a host agent.
+ *
+ * @param machine the name of the machine, for people
+ * @param directory where sockets, logs and jars of its procs lie
+ * @param jvmOptions the JVM options of each entry of {@code mesh.host.jvm-options}
+ * @param java the versions of Java that were installed at its start
+ */
+public record HostAgentOptions(
+    String name,
+    String machine,
+    Path directory,
+    Map<String, List<String>> jvmOptions,
+    Settings settings,
+    List<Integer> java) {
+
+  /** So that {@link InternalNames#hostItself} is a valid name as well. */
+  private static final int LONGEST_NAME = 95;
+
+  private static final int LONGEST_DIRECTORY = 60;
+  private static final String LOCALHOST = "localhost";
+
+  public HostAgentOptions {
+    jvmOptions = Map.copyOf(jvmOptions);
+  }
+
+  /**
+   * Reads a verticle's {@code config()}, nested or flat {@code mesh.*} keys. Blocks: it may make a
+   * directory.
+   *
+   * @param cluster the name of the cluster, part of the default directory
+   * @throws IllegalArgumentException naming each unknown key and each bad value
+   */
+  public static HostAgentOptions from(Settings process, JsonObject config, String cluster) {
+    Settings settings = process.with(SettingsLayer.verticle(Json.flatten(config)));
+    String machine = machineName();
+    String name = name(settings, machine);
+    return new HostAgentOptions(
+        name,
+        machine,
+        directory(settings, cluster, name),
+        jvmOptions(settings),
+        settings,
+        new JavaInstallations(settings).versions());
+  }
+
+  /**
+   * The same, with a copy of the keys that this host uses: its procs go on to have them when their
+   * file is replaced. Blocks.
+   */
+  public HostAgentOptions withOwnKeys() throws IOException {
+    String keys = settings.get(MeshSettings.CLUSTER_KEYS);
+    if (keys.isEmpty()) {
+      return this;
+    }
+    Path copy = KeyFile.read(Path.of(keys)).copyTo(directory.resolve(name + ".p12"));
+    Map<String, String> own = Map.of(MeshSettings.CLUSTER_KEYS.name(), copy.toString());
+    return new HostAgentOptions(
+        name, machine, directory, jvmOptions, settings.with(SettingsLayer.commandLine(own)), java);
+  }
+
+  /** The same, with the class paths and JVM options that its configuration file has now. Blocks. */
+  public HostAgentOptions withRenewedEntries() {
+    Settings renewed = settings.withRenewedEntries();
+    return new HostAgentOptions(name, machine, directory, jvmOptions(renewed), renewed, java);
+  }
+
+  /** Whether nobody has chosen the name. */
+  public boolean isUnnamed() {
+    return settings.get(MeshSettings.HOST_NAME).isEmpty();
+  }
+
+  /** Whether that host is another process of this machine, and lives. */
+  public boolean isNeighbour(HostRecord other) {
+    return other.machine().equals(machine)
+        && other.pid() != ProcessHandle.current().pid()
+        && ProcessHandle.of(other.pid()).filter(ProcessHandle::isAlive).isPresent();
+  }
+
+  /** The name of this machine with a number, as a setting. */
+  public JsonObject numbered(int number) {
+    String end = "-" + number;
+    return new JsonObject()
+        .put(MeshSettings.HOST_NAME.name(), legalName(machine, LONGEST_NAME - end.length()) + end);
+  }
+
+  /** The directory for the logs of its procs; other hosts have their own. */
+  public Path logs() {
+    return directory.resolve("logs").resolve(name);
+  }
+
+  /** The directory for jars that users have sent to this host. */
+  Path jars() {
+    return directory.resolve("jars").resolve(name);
+  }
+
+  /** Holds the working directory of each standalone service. */
+  public Path services() {
+    return directory.resolve("services").resolve(name);
+  }
+
+  /** The program {@code java} for a service whose jar needs at least that version. Blocks. */
+  public String javaFor(ServiceDefinition service, int compiledFor) {
+    JavaRequirement needed =
+        service
+            .java()
+            .filter(JavaRequirement::exact)
+            .orElse(new JavaRequirement(compiledFor, false));
+    JavaInstallations installed = new JavaInstallations(settings);
+    Optional<String> found =
+        needed.exact() ? installed.of(needed.version()) : installed.atLeast(needed.version());
+    return found.orElseThrow(
+        () ->
+            ErrorCode.BAD_REQUEST.because(
+                "it needs %s, and %s: install it, or name it in %s"
+                    .formatted(
+                        needed,
+                        JavaRequirement.describe(name, installed.versions()),
+                        MeshSettings.HOST_JDKS)));
+  }
+
+  /** Where archives of classes are: hosts of one user share them, unless they have a directory. */
+  public Path archives() {
+    boolean isChosen = !settings.get(MeshSettings.HOST_DIRECTORY).isEmpty();
+    return (isChosen ? directory : directory.resolve("../..").normalize()).resolve(".archives");
+  }
+
+  public static String name(Settings settings, String machine) {
+    String given = settings.get(MeshSettings.HOST_NAME);
+    if (given.isEmpty()) {
+      return legalName(machine, LONGEST_NAME);
+    }
+    NameRules.require(MeshSettings.HOST_NAME.name(), given);
+    if (given.length() > LONGEST_NAME) {
+      throw new IllegalArgumentException(
+          "%s has %s characters; at most %s are allowed"
+              .formatted(MeshSettings.HOST_NAME, given.length(), LONGEST_NAME));
+    }
+    return given;
+  }
+
+  /** The kernel's name of this machine, else the network's. */
+  public static String machineName() {
+    try {
+      String name = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+      return name.isEmpty() ? InetAddress.getLocalHost().getHostName() : name;
+    } catch (IOException unreadable) {
+      return LOCALHOST;
+    }
+  }
+
+  /** A valid name for a host or a directory that is as close as possible to {@code text}. */
+  public static String legalName(String text, int longest) {
+    String legal = text.replaceAll("[^A-Za-z0-9._-]", "-").replaceAll("^[^A-Za-z0-9]+", "");
+    return legal.isEmpty() ? LOCALHOST : legal.substring(0, Math.min(legal.length(), longest));
+  }
+
+  private static Path directory(Settings settings, String cluster, String name) {
+    String given = settings.get(MeshSettings.HOST_DIRECTORY);
+    try {
+      Path directory =
+          given.isEmpty()
+              ? defaultDirectory(Path.of(System.getProperty("java.io.tmpdir")), cluster, name)
+              : Path.of(given).toAbsolutePath();
+      UserDirectory.make(directory.resolve("logs"));
+      return directory;
+    } catch (IOException e) {
+      String message = "Procs need a directory that this user may write to (%s): name one by %s";
+      throw new UncheckedIOException(message.formatted(e, MeshSettings.HOST_DIRECTORY), e);
+    }
+  }
+
+  /**
+   * {@code <cluster>/<host>} in the directory of this user: the same after each start, so that a
+   * host finds what an earlier run left.
+   */
+  static Path defaultDirectory(Path parent, String cluster, String host) throws IOException {
+    return Files.createDirectories(
+        UserDirectory.claim(parent).resolve(legalName(cluster, LONGEST_DIRECTORY)).resolve(host));
+  }
+
+  private static Map<String, List<String>> jvmOptions(Settings settings) {
+    Map<String, List<String>> options = new TreeMap<>();
+    settings
+        .entries(MeshSettings.HOST_JVM_OPTIONS)
+        .forEach(
+            (entry, text) -> {
+              try {
+                options.put(entry, LaunchPlan.options(text.replaceAll("\\s+", "\n")));
+              } catch (IllegalArgumentException refused) {
+                throw new IllegalArgumentException(
+                    MeshSettings.HOST_JVM_OPTIONS.key(entry) + ": " + refused.getMessage(),
+                    refused);
+              }
+            });
+    return options;
+  }
+}

@@ -1,0 +1,240 @@
+package dev.vertxmesh.host.state;
+
+import dev.vertxmesh.attach.AttachedNodes;
+import dev.vertxmesh.attach.AttachedNodes.Attachment;
+import dev.vertxmesh.protocol.ActionConsumer;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.QuorumLease;
+import dev.vertxmesh.quorum.NodeQuorum;
+import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.registry.Membership;
+import dev.vertxmesh.registry.Membership.MembershipChange;
+import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.registry.ProcRecord;
+import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.RegistrationKeeper;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.storage.StateDirectory;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Registers the host in the cluster, by its name, its record and its address, and keeps it so. */
+public final class HostRegistration {
+
+  private static final Logger LOG = LoggerFactory.getLogger(HostRegistration.class);
+
+  private final Directory directory;
+  private final HostRecord record;
+  private final ActionConsumer consumer;
+  private final RegistrationKeeper keeper;
+
+  public HostRegistration(
+      Vertx vertx,
+      Directory directory,
+      HostRecord record,
+      ActionConsumer consumer,
+      Settings settings) {
+    this.directory = directory;
+    this.record = record;
+    this.consumer = consumer;
+    this.keeper =
+        new RegistrationKeeper(
+            vertx, settings, "host " + record.name(), consumer, this::reconcile, directory::watch);
+  }
+
+  /** Claims the name and listens; fails, and leaves nothing behind, if the name is taken. */
+  public Future<Void> begin() {
+    return claim()
+        .compose(
+            claimed ->
+                consumer
+                    .open()
+                    .recover(
+                        failure ->
+                            directory
+                                .remove(record)
+                                .transform(removed -> Future.failedFuture(failure))))
+        .onSuccess(open -> keeper.begin());
+  }
+
+  /** Removes the record, so that the cluster knows that the host has left, and stops listening. */
+  public Future<Void> end() {
+    keeper.end();
+    directory
+        .close()
+        .onFailure(
+            failure ->
+                LOG.warn("host {} did not leave the registry cleanly", record.name(), failure));
+    return directory
+        .remove(record)
+        .onFailure(
+            failure -> LOG.warn("the record of host {} was not removed", record.name(), failure))
+        .transform(removed -> consumer.close());
+  }
+
+  private Future<Void> claim() {
+    return directory
+        .claim(record)
+        .compose(
+            claimed ->
+                claimed
+                    ? Future.succeededFuture()
+                    : directory
+                        .find(record.name())
+                        .compose(other -> Future.failedFuture(taken(other))));
+  }
+
+  private IllegalStateException taken(Optional<HostRecord> other) {
+    String who =
+        other
+            .map(
+                host -> "process " + host.pid() + " on " + host.machine() + ", node " + host.node())
+            .orElse("another host");
+    String message =
+        "The host name '%s' is taken by %s: give this host another one by %s"
+            .formatted(record.name(), who, MeshSettings.HOST_NAME);
+    return new IllegalStateException(message, ErrorCode.CONFLICT.because(message));
+  }
+
+  private Future<Integer> reconcile() {
+    return directory
+        .find(record.name())
+        .compose(known -> known.isEmpty() ? claim().map(1) : requireOwn(known.get()).map(0))
+        .compose(own -> directory.reconcileProcs().map(procs -> own + procs));
+  }
+
+  private Future<Void> requireOwn(HostRecord known) {
+    return known.node().equals(record.node())
+        ? Future.succeededFuture()
+        : Future.failedFuture(taken(Optional.of(known)));
+  }
+
+  /** The registry of the cluster, as a host uses it. Tests replace it. */
+  public static class Directory {
+
+    private final Vertx vertx;
+    private final AttachedNodes attached;
+
+    public Directory(Vertx vertx, AttachedNodes attached) {
+      this.vertx = vertx;
+      this.attached = attached;
+    }
+
+    /** Throws if the Vertx is not clustered by Hazelcast. */
+    public static Directory of(Vertx vertx) {
+      return new Directory(vertx, new AttachedNodes(vertx));
+    }
+
+    private Registry registry() {
+      return Registry.of(vertx);
+    }
+
+    public String localNode() {
+      return registry().membership().localNode();
+    }
+
+    public JoinInfo joinInfo() {
+      Membership membership = registry().membership();
+      return new JoinInfo(membership.clusterName(), membership.localHost());
+    }
+
+    /** Whether no other machine can reach this node. */
+    public boolean isLoopback() {
+      return registry().membership().isLoopback();
+    }
+
+    /** Writes the record if its name is free; false if it is taken. */
+    public Future<Boolean> claim(HostRecord host) {
+      return registry().hosts().claim(host);
+    }
+
+    public Future<Optional<HostRecord>> find(String name) {
+      return registry().hosts().get(name);
+    }
+
+    public Future<List<HostRecord>> hosts() {
+      return registry().hosts().list();
+    }
+
+    public Future<List<ProcRecord>> procs() {
+      return registry().procs().list();
+    }
+
+    /** Removes what this node wrote. */
+    public Future<Boolean> remove(HostRecord host) {
+      return registry().hosts().remove(host);
+    }
+
+    /** Makes the host a voter; {@code leases} is called each time its quorum is extended. */
+    public Future<Void> joinQuorum(HostAgentOptions options, Consumer<QuorumLease> leases) {
+      // The hosts of one machine reboot together, so their voter list need not survive that.
+      Path state =
+          isLoopback()
+              ? options.directory().resolve("voters").resolve(options.name())
+              : StateDirectory.of(options.settings(), joinInfo().clusterName(), options.name());
+      return NodeQuorum.join(vertx, options.name(), state, options.settings(), leases);
+    }
+
+    public Future<?> leaveQuorum() {
+      return NodeQuorum.of(vertx).leave();
+    }
+
+    public boolean hasQuorum() {
+      return NodeQuorum.of(vertx).holds();
+    }
+
+    /** Whether a majority of the hosts knows {@code mesh}; fails without quorum. */
+    public Future<Boolean> isStored(String mesh) {
+      return registry().controllers().find(mesh).map(Optional::isPresent);
+    }
+
+    public List<String> unreachableHosts() {
+      return NodeQuorum.of(vertx).unreachableHosts();
+    }
+
+    public List<String> clusterIds() {
+      return NodeQuorum.of(vertx).clusterIds();
+    }
+
+    /** That host is dead for good; false if it is not silent. */
+    public Future<Boolean> forget(String silent) {
+      return NodeQuorum.of(vertx).forget(silent);
+    }
+
+    /** Tells the controller of a mesh, also while another host takes it over. */
+    public Future<Void> tellController(
+        String mesh, Duration patience, Supplier<Future<Void>> tell) {
+      return registry().askController(mesh, patience, tell);
+    }
+
+    /** Calls the handler at each change of the membership, on the present context. */
+    public Registration watch(Handler<MembershipChange> handler) {
+      return registry().membership().watch(handler);
+    }
+
+    /** Makes the proc of that id a node of the cluster, which hears of it by {@code tell}. */
+    public Attachment attach(String id, Consumer<String> tell) {
+      return attached.attach(id, tell);
+    }
+
+    /** Enters procs again that are missing; gives how many. */
+    public Future<Integer> reconcileProcs() {
+      return attached.reconcile();
+    }
+
+    /** Attaches no proc any more. */
+    public Future<Void> close() {
+      return attached.close();
+    }
+  }
+}

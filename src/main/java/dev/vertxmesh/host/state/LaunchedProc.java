@@ -1,0 +1,339 @@
+package dev.vertxmesh.host.state;
+
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Exit;
+import dev.vertxmesh.model.Exit.ExitEvidence;
+import dev.vertxmesh.model.Exit.ExitEvidence.Memory;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Next;
+import dev.vertxmesh.model.MeshEvent.Subject;
+import dev.vertxmesh.model.RankReport;
+import dev.vertxmesh.model.RankReport.ResourceState;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Secrets;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.process.LaunchedProcess;
+import dev.vertxmesh.protocol.HostMessages.HostState.Proc.Usage;
+import dev.vertxmesh.protocol.service.ServiceSecrets;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/** One proc of this host, from the moment it is planned. Belongs to the agent's context. */
+public final class LaunchedProc {
+
+  private final ProcPlan plan;
+  private final Promise<Void> launched = Promise.promise();
+  private final Promise<Void> gone = Promise.promise();
+  private final Promise<Void> settled = Promise.promise();
+  private final Secrets secrets;
+  private State state;
+  private boolean launching;
+  private boolean ready;
+  private boolean registering;
+  private boolean givenUp;
+  private boolean moving;
+  private boolean paired;
+  private boolean successor;
+  private Optional<LaunchedProcess> process = Optional.empty();
+  private Optional<String> stopReason = Optional.empty();
+  private Optional<String> lastWords = Optional.empty();
+  private Optional<Usage> usage = Optional.empty();
+  private Optional<Replica> replica = Optional.empty();
+
+  LaunchedProc(ProcPlan plan) {
+    this.plan = plan;
+    this.secrets =
+        plan.request()
+            .service()
+            .map(service -> ServiceSecrets.of(plan.mesh(), service))
+            .orElse(Secrets.NONE);
+    this.state = State.starting(plan.id(), plan.rank(), plan.incarnation());
+  }
+
+  public ProcPlan plan() {
+    return plan;
+  }
+
+  public String id() {
+    return plan.id();
+  }
+
+  public State state() {
+    return state;
+  }
+
+  /** What must not appear in any report about it. */
+  public Secrets secrets() {
+    return secrets;
+  }
+
+  void become(State next) {
+    state =
+        next.with(
+            end ->
+                new MeshEvent(
+                    end.mesh(),
+                    end.ranks(),
+                    end.kind(),
+                    end.subject(),
+                    end.status(),
+                    end.cause().masked(secrets),
+                    end.time(),
+                    end.incarnation(),
+                    end.next()));
+  }
+
+  /** It can be launched now; false if that is no longer wanted. */
+  public boolean beginLaunch() {
+    launching = !isGone();
+    return launching;
+  }
+
+  /** Whether a process of it runs, or is about to. */
+  public boolean isLaunching() {
+    return launching;
+  }
+
+  public void launched(LaunchedProcess started) {
+    process = Optional.of(started);
+    launched.tryComplete();
+  }
+
+  /** Completes once its process runs, or certainly never will. */
+  public Future<Void> launched() {
+    return launched.future();
+  }
+
+  public Optional<LaunchedProcess> process() {
+    return process;
+  }
+
+  public void standsIn(Replica standIn) {
+    replica = Optional.of(standIn);
+  }
+
+  /** Present once the process of a standalone replica runs. */
+  public Optional<Replica> replica() {
+    return replica;
+  }
+
+  /**
+   * Completes when the start may complete. A standalone replica serves without its entry in the
+   * registry, so a failed write does not fail it: the host enters it again later.
+   */
+  public Future<?> afterRegistration(Future<?> written) {
+    registering = true;
+    return plan.request().isStandalone() ? written.otherwiseEmpty() : written;
+  }
+
+  /** Whether its process has become ready, even if a partition delays its registration. */
+  public boolean hasBegunServing() {
+    return ready || registering;
+  }
+
+  void becameReady() {
+    ready = true;
+    settled.tryComplete();
+  }
+
+  /** Completes once it is ready, or has ended and never will be. */
+  public Future<Void> settled() {
+    return settled.future();
+  }
+
+  public boolean isReady() {
+    return ready;
+  }
+
+  public String reason() {
+    return state
+        .state()
+        .event()
+        .map(event -> event.cause().message())
+        .orElseGet(() -> stopReason.orElse(ready ? "its process is ready" : "it will be launched"));
+  }
+
+  void asked(String reason) {
+    stopReason = Optional.of(stopReason.orElse(reason));
+  }
+
+  /** Why it was asked to end; empty if it was not. */
+  public Optional<String> stopReason() {
+    return stopReason;
+  }
+
+  /** Whether it should run: it has not ended, and was not asked to end. */
+  public boolean isWanted() {
+    return !isGone() && stopReason.isEmpty();
+  }
+
+  /** Whether its process has ended by now, reported or not. */
+  public boolean hasExited() {
+    return isGone() || process.map(running -> running.ended().isComplete()).orElse(false);
+  }
+
+  public void said(String words) {
+    lastWords = Optional.of(words);
+  }
+
+  public void uses(Usage now) {
+    usage = Optional.of(now);
+  }
+
+  /** What it has used lately; empty until that was measured. */
+  public Optional<Usage> usage() {
+    return usage;
+  }
+
+  public void giveUp() {
+    givenUp = true;
+  }
+
+  /** Whether it was frozen, and is being killed. */
+  public boolean isGivenUp() {
+    return givenUp;
+  }
+
+  /** Its host ends it for a reason of its own: it is to go on elsewhere. */
+  public void move() {
+    moving = true;
+  }
+
+  public boolean isMoving() {
+    return moving;
+  }
+
+  /** It runs beside another proc of its rank, by the request of their controller. */
+  void pair() {
+    paired = true;
+  }
+
+  boolean isPaired() {
+    return paired;
+  }
+
+  /** Its predecessor, on any host, serves until this one runs. */
+  public LaunchedProc asSuccessor() {
+    successor = true;
+    return this;
+  }
+
+  public boolean isSuccessor() {
+    return successor;
+  }
+
+  public void isGoneNow() {
+    launched.tryComplete();
+    gone.tryComplete();
+    settled.tryComplete();
+  }
+
+  public boolean isGone() {
+    return gone.future().isComplete();
+  }
+
+  /** Completes once its process has ended and that was reported. */
+  public Future<Void> gone() {
+    return gone.future();
+  }
+
+  /** What is known of its process, beside the exit. */
+  public ExitEvidence postMortem(
+      String host, LaunchedProcess of, Memory memory, Optional<Path> crashReport) {
+    return new ExitEvidence(
+        of.pid(),
+        host,
+        memory,
+        crashReport.map(Path::toString),
+        lastWords,
+        of.startedAt(),
+        of.lastSeenAt(),
+        of.endedAt());
+  }
+
+  /** The same, while its process still runs. */
+  public ExitEvidence alive(String host) {
+    return postMortem(host, process.orElseThrow(), Memory.NO_SIGN, Optional.empty());
+  }
+
+  /**
+   * The state of a proc, and its possible changes. Each method returns the next state, or nothing
+   * if the change is refused.
+   *
+   * @param state the state that is reported
+   */
+  public record State(String id, int rank, ResourceState state) {
+
+    static State starting(String id, int rank, long incarnation) {
+      return new State(id, rank, ResourceState.of(Status.INITIALIZING, incarnation, 1));
+    }
+
+    public RankReport report() {
+      return new RankReport(Ranks.of(rank), state);
+    }
+
+    /** Whether it was asked to end, and has not. */
+    private boolean isAsked() {
+      return state.status() == Status.STOPPING;
+    }
+
+    /** It is ready, or is asked to end; refused after a later status. */
+    Optional<State> live(Status next) {
+      return next(next, Optional.empty());
+    }
+
+    /** The process ended; a failure unless it was asked for or clean. */
+    Optional<State> exited(Exit exit, List<String> output, ExitEvidence found, Instant now) {
+      ExitClassifier verdict = ExitClassifier.of(exit, found, isAsked());
+      Cause cause = Cause.exit(verdict.message(), exit, output).found(found);
+      return end(verdict.status(), cause, now);
+    }
+
+    /** It has ended because it was asked to; refused if it was not asked. */
+    Optional<State> stopped(Cause cause, Instant now) {
+      return isAsked() ? end(Status.STOPPED, cause, now) : Optional.empty();
+    }
+
+    /** The same end, of a proc that goes on elsewhere. */
+    State moving() {
+      return with(end -> end.followedBy(Next.MOVING));
+    }
+
+    private State with(UnaryOperator<MeshEvent> change) {
+      Optional<MeshEvent> event = state.event().map(change);
+      return new State(
+          id,
+          rank,
+          new ResourceState(state.status(), state.incarnation(), state.generation(), event));
+    }
+
+    /**
+     * It never got ready, or does not answer its host, as {@code cause} says.
+     *
+     * @param unasked the status if it was not asked to end; else it is stopped
+     */
+    Optional<State> givenUp(Status unasked, Cause cause, Instant now) {
+      String asked = "the process was asked to end and failed: " + cause.message();
+      return isAsked() ? end(Status.STOPPED, cause.says(asked), now) : end(unasked, cause, now);
+    }
+
+    private Optional<State> end(Status next, Cause cause, Instant now) {
+      Subject subject = new Subject(Subject.Kind.PROC, "proc " + id);
+      return next(next, Optional.of(MeshEvent.ended(subject, next, cause, now)));
+    }
+
+    private Optional<State> next(Status next, Optional<MeshEvent> event) {
+      if (state.status().isTerminated() || next.compareTo(state.status()) <= 0) {
+        return Optional.empty();
+      }
+      ResourceState changed =
+          new ResourceState(next, state.incarnation(), state.generation() + 1, event);
+      return Optional.of(new State(id, rank, changed));
+    }
+  }
+}

@@ -1,0 +1,416 @@
+package dev.vertxmesh.host.state;
+
+import dev.vertxmesh.artifact.ApplicationArchive;
+import dev.vertxmesh.process.UserDirectory;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ActionConsumer.Ack;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.HostMessages.JarPart;
+import dev.vertxmesh.protocol.HostMessages.ReadJar;
+import dev.vertxmesh.protocol.InternalNames;
+import dev.vertxmesh.protocol.ServiceMessages.JarOffset;
+import dev.vertxmesh.protocol.ServiceMessages.UploadJar;
+import dev.vertxmesh.protocol.ServiceMessages.Uploaded;
+import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.runtime.Contexts;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.storage.AtomicFiles;
+import dev.vertxmesh.storage.JarCache;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.file.OpenOptions;
+import io.vertx.core.streams.ReadStream;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.ZipException;
+import java.util.zip.ZipFile;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The jars that users have sent to hosts, each in a folder with its name: that of its file, and a
+ * hash of its content. A host copies from another one what its procs need. It keeps those that they
+ * have, and some that they had last, for a restart or the way back.
+ */
+public final class UploadedJars implements JarCache {
+
+  private static final Logger LOG = LoggerFactory.getLogger(UploadedJars.class);
+  private static final long DEFAULT_LIMIT = 500L << 20;
+  private static final int KEPT = 10;
+
+  private static final Duration PART_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration REPLICATION_TIMEOUT = Duration.ofSeconds(30);
+
+  private final Vertx vertx;
+  private final EventBusClient client;
+  private final HostAgentOptions options;
+  private final long limit;
+  private final Supplier<Future<List<HostRecord>>> hosts;
+  private final Procs procs;
+  private final Context context;
+  private final Map<String, Future<Void>> copies = new HashMap<>();
+  private volatile Set<String> retained = Set.of();
+
+  /** Takes jars by default if {@code isLoopback}: then no other machine can send one. */
+  public UploadedJars(
+      Vertx vertx,
+      HostAgentOptions options,
+      boolean isLoopback,
+      Supplier<Future<List<HostRecord>>> hosts,
+      Procs procs) {
+    this.vertx = vertx;
+    this.context = vertx.getOrCreateContext();
+    this.client = new EventBusClient(vertx);
+    this.options = options;
+    this.limit =
+        options.settings().get(MeshSettings.HOST_JAR_LIMIT).orElse(isLoopback ? DEFAULT_LIMIT : 0L);
+    this.hosts = hosts;
+    this.procs = procs;
+  }
+
+  /** Where a jar of that name is, if this host has it. */
+  public static Path find(HostAgentOptions options, String jar) {
+    return options.jars().resolve(jar).resolve(jar.substring(0, jar.indexOf('@')));
+  }
+
+  /** Whether that file is in one of the folders of uploaded jars. */
+  public static boolean isOne(Path jar) {
+    return jar.getParent() != null
+        && InternalNames.isUploadedJar(String.valueOf(jar.getParent().getFileName()));
+  }
+
+  /** For people: its name, when it was built, and the hash in its folder's name. Blocks. */
+  public static String describe(Path jar) throws IOException {
+    Instant built = Files.getLastModifiedTime(jar).toInstant().truncatedTo(ChronoUnit.SECONDS);
+    String folder = jar.getParent().getFileName().toString();
+    return jar.getFileName() + " of " + built + ", sha256 " + folder.replaceFirst(".*@", "");
+  }
+
+  /**
+   * Takes a jar from a user. From any context.
+   *
+   * @param modified when it was built
+   * @param content is only asked for if the host takes such a jar
+   * @return its name in class paths
+   */
+  public Future<String> add(
+      String file, long size, Instant modified, Supplier<ReadStream<Buffer>> content) {
+    requireRoom(file, size);
+    return take(
+            file,
+            modified,
+            jar ->
+                vertx
+                    .fileSystem()
+                    .open(jar.toString(), new OpenOptions())
+                    .compose(out -> content.get().pipeTo(out)))
+        .compose(name -> replicate(name).map(name));
+  }
+
+  /** Has all other hosts copy a jar. One that cannot do so now tries again when it needs it. */
+  private Future<?> replicate(String name) {
+    return otherHosts()
+        .compose(all -> Future.join(all.map(host -> replicate(name, host)).toList()))
+        .otherwiseEmpty();
+  }
+
+  private Future<Stream<HostRecord>> otherHosts() {
+    return hosts.get().map(all -> all.stream().filter(host -> !host.name().equals(options.name())));
+  }
+
+  private Future<Void> replicate(String name, HostRecord host) {
+    return client
+        .tell(host.address(), Action.FETCH_JAR, new ReadJar(name, 0), REPLICATION_TIMEOUT)
+        .onFailure(
+            failure ->
+                LOG.warn(
+                    "host {} has no copy of {}: {}",
+                    host.name(),
+                    name,
+                    EventBusClient.describe(failure)));
+  }
+
+  public Future<Ack> onFetchJar(ReadJar request) {
+    return provide(request.jar()).map(Ack.YES);
+  }
+
+  @Override
+  public void retain(Set<String> jars) {
+    retained = Set.copyOf(jars);
+  }
+
+  @Override
+  public Future<Path> obtain(String jar, Path backup) {
+    return Contexts.on(
+        context,
+        () ->
+            vertx
+                .executeBlocking(() -> restore(jar, backup))
+                .compose(present -> present ? Future.succeededFuture() : fetch(jar))
+                .map(find(options, jar)));
+  }
+
+  private Future<Void> fetch(String jar) {
+    requireRoom(jar, 0);
+    return provide(jar);
+  }
+
+  /** Copies a missing jar from an intact backup, and returns whether the jar is present. */
+  private boolean restore(String name, Path backup) throws IOException {
+    Path jar = find(options, name);
+    if (Files.exists(jar) || !Files.exists(backup)) {
+      return Files.exists(jar);
+    }
+    if (!name.endsWith(ApplicationArchive.hash(List.of(backup)))) {
+      LOG.error(
+          "{} is damaged, and is kept as {}. The other hosts restore it; if there are none, upload it again",
+          backup,
+          AtomicFiles.setAside(backup).getFileName());
+      return false;
+    }
+    AtomicFiles.copy(backup, jar);
+    return true;
+  }
+
+  /** Fetches a jar from a node of the cluster. */
+  public Future<Uploaded> onUpload(UploadJar request) {
+    requirePermission();
+    LongFunction<Future<JarPart>> parts = from -> read(request, from);
+    return parts
+        .apply(0)
+        .compose(
+            first -> take(request.file(), first.modified(), jar -> write(jar, 0, first, parts)))
+        .compose(name -> replicate(name).map(new Uploaded(name)));
+  }
+
+  /** Keeps what {@code fill} writes to a new file. */
+  private Future<String> take(String file, Instant modified, Function<Path, Future<Void>> fill) {
+    return vertx
+        .executeBlocking(() -> newFile(file), false)
+        .compose(
+            jar ->
+                fill.apply(jar)
+                    .compose(whole -> vertx.executeBlocking(() -> keep(jar, modified), false))
+                    .onFailure(failure -> vertx.executeBlocking(() -> delete(jar), false)))
+        .onSuccess(name -> context.runOnContext(turn -> tidy()));
+  }
+
+  /** Refuses unless this host accepts code from users: a jar, or a JVM's environment. */
+  public void requirePermission() {
+    if (limit == 0) {
+      throw ErrorCode.FORBIDDEN.because(
+          "host %s accepts no jars: set %s = 500MB there to allow it"
+              .formatted(options.name(), MeshSettings.HOST_JAR_LIMIT));
+    }
+  }
+
+  private void requireRoom(String file, long size) {
+    requirePermission();
+    if (size > limit) {
+      throw ErrorCode.BAD_REQUEST.because(
+          "%s has %s bytes, and host %s takes at most %s (%s)"
+              .formatted(file, size, options.name(), limit, MeshSettings.HOST_JAR_LIMIT));
+    }
+  }
+
+  private Path newFile(String name) throws IOException {
+    Path folder = Files.createTempDirectory(UserDirectory.make(options.jars()), "new");
+    return Files.createFile(folder.resolve(ApplicationArchive.fileName(name)));
+  }
+
+  /** Gives a whole jar its name. */
+  private String keep(Path jar, Instant modified) throws IOException {
+    String file = jar.getFileName().toString();
+    try (ZipFile zip = new ZipFile(jar.toFile())) {
+      LOG.debug("{} has {} files", jar, zip.size());
+    } catch (ZipException broken) {
+      throw ErrorCode.BAD_REQUEST.because(
+          "%s is not a jar, or is truncated (%s): build it again"
+              .formatted(file, broken.getMessage()));
+    }
+    String name = ApplicationArchive.uploadName(jar);
+    Path folder = options.jars().resolve(name);
+    // A power loss must not leave a partial jar under its final name.
+    AtomicFiles.sync(jar);
+    Files.setLastModifiedTime(jar, FileTime.from(modified));
+    try {
+      Files.move(jar.getParent(), folder);
+    } catch (FileSystemException known) {
+      if (!Files.exists(find(options, name))) {
+        throw known;
+      }
+      delete(jar);
+    }
+    touch(folder);
+    return name;
+  }
+
+  private static boolean delete(Path jar) throws IOException {
+    Files.deleteIfExists(jar);
+    return Files.deleteIfExists(jar.getParent());
+  }
+
+  /**
+   * Has ready what is a jar among these entries. On the agent's context.
+   *
+   * @return failed if neither this host nor another one has it
+   */
+  public Future<Void> provide(List<String> classPath) {
+    return Future.all(
+            classPath.stream().filter(InternalNames::isUploadedJar).map(this::provide).toList())
+        .mapEmpty();
+  }
+
+  private Future<Void> provide(String name) {
+    Future<Void> underWay = copies.get(name);
+    if (underWay != null) {
+      return underWay;
+    }
+    Future<Void> copy =
+        vertx
+            .executeBlocking(() -> Files.exists(find(options, name)), false)
+            .compose(there -> there ? Future.succeededFuture() : copy(name));
+    copies.put(name, copy);
+    return copy.onComplete(done -> copies.remove(name));
+  }
+
+  private record Source(HostRecord host, JarPart first) {}
+
+  private Future<Void> copy(String name) {
+    return source(name)
+        .compose(
+            source -> {
+              String file = find(options, name).getFileName().toString();
+              requireRoom(file, source.first().size());
+              return take(
+                  file,
+                  source.first().modified(),
+                  jar -> write(jar, 0, source.first(), from -> read(source.host(), name, from)));
+            })
+        .mapEmpty();
+  }
+
+  /** The first host that has it. */
+  private Future<Source> source(String name) {
+    return otherHosts()
+        .map(
+            all ->
+                all.map(host -> read(host, name, 0).map(part -> new Source(host, part))).toList())
+        .compose(asked -> Future.any(asked).map(asked))
+        .map(asked -> asked.stream().filter(Future::succeeded).findFirst().get().result())
+        .recover(
+            nowhere ->
+                Future.failedFuture(
+                    ErrorCode.NOT_FOUND.because(
+                        "no host has %s any more: upload it again with `mesh deploy` or `mesh roll --jar`"
+                            .formatted(name))));
+  }
+
+  private Future<JarPart> read(HostRecord host, String name, long from) {
+    return client
+        .ask(host.address(), Action.READ_JAR, new ReadJar(name, from), JarPart.class, PART_TIMEOUT)
+        .map(
+            part -> {
+              if (part.bytes().filter(bytes -> bytes.length > 0).isEmpty()) {
+                throw ErrorCode.NOT_FOUND.because("host " + host.name() + " does not have " + name);
+              }
+              return part;
+            });
+  }
+
+  private Future<JarPart> read(UploadJar upload, long from) {
+    return client
+        .ask(upload.source(), Action.READ_JAR, new JarOffset(from), JarPart.class, PART_TIMEOUT)
+        .map(
+            part -> {
+              int length = part.bytes().map(bytes -> bytes.length).orElse(0);
+              if (length == 0) {
+                throw ErrorCode.BAD_REQUEST.because(
+                    upload.file() + " is empty or truncated: build it again");
+              }
+              requireRoom(upload.file(), Math.max(part.size(), from + length));
+              return part;
+            });
+  }
+
+  private Future<Void> write(
+      Path jar, long from, JarPart part, LongFunction<Future<JarPart>> more) {
+    byte[] bytes = part.bytes().orElseThrow();
+    long next = from + bytes.length;
+    return vertx
+        .executeBlocking(() -> Files.write(jar, bytes, StandardOpenOption.APPEND), false)
+        .compose(
+            written ->
+                next < part.size()
+                    ? more.apply(next).compose(following -> write(jar, next, following, more))
+                    : Future.succeededFuture());
+  }
+
+  public Future<JarPart> onReadJar(ReadJar request) {
+    return vertx.executeBlocking(
+        () -> {
+          Path jar = find(options, request.jar());
+          return Files.exists(jar)
+              ? JarPart.read(jar, request.from())
+              : new JarPart(Optional.empty(), 0, Instant.EPOCH);
+        },
+        false);
+  }
+
+  /** Removes what no proc has, but for the jars that procs had last. On the agent's context. */
+  private void tidy() {
+    String commands =
+        procs.live().stream()
+            .map(proc -> proc.plan().launch().command().toString())
+            .collect(Collectors.joining());
+    Predicate<Path> isUsed =
+        folder ->
+            commands.contains(folder + File.separator)
+                || retained.contains(folder.getFileName().toString());
+    vertx
+        .executeBlocking(() -> tidy(options.jars(), isUsed), false)
+        .onFailure(failure -> LOG.warn("old jars were not removed", failure));
+  }
+
+  public static Void tidy(Path jars, Predicate<Path> isUsed) throws IOException {
+    for (Path folder : UserDirectory.latestFirst(jars)) {
+      if (isUsed.test(folder)) {
+        touch(folder);
+      }
+    }
+    List<Path> others = UserDirectory.latestFirst(jars).stream().skip(KEPT).toList();
+    for (Path folder : others) {
+      if (!isUsed.test(folder)) {
+        UserDirectory.delete(folder);
+      }
+    }
+    return null;
+  }
+
+  /** Its date is when it was of use last. */
+  private static void touch(Path folder) throws IOException {
+    Files.setLastModifiedTime(folder, FileTime.from(Instant.now()));
+  }
+}

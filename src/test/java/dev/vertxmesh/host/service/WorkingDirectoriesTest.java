@@ -1,0 +1,98 @@
+package dev.vertxmesh.host.service;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class WorkingDirectoriesTest {
+
+  private static final String FILE = "conf/app.yaml";
+
+  @TempDir private Path root;
+
+  /** A version with that content in its file, or without a file. */
+  private static ServiceDefinition version(String content) {
+    Map<String, String> files =
+        content.isEmpty()
+            ? Map.of()
+            : Map.of(FILE, Base64.getEncoder().encodeToString(content.getBytes(UTF_8)));
+    return new ServiceDefinition("Shop", Optional.empty(), Map.of(OptionTable.FILES, files));
+  }
+
+  private Path prepare(String content) throws IOException {
+    return WorkingDirectories.prepare(root, "shop", version(content));
+  }
+
+  @Test
+  void eachVersionHasItsOwnPrivateFiles() throws IOException {
+    Path first = prepare("one").resolve(FILE);
+    assertThat(prepare("two").resolve(FILE)).hasContent("two");
+    assertThat(prepare("").resolve(FILE)).doesNotExist();
+    assertThat(first).hasContent("one");
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(first)))
+        .isEqualTo("rw-------");
+  }
+
+  @Test
+  void whatTheApplicationWritesReachesAllItsVersionsAndNoOtherService() throws IOException {
+    Files.writeString(Files.createDirectory(prepare("").resolve("data")).resolve("orders"), "1");
+    Files.writeString(prepare("one").resolve("conf/node.id"), "7");
+    Files.writeString(prepare("two").resolve("data/orders"), "2");
+
+    for (String content : new String[] {"", "one", "two", "three"}) {
+      assertThat(prepare(content).resolve("data/orders")).hasContent("2");
+      assertThat(prepare(content).resolve("conf/node.id")).hasContent("7");
+    }
+    assertThat(WorkingDirectories.prepare(root, "sho", version(""))).isEmptyDirectory();
+  }
+
+  @Test
+  void aLockThatWasDeletedCanBeCreatedAgain() throws IOException {
+    Path lock = Files.createFile(prepare("one").resolve("lock"));
+    prepare("two");
+    Files.delete(lock);
+    assertThat(Files.createFile(prepare("two").resolve("lock"))).isRegularFile();
+  }
+
+  @Test
+  void aFileReplacesThatOfAnArchiveButNotThatOfTheApplication() throws IOException {
+    Files.createDirectory(root.resolve("conf"));
+    Path file = Files.writeString(root.resolve(FILE), "packaged");
+    WorkingDirectories.ship(version("one"), root);
+    assertThat(file).hasContent("one");
+
+    Files.writeString(file, "written");
+    WorkingDirectories.ship(version("one"), root);
+    assertThat(file).hasContent("written");
+  }
+
+  @Test
+  void onlyUnusedAndUnchangedFilesAreRemoved() throws IOException {
+    Path unused = prepare("one").resolve(FILE);
+    Path changed = Files.writeString(prepare("two").resolve(FILE), "written");
+    Path used = prepare("three").resolve(FILE);
+    Set<String> names = Set.of(WorkingDirectories.name("shop", version("three")));
+    WorkingDirectories.removeUnused(root, names, Instant.now());
+    assertThat(unused).exists();
+
+    WorkingDirectories.removeUnused(root, names, Instant.now().plus(WorkingDirectories.GRACE));
+
+    assertThat(unused).doesNotExist();
+    assertThat(changed).hasContent("written");
+    assertThat(used).exists();
+    assertThat(prepare("one").resolve(FILE)).hasContent("one");
+  }
+}
