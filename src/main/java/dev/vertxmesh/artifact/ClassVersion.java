@@ -12,8 +12,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
 /**
- * Finds the Java for which an application was compiled, or 0. Only its entry points count, because
- * libraries often have optional classes for a newer Java. Every call blocks.
+ * Finds the Java version for which an application was compiled, or 0. Only its entry points count, because libraries often have optional classes for a newer Java. Every call blocks.
  */
 public final class ClassVersion {
 
@@ -25,7 +24,7 @@ public final class ClassVersion {
 
   private ClassVersion() {}
 
-  /** Also looks behind the main classes of Vert.x, Spring Boot and Quarkus. */
+  /** Also inspects the application classes that the Vert.x, Spring Boot and Quarkus launchers start. */
   public static int of(Program program) throws IOException {
     List<Path> classPath = program.path();
     List<String> types =
@@ -44,7 +43,7 @@ public final class ClassVersion {
     return version;
   }
 
-  /** The newest version among those of the classes that exist. */
+  /** Returns the highest Java version of the given classes, ignoring missing ones. */
   public static int of(List<String> types, List<Path> classPath) throws IOException {
     int version = 0;
     try (URLClassLoader loader = Program.loader(classPath)) {

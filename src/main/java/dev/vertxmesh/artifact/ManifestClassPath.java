@@ -26,7 +26,7 @@ import java.util.zip.ZipOutputStream;
  */
 final class ManifestClassPath {
 
-  /** Its launcher needs more than its manifest names, so the whole directory must be deployed. */
+  /** The Quarkus launcher needs more than its manifest names, so the whole directory must be deployed. */
   static final String QUARKUS = "io.quarkus.bootstrap.";
 
   /** Lists the added entries, one on each line. The number is the version of this format. */
@@ -58,7 +58,7 @@ final class ManifestClassPath {
     return Files.setLastModifiedTime(copy, Files.getLastModifiedTime(jar));
   }
 
-  /** Adds what is below {@code base}. The entry "." is left out: anything may be in that place. */
+  /** Collects the entries below {@code base}. Skips ".", which may contain unrelated files. */
   private static void collect(Path jar, Path base, Set<Path> files) throws IOException {
     for (String url : attribute(jar, "Class-Path").split("\\s+", -1)) {
       if (!url.matches("(?!/)([^:%]|%\\p{XDigit}{2})++")) {

@@ -70,8 +70,7 @@ final class Unpacker {
    * Once that is complete, a file that is missing counts as deleted by the application, and only
    * jars are restored. Blocks.
    *
-   * <p>The empty file {@code marker} marks them as complete. That file is never used again, so a
-   * cleaner of old files removes it with the first of the others, and those are then restored.
+   * <p>The empty file {@code marker} records completion. It is never touched again, so a tmp cleaner removes it no later than any other file, and the missing files are then restored.
    *
    * @throws ZipException as {@link #unpack}
    */

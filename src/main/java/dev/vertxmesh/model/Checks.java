@@ -15,7 +15,7 @@ public final class Checks {
   }
 
   /**
-   * A text for logs and addresses.
+   * Validates single-line text that is used in logs and addresses.
    *
    * @throws IllegalArgumentException if it is longer than 1000 characters, or has a control
    *     character

@@ -15,9 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A process that an earlier run of this host launched. It is no child of this JVM, so the kernel
- * reports neither its exit nor its exit code: its control socket closes, and its Java agent leaves
- * an {@link ExitReport}. Every method may block.
+ * A process that an earlier run of this host launched. It is not a child of this JVM, so the kernel reports neither its exit nor its exit code: its control socket closes, and its Java agent leaves an {@link ExitReport}. Every method may block.
  */
 final class AdoptedProcess extends Process {
 
@@ -35,7 +33,7 @@ final class AdoptedProcess extends Process {
    * Adopts the process, which may have exited already.
    *
    * @param output reads its last lines
-   * @param onExit learns how it has exited, before {@link #waitFor()} returns
+   * @param onExit receives the exit details before {@link #waitFor()} returns
    */
   AdoptedProcess(
       ProcessIdentity identity,

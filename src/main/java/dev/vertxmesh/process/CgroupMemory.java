@@ -10,9 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Tells whether the kernel has killed a process of our control group for lack of memory, by {@code
- * oom_kill} in {@code memory.oom_control} (version 1) or {@code memory.events} (version 2). If
- * neither can be read, it has not. Every call blocks.
+ * Detects whether the kernel's OOM killer has killed a process in our cgroup, by reading {@code oom_kill} in {@code memory.oom_control} (version 1) or {@code memory.events} (version 2). Reports no kill if neither file is readable. Every call blocks.
  */
 final class CgroupMemory {
 
@@ -20,33 +18,33 @@ final class CgroupMemory {
 
   private final Path root;
 
-  /** How many were killed before the first start, or have explained the end of a process. */
-  private Optional<Long> explained = Optional.empty();
+  /** The number of OOM kills that predate the first launch or are already attributed to an exit. */
+  private Optional<Long> attributedKills = Optional.empty();
 
-  /** Of the machine whose {@code proc} and {@code sys} are in {@code root}. */
+  /** Reads the {@code proc} and {@code sys} file systems below {@code root}. */
   CgroupMemory(Path root) {
     this.root = root;
   }
 
-  /** To be called before each start. */
+  /** Records the baseline count. Call it before each launch. */
   synchronized void begin() {
-    if (explained.isEmpty()) {
-      explained = count();
+    if (attributedKills.isEmpty()) {
+      attributedKills = count();
     }
   }
 
-  /** Whether it has killed one more: each explains the end of one process. */
+  /** Claims an OOM kill that is not yet attributed to an exit, and returns whether there was one. */
   synchronized boolean explainsEnd() {
     Optional<Long> killed = count();
-    if (explained.isEmpty() || killed.isEmpty() || killed.get() <= explained.get()) {
-      explained = killed;
+    if (attributedKills.isEmpty() || killed.isEmpty() || killed.get() <= attributedKills.get()) {
+      attributedKills = killed;
       return false;
     }
-    explained = Optional.of(explained.get() + 1);
+    attributedKills = Optional.of(attributedKills.get() + 1);
     return true;
   }
 
-  /** Of this process's own group, which the processes that it starts are in as well. */
+  /** The OOM kill count of this process's cgroup, which its children share. */
   private Optional<Long> count() {
     return counter(root.resolve("proc/self/cgroup"))
         .flatMap(file -> ProcessGroup.number(file, COUNT));
@@ -65,8 +63,7 @@ final class CgroupMemory {
   }
 
   /**
-   * The file of a group. In a container the mount may begin at the group, or above it: the nearest
-   * that is there.
+   * Finds the counter file of a cgroup or its nearest ancestor: in a container, the mount may be rooted at the cgroup or above it.
    *
    * @param controllers one empty name in version 2
    */

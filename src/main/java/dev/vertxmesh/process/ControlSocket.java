@@ -18,17 +18,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The side of a launched JVM of the control socket to its host. Two plain daemon threads serve it,
- * so that it works while every event loop is blocked: one writes messages and heartbeats, one
- * reads. When the host has gone, a proc ends itself and all that it started.
+ * The launched JVM's side of the control socket to its host. It uses two daemon threads, so it works even while every event loop is blocked: one writes messages and heartbeats, and one reads. When the host is gone, a proc terminates itself and its descendants.
  */
 public final class ControlSocket {
   public static final String SOCKET_VARIABLE = "MESH_LIFELINE_SOCKET";
 
-  /** The environment variable that holds the token to say HELLO with. */
+  /** The environment variable that holds the token for the HELLO message. */
   public static final String TOKEN_VARIABLE = "MESH_LIFELINE_TOKEN";
 
-  /** So many messages may wait to be written. */
+  /** The capacity of the write queue. */
   private static final int CAPACITY = 1_000;
 
   private final SocketChannel channel;
@@ -78,11 +76,11 @@ public final class ControlSocket {
       throw new IOException(
           "No host answers on the control socket " + socket + " (" + e.getMessage() + ")", e);
     }
-    ControlSocket lifeline = new ControlSocket(channel, beatPeriod, onMessage, onClosed);
-    lifeline.send(Verb.HELLO, environment.get(TOKEN_VARIABLE));
-    lifeline.writer.start();
-    daemon("mesh-lifeline-read", lifeline::read).start();
-    return Optional.of(lifeline);
+    ControlSocket controlSocket = new ControlSocket(channel, beatPeriod, onMessage, onClosed);
+    controlSocket.send(Verb.HELLO, environment.get(TOKEN_VARIABLE));
+    controlSocket.writer.start();
+    daemon("mesh-lifeline-read", controlSocket::read).start();
+    return Optional.of(controlSocket);
   }
 
   static Thread daemon(String name, Runnable work) {
@@ -92,21 +90,19 @@ public final class ControlSocket {
   }
 
   /**
-   * Sends a message soon, in the order of the calls, from any thread and without blocking. A text
-   * too long for one line is cut and marked. What the cluster needs is neither cut nor dropped.
+   * Queues a message without blocking. Thread-safe; messages are sent in call order. Text that exceeds one line is truncated and marked. {@link Verb#CLUSTER} messages are neither truncated nor subject to the queue's capacity.
    *
-   * @return false if the message is dropped, because the lifeline is closed or 1,000 messages wait
-   *     already (a host that is stopped reads nothing)
+   * @return false if the message is dropped, because the socket is closed or 1,000 messages are already queued (a frozen host reads nothing)
    * @throws IllegalArgumentException if {@link Verb#CLUSTER} does not fit one line
    */
   public boolean send(Verb verb, String text) {
     ControlMessage message =
         verb == Verb.CLUSTER ? new ControlMessage(verb, text) : ControlMessage.fitting(verb, text);
-    boolean mayWait = queue.size() < CAPACITY || verb == Verb.CLUSTER;
-    return !broken && mayWait && queue.offer(() -> write(message));
+    boolean hasRoom = queue.size() < CAPACITY || verb == Verb.CLUSTER;
+    return !broken && hasRoom && queue.offer(() -> write(message));
   }
 
-  /** Blocks until all messages are written, and returns true, or until the limit has passed. */
+  /** Blocks until all queued messages are written. Returns false on a timeout or a broken socket. */
   public boolean flush(Duration limit) {
     CountDownLatch written = new CountDownLatch(1);
     queue.add(written::countDown);
@@ -127,7 +123,7 @@ public final class ControlSocket {
         buffer.compact();
       }
     } catch (IOException | IllegalArgumentException unusable) {
-      // A broken connection or an invalid message counts as the end of the host.
+      // A broken connection or an invalid message counts as the loss of the host.
     } finally {
       broken = true;
       writer.interrupt();
@@ -180,7 +176,7 @@ public final class ControlSocket {
     }
   }
 
-  /** The reading thread notices the end, and reports it. */
+  /** Closes the channel. The reader thread notices that, and reports it. */
   private void close() {
     try {
       channel.close();

@@ -1,8 +1,7 @@
 package dev.vertxmesh.process;
 
 /**
- * A process could not be started, was not ready in time, or could not be ended; the message names
- * it and says why.
+ * Thrown when a process fails to start, to become ready in time, or to terminate. The message names the process and the cause.
  */
 public final class LaunchException extends RuntimeException {
   private static final long serialVersionUID = 1L;

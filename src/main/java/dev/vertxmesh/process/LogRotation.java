@@ -12,11 +12,11 @@ import java.util.function.LongConsumer;
 /** Rotates a log that a process appends to. Its host does so, or a replica without a host. */
 public final class LogRotation {
 
-  /** What the name of the older copy ends in. */
+  /** The file name suffix of the rotated copy. */
   public static final String COPY = ".1";
 
   /** How often a rotation checks for what was written meanwhile. */
-  private static final int MOST_PASSES = 8;
+  private static final int MAX_PASSES = 8;
 
   private LogRotation() {}
 
@@ -25,10 +25,7 @@ public final class LogRotation {
   }
 
   /**
-   * Moves what the file holds, at most its last {@code limit} bytes, to the copy, if it is longer
-   * than that. The process that writes does not notice; what it writes in the instant between the
-   * last check and the rotation is lost. If the disk has no room for the copy, that is lost too, so
-   * that the limit is kept. Blocks.
+   * If the file exceeds {@code limit}, copies its last {@code limit} bytes and truncates it. The writing process is unaffected, but output between the last check and the truncation is lost. If the disk is full, the copy is dropped so that the limit still holds. Blocks.
    *
    * @param onTruncate receives the length of the file just before it is truncated
    * @return whether it was rotated
@@ -41,7 +38,7 @@ public final class LogRotation {
     try (FileChannel source =
         FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
       try {
-        copyEnd(source, copyOf(file), limit);
+        copyTail(source, copyOf(file), limit);
       } catch (IOException failure) {
         Files.deleteIfExists(copyOf(file));
         throw failure;
@@ -53,7 +50,7 @@ public final class LogRotation {
     return true;
   }
 
-  private static void copyEnd(FileChannel source, Path copy, long limit) throws IOException {
+  private static void copyTail(FileChannel source, Path copy, long limit) throws IOException {
     try (FileChannel target =
         FileChannel.open(
             copy,
@@ -63,7 +60,7 @@ public final class LogRotation {
                 StandardOpenOption.WRITE),
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
       long at = source.size() - limit;
-      for (int pass = 0; pass < MOST_PASSES && at < source.size(); pass++) {
+      for (int pass = 0; pass < MAX_PASSES && at < source.size(); pass++) {
         at += source.transferTo(at, source.size() - at, target);
       }
     }

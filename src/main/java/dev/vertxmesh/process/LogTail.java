@@ -14,9 +14,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * The last lines that one run of a process wrote to a log file, without what a JVM says of itself:
- * its options, what it will not allow some day, and the providers of SLF4J. Blocks; reads at most
- * {@link #MAXIMUM_BYTES} from the file's end, however long it is.
+ * Reads the last lines that one run of a process wrote to a log file. Filters out JVM noise: echoed options, deprecation warnings and SLF4J provider notices. Blocks, and reads at most the last {@link #MAXIMUM_BYTES}.
  *
  * @param file an append-only log
  * @param begin the file's size when this run began: lines of earlier runs are not shown. A file
@@ -25,10 +23,10 @@ import java.util.regex.Pattern;
 record LogTail(Path file, long begin) {
   static final int MAXIMUM_BYTES = 256 * 1024;
 
-  /** A longer line is cut. */
+  /** Longer lines are truncated. */
   static final int MAXIMUM_LINE_CHARACTERS = 4 * 1024;
 
-  private static final Pattern CHATTER =
+  private static final Pattern JVM_NOISE =
       Pattern.compile(
           String.join(
               "|",
@@ -46,13 +44,13 @@ record LogTail(Path file, long begin) {
     return new LogTail(file, Files.exists(file) ? Files.size(file) : 0);
   }
 
-  /** At most so many lines, the newest last; none if there is no file. */
+  /** Returns up to {@code lines} lines, oldest first, or none if the file is missing. */
   List<String> last(int lines) throws IOException {
     List<String> all =
         textAtEnd()
             .lines()
-            .filter(line -> !CHATTER.matcher(line).matches())
-            .map(LogTail::cut)
+            .filter(line -> !JVM_NOISE.matcher(line).matches())
+            .map(LogTail::truncate)
             .toList();
     return all.subList(Math.max(0, all.size() - lines), all.size());
   }
@@ -60,33 +58,32 @@ record LogTail(Path file, long begin) {
   private String textAtEnd() throws IOException {
     try (FileChannel channel = FileChannel.open(file)) {
       long size = channel.size();
-      long life = begin <= size ? begin : 0;
-      long from = Math.max(life, size - MAXIMUM_BYTES);
+      long runStart = begin <= size ? begin : 0;
+      long from = Math.max(runStart, size - MAXIMUM_BYTES);
       InputStream end = Channels.newInputStream(channel.position(from));
       String text = new String(end.readNBytes((int) (size - from)), StandardCharsets.UTF_8);
       int firstBreak = text.indexOf('\n');
-      boolean beginsInsideLine = from > life && firstBreak >= 0 && firstBreak < text.length() - 1;
+      boolean beginsInsideLine = from > runStart && firstBreak >= 0 && firstBreak < text.length() - 1;
       return beginsInsideLine ? text.substring(firstBreak + 1) : text;
     } catch (NoSuchFileException neverWritten) {
       return "";
     }
   }
 
-  private static String cut(String line) {
+  private static String truncate(String line) {
     return line.length() <= MAXIMUM_LINE_CHARACTERS
         ? line
         : line.substring(0, MAXIMUM_LINE_CHARACTERS) + ControlMessage.CUT_MARK;
   }
 
   /**
-   * The last lines of two logs of one process, at least half of them from each if both have as
-   * many. Those of the log that was written last come last.
+   * Combines the tails of two logs of one process. Each gets half of the lines, or more if the other is short. The more recently written log comes last.
    */
   static List<String> lastOfBoth(int lines, LogTail one, LogTail other) {
     boolean isOtherLater =
         one.file().toFile().lastModified() <= other.file().toFile().lastModified();
-    List<String> earlier = (isOtherLater ? one : other).lastOrWhyNot(lines);
-    List<String> later = (isOtherLater ? other : one).lastOrWhyNot(lines);
+    List<String> earlier = (isOtherLater ? one : other).lastOrError(lines);
+    List<String> later = (isOtherLater ? other : one).lastOrError(lines);
     int ofEarlier = Math.min(earlier.size(), Math.max(lines / 2, lines - later.size()));
     int ofLater = Math.min(later.size(), lines - ofEarlier);
     List<String> both =
@@ -95,7 +92,7 @@ record LogTail(Path file, long begin) {
     return List.copyOf(both);
   }
 
-  private List<String> lastOrWhyNot(int lines) {
+  private List<String> lastOrError(int lines) {
     try {
       return last(lines);
     } catch (IOException e) {

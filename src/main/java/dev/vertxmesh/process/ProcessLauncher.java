@@ -34,18 +34,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts processes that hold a control socket to this one. Belongs to the context that made it:
- * futures complete there, and if that is a verticle's, the sockets close with the verticle, upon
- * which the launched procs end themselves.
+ * Launches processes that connect back over a control socket. Futures complete on the context that created the launcher. If that belongs to a verticle, undeploying it closes the sockets, which makes the launched procs exit.
  *
- * <p>A process that does not open its control socket is not ended by the loss of this JVM.
+ * <p>A process that never opens its control socket survives the loss of this JVM.
  */
 public final class ProcessLauncher {
-  /** Says that the last start has failed: Java was never installed at that time. */
+  /** Marks a failed launch. It never equals the timestamp of a Java installation. */
   private static final long FAILED = -1;
 
   private static final int LINES_AT_EXIT = 20;
-  private static final Set<PosixFilePermission> OWN_FILE =
+  private static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rw-------");
   private static final Logger LOG = LoggerFactory.getLogger(ProcessLauncher.class);
 
@@ -56,19 +54,19 @@ public final class ProcessLauncher {
   private final Optional<Path> setsid;
   private final long installed = installation();
 
-  /** The installation of Java with which processes start, as far as is known. */
+  /** The timestamp of the Java installation with which launching is last known to have worked. */
   private volatile long working = installed;
 
   /** How long the system may take to start a process. */
   Duration startLimit = Duration.ofSeconds(10);
 
   /**
-   * Starts nothing yet.
+   * Creates a launcher. The control socket is opened on first use.
    *
    * @param directory its subdirectory {@code run} holds the control socket, unless the path would
    *     be 100 bytes or longer: then this user's directory in {@code /tmp} does. {@code jvms} holds
    *     a pid file of each process that runs, and the files that Vert.x caches there
-   * @param machine holds the {@code proc} and {@code sys} of the machine
+   * @param machine the root below which {@code proc} and {@code sys} are mounted
    */
   public ProcessLauncher(Vertx vertx, Path directory, Path machine) {
     this.context = vertx.getOrCreateContext();
@@ -78,7 +76,7 @@ public final class ProcessLauncher {
     this.setsid = find("setsid");
   }
 
-  /** Where a program is that is called by its name alone. */
+  /** Looks up a program on the {@code PATH}. */
   static Optional<Path> find(String program) {
     return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
         .filter(entry -> !entry.isEmpty())
@@ -114,7 +112,7 @@ public final class ProcessLauncher {
                   .compose(identity -> start(plan, identity, record));
           return starting
               .timeout(startLimit.toMillis(), TimeUnit.MILLISECONDS)
-              .recover(failure -> Future.failedFuture(worded(plan, failure)))
+              .recover(failure -> Future.failedFuture(explainTimeout(plan, failure)))
               .onFailure(
                   failure -> {
                     starting.onSuccess(LaunchedProcess::kill);
@@ -141,9 +139,7 @@ public final class ProcessLauncher {
   }
 
   /**
-   * Takes over a process of an earlier launcher, which then reconnects. If it has exited, or its
-   * pid belongs to another process now, the result has ended and sends no signal to that pid. The
-   * caller sets the handler of its messages, and then calls {@link LaunchedProcess#watch()}.
+   * Takes over a process of an earlier launcher, which then reconnects. If it has exited, or its pid belongs to another process now, the result reports an exit and never signals that pid. The caller sets the handler of its messages, and then calls {@link LaunchedProcess#watch()}.
    *
    * @return fails if the earlier launcher still listens
    */
@@ -172,14 +168,14 @@ public final class ProcessLauncher {
             exited -> context.runOnContext(turn -> connection.receive(exited.message())));
     connection.closed().onComplete(closed -> process.onDisconnected());
     memory.begin();
-    // The number of a group that was not watched may belong to a stranger by now.
+    // If the process exited while unwatched, its group id may have been reused.
     boolean leadsGroup = process.isAlive() && setsid.isPresent();
     Path pidFile = PidFile.of(plan.name(), identity.pid(), identity.token()).file(directory);
     return new LaunchedProcess(
         context, plan, process, leadsGroup, identity, connection, pidFile, out, err, memory);
   }
 
-  private Throwable worded(LaunchPlan plan, Throwable failure) {
+  private Throwable explainTimeout(LaunchPlan plan, Throwable failure) {
     String late = "'%s' was not started within %s: the disk of %s or all worker threads hang";
     return failure instanceof TimeoutException
         ? new LaunchException(
@@ -188,10 +184,9 @@ public final class ProcessLauncher {
   }
 
   /**
-   * Why no process can be started; empty if there is no reason. After a start that failed, and when
-   * Java was updated under this JVM, that is tried.
+   * Returns the reason why processes cannot be launched, if any. Runs a trial launch after a failed launch or an in-place JDK update.
    *
-   * @param trial starts a program that ends by itself, with code 0
+   * @param trial a program that exits by itself with code 0
    */
   public Future<Optional<String>> problem(LaunchPlan trial) {
     return Contexts.on(
@@ -200,12 +195,12 @@ public final class ProcessLauncher {
             server
                 .listen()
                 .compose(socket -> context.executeBlocking(() -> working == installation(), false))
-                .compose(works -> works ? Future.succeededFuture() : tryOut(trial))
+                .compose(works -> works ? Future.succeededFuture() : runTrial(trial))
                 .<Optional<String>>map(done -> Optional.empty())
                 .otherwise(failure -> Optional.of(String.valueOf(failure.getMessage()))));
   }
 
-  private Future<Void> tryOut(LaunchPlan trial) {
+  private Future<Void> runTrial(LaunchPlan trial) {
     return launch(trial)
         .compose(LaunchedProcess::remains)
         .compose(
@@ -226,14 +221,13 @@ public final class ProcessLauncher {
   }
 
   /**
-   * Stops listening and closes all control sockets: procs end themselves. To end every process for
-   * certain, end each before.
+   * Stops listening and closes all control sockets, which makes procs exit. To be sure that a process exits, terminate it first.
    */
   public Future<Void> close() {
     return Contexts.on(context, server::close);
   }
 
-  /** What a command prints that shares this JVM's stdin and ends at once; blocks until then. */
+  /** Runs a short command with this JVM's stdin, and returns its output. Blocks. */
   public static String output(String... command) throws IOException {
     Process process = new ProcessBuilder(command).redirectInput(Redirect.INHERIT).start();
     return new String(process.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
@@ -248,7 +242,7 @@ public final class ProcessLauncher {
         .onComplete(started -> forgetAfterExit(started, identity, ticket::withdraw));
   }
 
-  /** In a session of its own where there is {@code setsid}; blocks. */
+  /** Starts the process, in a new session if {@code setsid} is available. Blocks. */
   private LaunchedProcess start(
       LaunchPlan plan,
       ProcessIdentity planned,
@@ -262,8 +256,8 @@ public final class ProcessLauncher {
     String input = plan.input();
     try {
       Path logs = UserDirectory.make(plan.logDirectory());
-      LogTail out = LogTail.fromNowOn(ownFile(logs.resolve(plan.name() + ".out")));
-      LogTail err = LogTail.fromNowOn(ownFile(logs.resolve(plan.name() + ".err")));
+      LogTail out = LogTail.fromNowOn(createOwnerOnly(logs.resolve(plan.name() + ".out")));
+      LogTail err = LogTail.fromNowOn(createOwnerOnly(logs.resolve(plan.name() + ".err")));
       Files.deleteIfExists(plan.crashReport());
       Optional<Path> temporary = plan.temporaryDirectory(PidFile.folder(directory));
       if (temporary.isPresent()) {
@@ -323,7 +317,7 @@ public final class ProcessLauncher {
     }
   }
 
-  /** What a process does not read is told by its end. */
+  /** A failed write means that the process has exited, which is reported separately. */
   private static void write(String input, Process process) {
     try (Writer writer = process.outputWriter(StandardCharsets.UTF_8)) {
       writer.write(input);
@@ -333,8 +327,7 @@ public final class ProcessLauncher {
   }
 
   /**
-   * Under the locale C, which cron, systemd and small images have, or one that is not installed, a
-   * JVM finds no file whose name has accents, and writes question marks.
+   * In the C locale (cron, systemd, minimal images) or a locale that is not installed, a JVM cannot open files with non-ASCII names, and prints question marks.
    */
   private static void useUnicode(Map<String, String> environment) {
     Charset own = Charset.forName(System.getProperty("native.encoding"));
@@ -351,9 +344,9 @@ public final class ProcessLauncher {
         .forEach(environment::remove);
   }
 
-  /** {@code tidy} may block. */
+  /** Removes the token and the files of a process after its exit. {@code cleanup} may block. */
   private void forgetAfterExit(
-      AsyncResult<LaunchedProcess> started, ProcessIdentity identity, Runnable tidy) {
+      AsyncResult<LaunchedProcess> started, ProcessIdentity identity, Runnable cleanup) {
     if (started.failed()) {
       server.forget(identity.token());
       return;
@@ -363,26 +356,26 @@ public final class ProcessLauncher {
         .ended()
         .onComplete(ended -> server.forget(identity.token()))
         .compose(ended -> process.gone())
-        .onSuccess(gone -> context.executeBlocking(() -> removeFiles(process, tidy), false));
+        .onSuccess(gone -> context.executeBlocking(() -> removeFiles(process, cleanup), false));
   }
 
-  private Void removeFiles(LaunchedProcess process, Runnable tidy) {
-    tidy.run();
+  private Void removeFiles(LaunchedProcess process, Runnable cleanup) {
+    cleanup.run();
     ExitReport.of(process.identity()).delete();
     PidFile.of(process.name(), process.pid(), process.identity().token()).remove(directory);
     return null;
   }
 
-  /** Has a random token. */
+  /** Creates an identity with a random token. */
   private Future<ProcessIdentity> identity(Path socket) {
     return context.executeBlocking(
         () -> ProcessIdentity.beforeStart(UUID.randomUUID().toString(), socket), false);
   }
 
-  /** Makes a file that only this user may read, unless it is there. */
-  private static Path ownFile(Path file) throws IOException {
+  /** Creates an owner-only file, unless it exists. */
+  private static Path createOwnerOnly(Path file) throws IOException {
     return Files.exists(file)
         ? file
-        : Files.createFile(file, PosixFilePermissions.asFileAttribute(OWN_FILE));
+        : Files.createFile(file, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
   }
 }

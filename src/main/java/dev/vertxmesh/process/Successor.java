@@ -92,7 +92,7 @@ public final class Successor {
     int code = RELOAD;
     while (code == RELOAD && !stopping.isDone()) {
       Process host = builder.start();
-      // The heap of the host that this JVM has been goes back to the operating system.
+      // This JVM is only a supervisor now, so return its heap to the operating system.
       System.gc();
       CompletableFuture.anyOf(host.onExit(), stopping).join();
       host.toHandle().destroy();

@@ -1,7 +1,4 @@
 /**
- * Internal: starts, watches and ends operating-system processes; no other package starts any. Host
- * and process share a Unix-domain socket: each notices at once when the other is gone. An end is
- * reported once, when the process has exited, and then all that it started is ended too. A file
- * with pid, token and the launcher's start lets the next run of a host find what was left.
+ * Internal: launches, watches and terminates operating-system processes. The host and a process share a Unix-domain socket, so each notices at once when the other is gone. An exit is reported once, and the descendants of the process are then killed. Pid files let the next run of a host find orphans.
  */
 package dev.vertxmesh.process;

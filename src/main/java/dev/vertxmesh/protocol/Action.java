@@ -102,15 +102,14 @@ public enum Action {
     /** Which {@link Action} a message asks for. */
     public static final String ACTION = "action";
 
-    /** The node that gives an order, as it says itself: for the audit log. */
+    /** The node that sent a command, as claimed by the sender. Used for the audit log. */
     public static final String FROM = "from";
 
-    /** How often another host has taken over the controller that sends this; absent for never. */
+    /** The number of failovers of the sending controller; absent if there were none. */
     public static final String TAKEOVERS = "takeovers";
 
     /**
-     * In a request: its sender reads a refusal that has an {@link RequestOutcome} from an ordinary
-     * reply, because a failed reply has only a code and a text. In that reply: the outcome.
+     * In a request, indicates that the sender accepts a refusal with a {@link RequestOutcome} as an ordinary reply, because a failed reply carries only a code and a text. In that reply, holds the outcome.
      */
     public static final String OUTCOME = "outcome";
 

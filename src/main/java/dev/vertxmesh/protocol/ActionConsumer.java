@@ -33,15 +33,15 @@ import org.slf4j.LoggerFactory;
 public final class ActionConsumer implements Endpoint {
 
   private static final Logger LOG = LoggerFactory.getLogger(ActionConsumer.class);
-  private static final int MOST_CHARACTERS = 20_000;
-  private static final int MOST_LOGGED_CHARACTERS = 1000;
+  private static final int MAX_CHARACTERS = 20_000;
+  private static final int MAX_LOGGED_CHARACTERS = 1000;
 
-  /** Messages without a limit of their size, because it depends on what has happened. */
-  private static final Set<Action> NEWS =
+  /** Messages that have no size limit, because they grow with the events and state that they carry. */
+  private static final Set<Action> UNLIMITED_ACTIONS =
       EnumSet.of(Action.REPORT, Action.NOTICE, Action.STORE_MESH, Action.SYNC_MESHES);
 
-  /** What only controllers demand: they may be newer than this node. */
-  private static final Set<Action> ORDERS =
+  /** Commands that only controllers send. They are read tolerantly, because the sender may be newer. */
+  private static final Set<Action> CONTROLLER_COMMANDS =
       EnumSet.of(
           Action.GET_STATES,
           Action.STREAM_STATES,
@@ -67,7 +67,7 @@ public final class ActionConsumer implements Endpoint {
 
   private final LatestControllers controllers = new LatestControllers();
 
-  /** How answers to asks are sent that are to be confirmed. */
+  /** The delivery options for answers to asks, once those must be confirmed. */
   private Optional<DeliveryOptions> confirmation = Optional.empty();
 
   private final List<Future<?>> confirmations = new ArrayList<>();
@@ -117,10 +117,10 @@ public final class ActionConsumer implements Endpoint {
 
   private <T> T read(Action action, Class<T> type, Message<Object> message) {
     Object body = bodyOf(message);
-    if (NEWS.contains(action)) {
+    if (UNLIMITED_ACTIONS.contains(action)) {
       return Json.readNews(type, body);
     }
-    return ORDERS.contains(action)
+    return CONTROLLER_COMMANDS.contains(action)
         ? Json.readOrder(type, body, limit)
         : Json.read(type, body, limit);
   }
@@ -157,14 +157,13 @@ public final class ActionConsumer implements Endpoint {
    */
   @Override
   public Future<Void> open() {
-    MessageConsumer<Object> opened = vertx.eventBus().consumer(address, this::take);
+    MessageConsumer<Object> opened = vertx.eventBus().consumer(address, this::dispatch);
     consumers.add(opened);
     return opened.completion();
   }
 
   /**
-   * Registers again, because the cluster may have lost the address. Messages are taken all the
-   * time, also if the cluster does not answer.
+   * Registers the address again, because the cluster may have lost it. Keeps receiving meanwhile, even if the cluster does not respond.
    */
   @Override
   public Future<Void> reopen() {
@@ -176,14 +175,13 @@ public final class ActionConsumer implements Endpoint {
   }
 
   /**
-   * From now on whoever has waited for the answer to an ask is to confirm it by a reply, within
-   * {@code limit}: this node is about to end, and news of that may overtake its last answers.
+   * Requires the senders of asks to confirm each further answer within {@code limit}. This node is about to exit, and the report of its exit could overtake its last answers.
    */
   public void confirmAnswers(Duration limit) {
     confirmation = Optional.of(new DeliveryOptions().setSendTimeout(Math.max(1, limit.toMillis())));
   }
 
-  /** Completes once the answers until now are confirmed, or the time for that is over. */
+  /** Completes once all answers sent so far are confirmed or have timed out. */
   public Future<Void> answersConfirmed() {
     return Future.join(confirmations).<Void>mapEmpty().otherwiseEmpty();
   }
@@ -194,7 +192,7 @@ public final class ActionConsumer implements Endpoint {
     return Future.join(consumers.stream().map(MessageConsumer::unregister).toList()).mapEmpty();
   }
 
-  private void take(Message<Object> message) {
+  private void dispatch(Message<Object> message) {
     String name = message.headers().get(Headers.ACTION);
     Optional<Consumer<Message<Object>>> opening = Action.of(name).map(openings::get);
     if (opening.isEmpty()) {
@@ -257,20 +255,21 @@ public final class ActionConsumer implements Endpoint {
     }
     if (refusal.equals(Optional.of(ErrorCode.UNAVAILABLE))
         && Action.DESCRIBE_PROC.text().equals(message.headers().get(Headers.ACTION))) {
-      // Replicas are also polled while they start and exit, and the caller judges their silence.
+      // Replicas are also polled while they start and exit, and the caller handles a missing
+      // answer.
       LOG.debug("{} cannot be described now", address);
     } else if (refusal.isPresent()) {
       LOG.warn(
           "refused a message at {}: {}",
           address,
-          LogText.escape(LogText.cut(text, MOST_LOGGED_CHARACTERS)));
+          LogText.escape(LogText.cut(text, MAX_LOGGED_CHARACTERS)));
     } else {
       LOG.error("a message at {} failed", address, failure);
     }
     int code = refusal.orElse(ErrorCode.FAILED).code();
     if (message.isSend() && message.replyAddress() != null) {
       String sentence = failure instanceof ReplyException ? "further on: " + text : text;
-      Refusal refused = new Refusal(code, LogText.cut(sentence, MOST_CHARACTERS));
+      Refusal refused = new Refusal(code, LogText.cut(sentence, MAX_CHARACTERS));
       Optional<RequestOutcome> outcome = RequestOutcome.of(failure);
       if (outcome.isPresent() && message.headers().contains(Headers.OUTCOME)) {
         message.reply(

@@ -16,10 +16,10 @@ public record ActorAddress(String mesh, int rank, long incarnation, Extent exten
   /** The entry of {@code config()} that holds the address. */
   public static final String CONFIG_KEY = "mesh";
 
-  /** The entry of a service's contexts that holds the address, which its config does not. */
+  /** The context key that holds the address in a service, whose config has no such entry. */
   public static final String CONTEXT_KEY = ActorAddress.class.getName();
 
-  /** What the addresses of all actors begin with. */
+  /** The prefix of all actor addresses. */
   public static final String PREFIX = "mesh.inbox";
 
   private static final String SEPARATOR = "/";

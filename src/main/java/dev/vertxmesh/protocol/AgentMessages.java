@@ -28,11 +28,10 @@ public final class AgentMessages {
   }
 
   /**
-   * Anyone → agent: send the states of your ranks. A controller renews its lease by it.
+   * Anyone → agent: send the states of your ranks. From a controller, this also renews its lease.
    *
    * @param renewal the controller's lease; absent in messages from others
-   * @param ended ranks that the sender knows to have ended: the answer leaves them out; absent if
-   *     there are none
+   * @param ended ranks that the sender knows to have terminated: the answer leaves them out; absent if there are none
    */
   public record GetStates(String mesh, Optional<Renewal> renewal, Optional<Ranks> ended) {
 
@@ -41,7 +40,7 @@ public final class AgentMessages {
      *
      * @param controller the address of its holder; absent if that is {@link Addresses#controller}
      *     of the mesh
-     * @param lease how long, from the moment that the agent reads this; zero for ever
+     * @param lease the duration, counted from receipt; zero never expires
      * @param keep for the procs of a service, as in {@link HostMessages.SpawnProcs}
      */
     public record Renewal(
@@ -89,9 +88,8 @@ public final class AgentMessages {
   /**
    * Agent → controller: the states of ranks, when something changed or as an answer.
    *
-   * @param epoch the controller's term in which the ranks were started or taken over: an earlier
-   *     mesh may have had the same name; absent if the agent cannot tell
-   * @param states of those ranks; in a report only what changed
+   * @param epoch the epoch in which the ranks were started or taken over, which distinguishes meshes of the same name; absent if the agent does not know it
+   * @param states the states of the ranks; an unsolicited report has only the changes
    * @param others from a host, further procs of these ranks: one that runs beside the proc in
    *     {@code states}, or did; absent if there are none
    */
@@ -122,7 +120,7 @@ public final class AgentMessages {
           .orElse(states);
     }
 
-    /** A report of an agent that cannot tell the epoch. */
+    /** A report of an agent that does not know the epoch. */
     public StateReport(String mesh, String agent, boolean known, List<RankReport> states) {
       this(mesh, agent, Optional.empty(), known, states);
     }
@@ -132,7 +130,7 @@ public final class AgentMessages {
       return epoch.filter(own -> own != other).isEmpty();
     }
 
-    /** The same, and nothing of {@code ranks}. */
+    /** Returns a copy without the given ranks. */
     public StateReport without(Ranks ranks) {
       return new StateReport(
           mesh,
@@ -157,13 +155,11 @@ public final class AgentMessages {
   }
 
   /**
-   * Host agent → controller: your ranks on procs of that mesh have to leave me. Answered once they
-   * run elsewhere; at once if they will not.
+   * Host agent → controller: migrate your ranks off this host's procs. Answered once they run elsewhere, or immediately if they will not migrate.
    *
    * @param mesh the mesh of procs
-   * @param deadline when the host ends what is left
-   * @param successor only one proc ends, and its ranks are to go on in this one; refused if one
-   *     does not start there: then all are back. Absent if all procs end
+   * @param deadline the time after which the host stops the remaining procs
+   * @param successor the proc to migrate to if only one proc is replaced; absent if all procs stop. If a rank fails to start there, all are moved back and the request fails
    */
   public record LeaveHost(
       String mesh,
@@ -175,8 +171,8 @@ public final class AgentMessages {
     /**
      * A proc that takes the place of another one on the same host.
      *
-     * @param rank of both
-     * @param ended whether the other one has ended, and cannot be asked to stop anything
+     * @param rank the rank of both procs
+     * @param ended whether the old proc has already exited, so that it cannot be asked to stop its actors
      */
     public record Successor(String proc, int rank, long incarnation, boolean ended) {
 
@@ -202,8 +198,7 @@ public final class AgentMessages {
   }
 
   /**
-   * Anyone → proc agent or host agent: stop all that runs there. A proc agent of a proc then ends
-   * its JVM, with code 0 if no actor failed and 1 otherwise.
+   * Anyone → proc agent or host agent: stop all that runs there. A launched proc then exits, with code 0 if no actor failed and 1 otherwise.
    *
    * @param moving from a host to its proc: another proc follows, so the actors are to start there
    * @param serviceTimeouts to a host: the replicas of services get their own stop timeouts instead
@@ -231,7 +226,7 @@ public final class AgentMessages {
   }
 
   /**
-   * Controller → agent: stop these ranks. Answered at once; each end is reported.
+   * Controller → agent: stop these ranks. Answered at once; each termination is reported.
    *
    * @param ranks which of its ranks; ranks that the agent does not have are ignored
    * @param incarnation the one to stop, so that a late or duplicated request spares other
@@ -284,7 +279,7 @@ public final class AgentMessages {
   /**
    * Host agent or proc agent → sender of the request: a thread dump.
    *
-   * @param lines for people: each thread with its state, below it its frames, then an empty line
+   * @param lines the text: for each thread its state, its frames, and an empty line
    */
   public record ThreadDump(String proc, List<String> lines) {
 
@@ -295,8 +290,7 @@ public final class AgentMessages {
   }
 
   /**
-   * Anyone → agent: answer with the states of this mesh once all its ranks here have reached a
-   * status, or one has ended; refused once the timeout has passed.
+   * Anyone → agent: answer with the states of this mesh once all its ranks here have reached a status, or one has terminated; refused once the timeout has passed.
    */
   public record WaitStatus(
       String mesh, Status status, @JsonProperty("timeout-ms") Duration timeout) {

@@ -6,8 +6,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Leaves one line in the log {@code dev.vertxmesh.audit} for each order: what it was, where it came
- * from, and what became of it.
+ * Writes one line per command to the logger {@code dev.vertxmesh.audit}: the command, its sender and its outcome.
  */
 public final class Audit {
 
@@ -19,11 +18,11 @@ public final class Audit {
   /**
    * Writes the line once the outcome is known.
    *
-   * @param sender as far as it is known
+   * @param sender the sender, as far as it is known
    */
-  public static <T> Future<T> log(String order, String sender, Future<T> outcome) {
+  public static <T> Future<T> log(String command, String sender, Future<T> outcome) {
     return outcome.onComplete(
-        done -> LOG.info("{}, by {}: {}", line(order), line(sender), describe(done.cause())));
+        done -> LOG.info("{}, by {}: {}", line(command), line(sender), describe(done.cause())));
   }
 
   private static String describe(Throwable failure) {

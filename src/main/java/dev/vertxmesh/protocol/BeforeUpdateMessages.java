@@ -19,7 +19,7 @@ public final class BeforeUpdateMessages {
    *
    * @param run names the run, and its log
    * @param start present to start it, unless the host knows it already
-   * @param cancel whether to end it, or to prevent its start
+   * @param cancel whether to abort it, or to prevent its start
    */
   public record RunQuery(
       String mesh,
@@ -53,7 +53,7 @@ public final class BeforeUpdateMessages {
     }
   }
 
-  /** How far a run is on one host. */
+  /** The progress of a run on one host. */
   public enum RunStatus {
     UNKNOWN,
     RUNNING,

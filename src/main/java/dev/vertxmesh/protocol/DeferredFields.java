@@ -17,7 +17,7 @@ final class DeferredFields extends AbstractMap<String, Object> {
   private final Supplier<List<?>> parts;
   private String text;
 
-  /** Once it is set, it may have been changed, and the text is obsolete. */
+  /** Once set, the map may have been modified, so the text is obsolete. */
   private volatile Map<String, Object> parsed;
 
   DeferredFields(JsonObject known, Supplier<List<?>> parts) {

@@ -13,9 +13,9 @@ public enum ErrorCode {
   BAD_REQUEST(400),
   /** The message is well-formed and not allowed here. */
   FORBIDDEN(403),
-  /** What it names does not exist. */
+  /** The target of the request does not exist. */
   NOT_FOUND(404),
-  /** What it would create exists already, or what it would change is stopping. */
+  /** The target already exists, or is stopping. */
   CONFLICT(409),
   /** A newer controller holds the mesh. */
   STALE_EPOCH(412),
@@ -93,7 +93,7 @@ public enum ErrorCode {
       return Optional.ofNullable(outcome);
     }
 
-    /** The failures of ranks that are the cause, each with all its ranks; empty if none are. */
+    /** The rank failures that caused the refusal, if any. */
     public List<MeshEvent> failures() {
       return failures == null ? List.of() : failures;
     }

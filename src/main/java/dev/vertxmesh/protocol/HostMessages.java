@@ -28,7 +28,7 @@ public final class HostMessages {
    * Proc → its host, as the text of {@link ControlMessage.Verb#HANG}, for each mesh with actors on
    * a blocked event loop. The host passes {@code report} on to the controllers.
    *
-   * @param end whether the host must end the proc, as {@code mesh.hang-action} says
+   * @param end whether the host must kill the proc, as {@code mesh.hang-action} says
    * @param report the rank that blocks the loop, if known, as timed out; the others on that loop
    *     with a warning
    */
@@ -51,11 +51,10 @@ public final class HostMessages {
   /**
    * Host agent → sender of the request: the host, and its procs.
    *
-   * @param majority whether it may take over controllers, and go on with those that others could
-   *     take over; true unless said otherwise
-   * @param silent the hosts that left without a goodbye, and may live on
+   * @param majority whether it has quorum, which it needs to take over controllers and to keep running those that could fail over; true by default
+   * @param silent the hosts that left unexpectedly and may still be running
    * @param drained whether it was drained since its start or the last rebalancing
-   * @param readyFor for how long it has taken procs; absent from hosts of earlier releases
+   * @param readyFor how long it has been accepting procs; absent from hosts of earlier releases
    * @param clusterIds the clusters whose meshes it takes over, its own first; empty for any
    */
   public record HostState(
@@ -109,9 +108,9 @@ public final class HostMessages {
        * What a process has used in the last three minutes, measured every five seconds; the newest
        * last.
        *
-       * @param cpuPercent of one processor
-       * @param memoryBytes what of it is resident
-       * @param threads at present
+       * @param cpuPercent the CPU usage, relative to one processor
+       * @param memoryBytes the resident memory
+       * @param threads the current thread count
        */
       public record Usage(List<Integer> cpuPercent, List<Long> memoryBytes, int threads) {
 
@@ -153,7 +152,7 @@ public final class HostMessages {
     }
   }
 
-  /** Anyone → any host agent: that host is dead, though it left without a goodbye. */
+  /** Anyone → any host agent: declare dead a host that left unexpectedly. */
   public record ForgetHost(String host, String reason) implements Order {
 
     public ForgetHost {
@@ -163,21 +162,20 @@ public final class HostMessages {
   }
 
   /**
-   * Host agent → sender of the stop: the result. Sent after the procs have ended.
+   * Host agent → sender of the stop: the result. Sent after the procs have exited.
    *
-   * @param attempted how many procs were there
-   * @param ok how many of them have ended, by themselves or by force
-   * @param failed how many are still there
+   * @param attempted the number of procs that were running
+   * @param ok the number that have exited or were killed
+   * @param failed the number that are still running
    */
   public record HostStopped(int attempted, int ok, int failed) {}
 
   /**
    * Host agent → sender of the request: a part of the log of a proc.
    *
-   * @param text as UTF-8; begins with a line if what comes before it was left out, and may end
-   *     within one
-   * @param next where to go on reading, in bytes since the proc's start
-   * @param end where the log ends at present; at {@code next} there is no more
+   * @param text the content, decoded as UTF-8; starts at a line boundary if earlier output was skipped, and may end within a line
+   * @param next the position of the next read, in bytes since the proc's start
+   * @param end the current end of the log; equal to {@code next} if there is nothing more to read
    */
   public record LogPart(String text, long next, long end, boolean live) {
 
@@ -185,7 +183,7 @@ public final class HostMessages {
       text = Checks.require("text", text);
     }
 
-    /** Whether there is nothing more, and never will be. */
+    /** Whether this is the final part of a log that can no longer grow. */
     public boolean isLast() {
       return !live && next >= end;
     }
@@ -234,14 +232,12 @@ public final class HostMessages {
   }
 
   /**
-   * Anyone → host agent: read the log of a proc, also of one that has ended.
+   * Anyone → host agent: read the log of a proc, even if it has exited.
    *
-   * @param previous whether to read only the older copy, which was cut off when the log reached its
-   *     limit; false unless said otherwise
-   * @param from where to begin, in bytes since the proc's start: {@code next} of the part before;
-   *     what is not kept any more is skipped; {@link #TAIL}, which is the default, for the end
-   * @param mostBytes the most to read, 1 to {@value #MOST_BYTES}, which is the default
-   * @param since limits the end of the log to what was written in this time before now
+   * @param previous whether to read only the rotated copy; false by default
+   * @param from the start position in bytes since the proc's start, usually {@code next} of the previous part; {@link #TAIL} by default. Output that is no longer retained is skipped
+   * @param mostBytes the maximum number of bytes, 1 to {@value #MOST_BYTES}, which is the default
+   * @param since limits the tail to output of at most this age
    * @param masked whether to mask the secrets of the proc's service
    */
   public record ReadLog(
@@ -253,7 +249,7 @@ public final class HostMessages {
       @JsonProperty("since-ms") Optional<Duration> since,
       Optional<Boolean> masked) {
 
-    /** As {@code from}: so much of the end as may be read. */
+    /** A value of {@code from} that reads the tail of the log. */
     public static final long TAIL = -1;
 
     public static final int MOST_BYTES = 256 * 1024;
@@ -326,7 +322,7 @@ public final class HostMessages {
       modified = Checks.require("modified", modified);
     }
 
-    /** At most a megabyte of a file, from that byte on. Blocks. */
+    /** Reads up to one megabyte of a file at the given offset. Blocks. */
     public static JarPart read(Path jar, long from) throws IOException {
       try (InputStream in = Files.newInputStream(jar)) {
         in.skipNBytes(from);
@@ -339,12 +335,11 @@ public final class HostMessages {
   /**
    * Proc mesh controller → host agent: start these procs. Answered when they are being started.
    *
-   * @param lease how long the procs run without a message from the controller; zero for ever
+   * @param lease how long the procs run without a message from the controller; zero for no limit
    * @param classPath names of class-path entries in the host's own configuration, or of uploaded
    *     jars, whose classes come before all others
    * @param jvmOptions name of an entry of JVM options in the host's own configuration; "" for none
-   * @param keep for a service, whether the procs are start-first: no lease ends those, and their
-   *     host restarts them without a controller. Absent from controllers of earlier releases
+   * @param keep for a service, whether the procs are start-first: their lease never expires, and their host restarts them without a controller. Absent from controllers of earlier releases
    * @param standIn the number of such a restart; only the host itself sets it
    * @param version the number of a service's version; absent from controllers of earlier releases
    */
@@ -366,7 +361,7 @@ public final class HostMessages {
       Optional<Integer> version)
       implements Order {
 
-    /** Creates a request for procs that end with their lease. */
+    /** Creates a request for procs that stop when their lease expires. */
     public SpawnProcs(
         String mesh,
         long epoch,

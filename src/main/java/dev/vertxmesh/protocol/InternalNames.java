@@ -18,18 +18,17 @@ public final class InternalNames {
   }
 
   /**
-   * The id of a proc. Controller, host and proc compute the same one. Where the name of the mesh is
-   * too long for an id, its beginning stands for it, with a hash.
+   * The id of a proc. Controller, host and proc compute the same one. A mesh name that is too long is shortened to a prefix and a hash.
    */
   public static String proc(String mesh, int rank, long epoch, long incarnation) {
     return proc(mesh, rank, epoch, incarnation, 0);
   }
 
-  /** The id of a proc that its host has restarted so many times without a controller. */
+  /** The id of a proc that its host has restarted {@code restarts} times without a controller. */
   static String proc(String mesh, int rank, long epoch, long incarnation, int restarts) {
-    String life =
+    String suffix =
         (incarnation == 1 ? "" : "." + incarnation) + (restarts == 0 ? "" : ".r" + restarts);
-    String own = "." + rank + ".e" + Long.toString(epoch, Character.MAX_RADIX) + life;
+    String own = "." + rank + ".e" + Long.toString(epoch, Character.MAX_RADIX) + suffix;
     int room = NameRules.MOST_CHARACTERS - own.length();
     if (mesh.length() <= room) {
       return mesh + own;
@@ -49,9 +48,9 @@ public final class InternalNames {
   }
 
   /**
-   * Returns {@code name} if a mesh may have it.
+   * Returns {@code name} if it is a valid mesh name.
    *
-   * @throws IllegalArgumentException if not, saying why
+   * @throws IllegalArgumentException if it is not
    */
   public static String requireMesh(String name) {
     NameRules.require("mesh name", name);

@@ -53,10 +53,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * JSON, both ways. Field names are lower case with hyphens, durations are whole milliseconds in
- * fields that end in {@code -ms}, instants are ISO-8601 texts, sets of ranks and shapes are texts
- * such as {@code "0-3,8"} and {@code "hosts=2,procs=2"}, bytes are base64 as {@link
- * JsonObject#getBinary} reads it; what is absent is left out.
+ * Encodes and decodes messages as JSON. Field names are lower case with hyphens, durations are whole milliseconds in fields that end in {@code -ms}, instants are ISO-8601 texts, sets of ranks and shapes are texts such as {@code "0-3,8"} and {@code "hosts=2,procs=2"}, bytes are base64 as {@link JsonObject#getBinary} reads it; absent values are omitted.
  */
 public final class Json {
 
@@ -108,9 +105,9 @@ public final class Json {
   }
 
   /**
-   * {@code message} as text in bytes; half of a surrogate pair becomes a question mark.
+   * Encodes {@code message} as JSON. An unpaired surrogate becomes a question mark.
    *
-   * @throws IllegalStateException if a JSON object in it holds what JSON cannot say
+   * @throws IllegalStateException if it contains a value that JSON cannot represent
    */
   public static Buffer toBuffer(Object message) {
     return Buffer.buffer(toText(message));
@@ -134,9 +131,7 @@ public final class Json {
   }
 
   /**
-   * An object with the fields of {@code parts}, which must be distinct and immutable. It suits what
-   * is mostly passed on whole: it is encoded once, when it is first written, and parsed only to
-   * read a field that {@code known} does not repeat.
+   * An object with the fields of {@code parts}, which must be distinct and immutable. It suits messages that are usually forwarded unread: it is encoded once, when it is first written, and parsed only to read a field that {@code known} does not repeat.
    */
   public static JsonObject deferred(JsonObject known, Supplier<List<?>> parts) {
     return new JsonObject(new DeferredFields(known, parts));
@@ -159,21 +154,20 @@ public final class Json {
   }
 
   /**
-   * Reads what one node demands of another, which may be newer: unknown fields are ignored.
+   * Reads a command from another node. Unknown fields are ignored, because that node may be newer.
    *
-   * @param body as of {@link #read(Class, Object)}, with at most {@code limit} bytes as text
-   * @throws RequestRejectedException as there
+   * @param body as for {@link #read(Class, Object)}, with at most {@code limit} bytes as text
+   * @throws RequestRejectedException if the body is invalid or too large
    */
   static <T> T readOrder(Class<T> type, Object body, long limit) {
     return read(ORDERS, type, body, limit);
   }
 
   /**
-   * Reads what a node tells, which may be newer: an answer, a report, a notice or a record. Unknown
-   * fields are ignored, and an unknown word says as little as possible.
+   * Reads a reply, report, notice or record from another node, which may be newer. Unknown fields are ignored, and an unknown enum value is mapped to a neutral fallback.
    *
-   * @param body as of {@link #read(Class, Object)}
-   * @throws RequestRejectedException as there
+   * @param body as for {@link #read(Class, Object)}
+   * @throws RequestRejectedException if the body is invalid
    */
   public static <T> T readNews(Class<T> type, Object body) {
     return read(NEWS, type, body, Long.MAX_VALUE);
@@ -323,7 +317,7 @@ public final class Json {
         return BODY + " is not JSON: " + reasonOf(syntax);
       }
       return root instanceof IllegalArgumentException
-          ? said(path, root.getMessage())
+          ? withFieldPath(path, root.getMessage())
           : subject + " cannot be read";
     }
 
@@ -338,7 +332,7 @@ public final class Json {
       return root;
     }
 
-    /** The way to the field: {@code states[0].ranks}. */
+    /** The path of the field: {@code states[0].ranks}. */
     private static String pathOf(JsonMappingException mapping) {
       StringBuilder path = new StringBuilder();
       for (JsonMappingException.Reference step : mapping.getPath()) {
@@ -393,7 +387,7 @@ public final class Json {
     }
 
     /** The message of a constructor, which may name a field already. */
-    private static String said(String path, String message) {
+    private static String withFieldPath(String path, String message) {
       if (path.isEmpty()) {
         return message;
       }

@@ -9,8 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The controllers that an agent has heard of after a takeover: it obeys none before them, which may
- * have been frozen or cut off.
+ * Tracks the latest controller of each mesh, so that an agent rejects its predecessors, which may have been frozen or partitioned.
  */
 public final class LatestControllers {
 

@@ -22,17 +22,15 @@ import java.util.Optional;
  *
  * @param agents which agents run its ranks, and their addresses
  * @param status failed, stopped or running as a whole
- * @param message why, unless it runs
- * @param statuses of the ranks, in rank order, neighbours of equal status together
+ * @param message the reason, if the mesh is not running
+ * @param statuses the statuses in rank order, with consecutive equal ones merged
  * @param outOfReach the ranks that are unreachable at present
  * @param stalled the ranks whose event loop is blocked at present
- * @param forced the ranks that had to be ended by force: actors that were given up, processes that
- *     got a signal
+ * @param forced the ranks that were stopped by force: abandoned actors, and processes that needed a signal
  * @param stalls how many rounds of polls were late by a whole interval
- * @param failures the ends so far, each with its ranks and its evidence, oldest first
- * @param forgotten how many older ends are left out, because of {@code mesh.evidence.max} and
- *     {@code mesh.evidence.retention}
- * @param roll how far the ranks have a new version; absent if all run by the same order
+ * @param failures the terminations so far, each with its ranks and its evidence, oldest first
+ * @param forgotten how many older terminations are omitted, because of {@code mesh.evidence.max} and {@code mesh.evidence.retention}
+ * @param roll the progress of a rolling update; absent if all ranks have the same version
  * @param desired what the mesh converges on; absent from controllers of earlier versions
  * @param keyMapping how keys map to ranks; absent for the default
  */
@@ -300,7 +298,7 @@ public record MeshState(
     }
   }
 
-  /** The state of a mesh that does not roll. */
+  /** Creates the state of a mesh without a rolling update. */
   public MeshState(
       String mesh,
       MeshKind kind,
@@ -341,12 +339,12 @@ public record MeshState(
   }
 
   /**
-   * A mesh in which some ranks have a new version, and others not.
+   * The progress of an incomplete rolling update.
    *
-   * @param moved those that have it
-   * @param left those that don't
-   * @param underWay whether the others follow
-   * @param message all of it for people, with what ended the roll
+   * @param moved the ranks that have the new version
+   * @param left the ranks that do not have it
+   * @param underWay whether the update is still in progress
+   * @param message a readable summary, including the reason if the update has halted
    */
   public record Roll(Ranks moved, Ranks left, boolean underWay, String message) {
 
@@ -358,10 +356,10 @@ public record MeshState(
   }
 
   /**
-   * What a controller restarts.
+   * The restart policy of a mesh, and its current state.
    *
    * @param recent how many restarts there were within the window of the policy
-   * @param pending the ranks that have ended and are to run again
+   * @param pending the ranks that are waiting to restart
    */
   public record Restarts(Restart policy, int recent, Ranks pending) {
 
@@ -371,7 +369,7 @@ public record MeshState(
     }
   }
 
-  /** The ranks that have ended and are to run again. */
+  /** The ranks that are waiting to restart. */
   public Ranks restarting() {
     return restarts.map(Restarts::pending).orElseGet(Ranks::none);
   }
@@ -413,9 +411,9 @@ public record MeshState(
   public record LeaseStatus(@JsonProperty("lease-ms") Duration lease, List<Left> left) {
 
     /**
-     * What is left for one agent.
+     * The remaining lease of one agent.
      *
-     * @param left at least; zero if the agent may have ended its ranks
+     * @param left a lower bound; zero if the agent may have stopped its ranks
      */
     public record Left(String agent, @JsonProperty("left-ms") Duration left) {
 

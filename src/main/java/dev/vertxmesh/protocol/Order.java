@@ -2,10 +2,10 @@ package dev.vertxmesh.protocol;
 
 import dev.vertxmesh.model.Ranks;
 
-/** A request that changes something. {@link Audit} logs what it has, but none of its settings. */
+/** A command: a request that changes state. {@link Audit} logs its target and reason, but none of its settings. */
 interface Order {
 
-  /** The mesh that it concerns, or what else. */
+  /** The name of the mesh or other target. */
   default String mesh() {
     return "";
   }
@@ -15,12 +15,12 @@ interface Order {
     return Ranks.none();
   }
 
-  /** Why it was given. */
+  /** The reason that the sender gave. */
   default String reason() {
     return "";
   }
 
-  /** All of it, for people. */
+  /** Describes the command for the audit log. */
   default String describe() {
     return (mesh().isEmpty() ? "" : " of " + mesh())
         + (ranks().isEmpty() ? "" : ", " + ranks().named())

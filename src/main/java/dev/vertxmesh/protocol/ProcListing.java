@@ -30,7 +30,7 @@ public record ProcListing(
   public record Service(
       boolean stopped, @JsonProperty("start-timeout-ms") Optional<Duration> startTimeout) {}
 
-  /** Lists procs that are no service. */
+  /** Lists procs that do not belong to a service. */
   public ProcListing(
       String mesh,
       long epoch,
@@ -44,7 +44,7 @@ public record ProcListing(
   /** One rank, and the nodes on which procs of it may be running. */
   public record Proc(Target target, List<String> nodes) {}
 
-  /** Asks for the listing. The answer waits up to {@code patience} for one after the given one. */
+  /** Asks for the listing. The answer waits up to {@code patience} for a newer listing than the given one. */
   public record Query(
       String mesh, long takeovers, long sequence, @JsonProperty("patience-ms") Duration patience) {}
 

@@ -21,7 +21,7 @@ public record Served(long requests, long errors, Optional<Long> messages, long u
   private static final double DEGRADED = 0.05;
 
   /**
-   * The same per second.
+   * The counts as rates per second.
    *
    * @param requestRate the sum of {@code httpRate} and {@code messageRate}
    * @param notMeasured true if there was traffic that these rates leave out

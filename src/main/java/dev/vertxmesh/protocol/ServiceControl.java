@@ -95,7 +95,7 @@ public final class ServiceControl {
   }
 
   /**
-   * Controller of a service's procs → controller of its actors: be like this.
+   * Controller of a service's procs → controller of its actors: converge on this desired state.
    *
    * @param epoch of the proc mesh; with {@code takeovers} and {@code sequence} it orders requests
    * @param exists false if the actor mesh is to stop
@@ -113,6 +113,6 @@ public final class ServiceControl {
       @JsonProperty("stop-deadline-ms") Duration stopDeadline,
       @JsonProperty("patience-ms") Duration patience) {}
 
-  /** The answer to {@link FollowService}, which is sent again until it is reached. */
+  /** The reply to {@link FollowService}. The request is repeated until its state is reached. */
   public record Followed(boolean reached) {}
 }

@@ -166,7 +166,7 @@ public final class ServiceMessages {
   /**
    * Anyone → host agent: fetch a jar from the sender. Answered with {@link Uploaded}.
    *
-   * @param source an address that answers {@code read-jar} with a {@link JarOffset} by a jar part
+   * @param source an address that answers each {@code read-jar} request, a {@link JarOffset}, with a part of the jar
    */
   public record UploadJar(String file, String source) implements Order {
 

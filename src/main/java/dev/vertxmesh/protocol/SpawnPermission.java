@@ -11,7 +11,7 @@ public final class SpawnPermission {
   /**
    * Rejects a class whose name begins with none of {@code prefixes}, if there are any.
    *
-   * @param exposed whether no prefix means no class, because other machines can reach this proc
+   * @param exposed whether other machines can reach this proc, in which case an empty list allows no class
    */
   public static void require(String type, List<String> prefixes, boolean exposed) {
     if ((exposed || !prefixes.isEmpty()) && prefixes.stream().noneMatch(type::startsWith)) {

@@ -3,7 +3,7 @@ package dev.vertxmesh.protocol;
 import java.util.Comparator;
 
 /**
- * Which controller of a mesh comes later.
+ * Orders the successive controllers of a mesh.
  *
  * @param epoch of the mesh
  * @param takeovers how often another host has taken over its controller

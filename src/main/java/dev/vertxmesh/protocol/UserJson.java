@@ -15,8 +15,7 @@ import java.math.RoundingMode;
 import java.util.regex.Pattern;
 
 /**
- * JSON that people write. A field that is given twice is an error, and so is a number of which
- * actors would get another one: the event bus delivers fractions as {@code double}.
+ * Parses JSON from users strictly. Rejects duplicate fields, and numbers that would lose precision because the event bus delivers fractions as {@code double}.
  */
 public final class UserJson {
 
@@ -26,15 +25,15 @@ public final class UserJson {
           .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
           .build();
 
-  /** Jackson says in each place that it does not show the text. */
+  /** Matches the notice about the redacted source that Jackson adds to each error location. */
   private static final Pattern WITHOUT_SOURCE = Pattern.compile("\\[Source: [^;]*; (line[^]]*)]");
 
   private UserJson() {}
 
   /**
-   * The value of a text: a JsonObject, a JsonArray, a text, a number, a boolean or null.
+   * Parses a JsonObject, JsonArray, string, number, boolean or null.
    *
-   * @throws DecodeException that says what is wrong, and where
+   * @throws DecodeException with the cause and the location of a syntax error
    * @throws IllegalArgumentException if a number cannot be delivered
    */
   public static Object decode(byte[] text) {
@@ -70,7 +69,7 @@ public final class UserJson {
       return number;
     }
 
-    /** Whether {@code held}, rounded to as many digits, is what was written. */
+    /** Whether {@code held} equals {@code written} when rounded to the same precision. */
     private static boolean isExact(double held, BigDecimal written) {
       MathContext digits =
           new MathContext(written.stripTrailingZeros().precision(), RoundingMode.HALF_EVEN);

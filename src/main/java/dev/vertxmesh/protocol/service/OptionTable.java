@@ -220,7 +220,7 @@ public final class OptionTable {
     return List.copyOf(ROWS);
   }
 
-  /** The options that are kept in that place. */
+  /** The options that have the given scope. */
   public static List<ServiceOption<?>> in(Scope scope) {
     return ROWS.stream().filter(option -> option.scope() == scope).toList();
   }

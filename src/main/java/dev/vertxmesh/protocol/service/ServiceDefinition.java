@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
  * @param standalone how the application's own {@code main} is run; absent if it is clustered
  * @param options the values of the options of a {@link Scope#VERSION}. They may be secret, and must
  *     never be logged
- * @param compiledFor the Java that the jar needs, if that is newer than every host has to have
+ * @param compiledFor the Java version that the jar needs, if that is above the minimum for hosts
  */
 public record ServiceDefinition(
     String verticle,

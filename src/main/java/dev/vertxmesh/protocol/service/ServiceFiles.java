@@ -17,7 +17,7 @@ public final class ServiceFiles {
   public static final int MAX_BYTES = 256 * 1024;
 
   private static final int MAX_FILES = 100;
-  private static final int LONGEST_NAME = 200;
+  private static final int MAX_NAME_LENGTH = 200;
 
   private ServiceFiles() {}
 
@@ -36,7 +36,7 @@ public final class ServiceFiles {
     return String.valueOf(path.isAbsolute() || path.startsWith("..") ? path.getFileName() : path);
   }
 
-  /** Adds the content of {@code source} to {@code files}, or throws what is wrong. Blocks. */
+  /** Adds the content of {@code source} to {@code files}, or throws if it is invalid. Blocks. */
   public static void add(Map<String, String> files, String name, Path source) {
     if (files.containsKey(name)) {
       throw new IllegalArgumentException(
@@ -64,7 +64,7 @@ public final class ServiceFiles {
               .formatted(field, MAX_FILES, MAX_BYTES / 1024));
     }
     for (String name : files.keySet()) {
-      if (Checks.line(field, name).length() > LONGEST_NAME
+      if (Checks.line(field, name).length() > MAX_NAME_LENGTH
           || Stream.of(name.split("/", -1)).anyMatch(part -> part.matches("\\.{0,2}|\\.mesh-.*"))) {
         throw new IllegalArgumentException(
             "field '%s' has the name '%s': give a path within the working directory, such as conf/config.json"

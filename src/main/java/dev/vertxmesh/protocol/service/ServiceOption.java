@@ -29,9 +29,9 @@ public final class ServiceOption<T> {
     TEXT,
     NUMBER,
     DURATION,
-    /** A list, of which one item may stand alone. */
+    /** A list, or a single item. */
     TEXTS,
-    /** As {@link #TEXTS}, but a lone text with blanks might be meant as several. */
+    /** Like {@link #TEXTS}, but a single string with spaces is ambiguous. */
     WORDS,
     /** Keys and values, or the path of a JSON file. */
     JSON,
@@ -138,7 +138,7 @@ public final class ServiceOption<T> {
     return type.reset().filter(value::equals).isPresent();
   }
 
-  /** Returns {@code value} in the form in which it is stored, or throws what is wrong with it. */
+  /** Returns {@code value} in the form in which it is stored, or throws if it is invalid. */
   public T checked(Object value) {
     T typed = type.cast().apply(value);
     return isReset(typed) ? typed : check.apply(field, typed);
