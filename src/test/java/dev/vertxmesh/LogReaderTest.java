@@ -98,7 +98,7 @@ class LogReaderTest extends MeshFixture {
 
   @Test
   @SuppressWarnings("deprecation")
-  @DisplayName("Programs that name the constants where release 0.1 had them work as before")
+  @DisplayName("Programs that use the constants at their release 0.1 location still work")
   void oldConstants() {
     parts.add(new LogPart("one\n", 4, 4, false));
     LogReader log = mesh.logs("p0");
@@ -111,7 +111,8 @@ class LogReaderTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("Following begins with the last lines, reads on from each part, ends with the proc")
+  @DisplayName(
+      "Following starts with the tail, continues part by part, and ends when the proc exits")
   void follow() {
     parts.add(new LogPart("one\ntwo\nth", 10, 20, true));
     parts.add(new LogPart("ree\nfo", 16, 16, true));
@@ -122,7 +123,7 @@ class LogReaderTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("A handler that throws gets the next line all the same")
+  @DisplayName("A handler that throws still receives the next line")
   void throwing() {
     parts.add(new LogPart("one\ntwo\n", 8, 8, true));
     parts.add(new LogPart("three\n", 14, 14, false));
@@ -136,7 +137,7 @@ class LogReaderTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("Following goes on after a host did not answer in time")
+  @DisplayName("Following continues after a request to the host times out")
   void silentHost() {
     MeshException late = new MeshException("late", new ReplyException(ReplyFailure.TIMEOUT));
     Queue<Future<LogPart>> answers = new ConcurrentLinkedQueue<>();
@@ -166,8 +167,8 @@ class LogReaderTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("nobody has the log: says so, and NOT_FOUND is the cause")
-  void nobody() {
+  @DisplayName("a log that no host has fails with NOT_FOUND")
+  void missingLog() {
     assertThatThrownBy(() -> await(mesh.logs("p9").tail(LogStream.OUT, 1)))
         .isInstanceOf(MeshException.class)
         .hasMessageContaining("no host has a log of proc 'p9'")
@@ -190,7 +191,7 @@ class LogReaderTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("Lines are whole wherever the parts end")
+  @DisplayName("Lines that span two parts are joined")
   void lines() {
     LineSplitter splitter = new LineSplitter();
     assertThat(splitter.add("on")).isEmpty();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class MeshClientStateTest {
 
   @Test
-  @DisplayName("each agent runs neighbours, and has one entry however many runs of ranks")
+  @DisplayName("groups ranks by agent, with one entry per agent")
   void agents() {
     List<String> members = List.of("a", "b", "c");
     assertThat(MeshClientState.agentsOf(Ranks.parse("1,3-8,11"), members, 4))

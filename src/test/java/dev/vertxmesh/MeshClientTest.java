@@ -52,7 +52,8 @@ class MeshClientTest {
   }
 
   @Test
-  @DisplayName("a call fails as soon as who was to answer leaves, and all with the last host")
+  @DisplayName(
+      "a call fails as soon as its receiver leaves, and all calls fail when the last host leaves")
   void outages() {
     Future<Void> asked = silentController("scores", second);
     Future<Void> other = silentController("others", first);
@@ -93,8 +94,8 @@ class MeshClientTest {
   }
 
   @Test
-  @DisplayName("a way back that has begun is not asked for again, which would turn it round")
-  void wayBack() {
+  @DisplayName("a rollback in progress is not requested again, which would undo it")
+  void rollbackIsNotRepeated() {
     Future<Void> asked = silentController("scores", second, Optional.of(0L));
     ActorMesh scores = await(mesh.findActors("scores"));
     Future<?> back = scores.roll(new RollOptions().back());

@@ -16,7 +16,7 @@ class MeshContextTest {
   private static final String INBOX = "mesh.inbox/scores/3/2/hosts=2,procs=2";
 
   @Test
-  @DisplayName("A verticle reads its place from its configuration")
+  @DisplayName("A verticle reads its position in the mesh from its configuration")
   void place() {
     MeshContext mesh = new MeshContext(null, INBOX);
     assertThat(mesh.meshName()).isEqualTo("scores");
@@ -28,7 +28,7 @@ class MeshContextTest {
   }
 
   @Test
-  @DisplayName("A verticle that no mesh deployed is told so")
+  @DisplayName("MeshContext reports that a verticle was not deployed by a mesh")
   void elsewhere() {
     Vertx vertx = Vertx.vertx();
     assertThatIllegalArgumentException()
@@ -38,8 +38,8 @@ class MeshContextTest {
   }
 
   @Test
-  @DisplayName("To fail where no proc agent is fails")
-  void nobodyThere() throws Exception {
+  @DisplayName("Reporting a failure is an error if the JVM has no proc agent")
+  void failWithoutAgent() throws Exception {
     Vertx vertx = Vertx.vertx();
     Future<Void> told = new MeshContext(vertx, INBOX).fail(new IllegalStateException("broken"));
     Awaitility.await().until(told::isComplete);

@@ -65,8 +65,9 @@ class PublicApiTest {
 
   @Test
   @DisplayName(
-      "no signature of a release goes (-Dgolden.update=true, before a release, adds those)")
-  void noneGoes() throws Exception {
+      "every released signature still exists (-Dgolden.update=true records new ones before a"
+          + " release)")
+  void releasedSignaturesRemain() throws Exception {
     Set<String> now = new TreeSet<>();
     types().forEach(type -> describe(type, now));
     for (String name : BY_NAME) {

@@ -93,7 +93,7 @@ class RestartedRanksTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("an ask that reaches an actor just after its end gets the answer of the next one")
+  @DisplayName("an ask that arrives just after an actor terminates is answered by its successor")
   void justAfterTheEnd() {
     second.ended(end(Ranks.of(3), "boom", Next.FINAL));
     spawner.restarting(Ranks.of(3));
@@ -108,8 +108,9 @@ class RestartedRanksTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("a proc that is gone before anybody said so: the ask waits, the cast finds the next")
-  void unheard() {
+  @DisplayName(
+      "if a proc exits before that is reported, an ask waits and a cast reaches its successor")
+  void unreportedExit() {
     second.close();
     spawner.restarting(LOST);
     Future<String> asking = actors.ask(3, "?", String.class, LONG);
@@ -122,8 +123,9 @@ class RestartedRanksTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("news of the end of an earlier life does not touch an ask of the present one")
-  void staleNews() {
+  @DisplayName(
+      "a termination event of an earlier incarnation does not affect an ask to the current one")
+  void staleEvent() {
     secondProcDies();
     try (FakeProc successor = successorRuns()) {
       assertThat(await(actors.ask(3, "?"))).isEqualTo("rank 3");

@@ -32,7 +32,9 @@ public final class ApplicationArchive {
   private static final int MAX_NAME_LENGTH = 100;
   private static final Pattern TAR = Pattern.compile("(?i)(.+)\\.(tar(\\.(gz|bz2|xz))?|tgz)");
 
-  /** A fixed timestamp makes archives reproducible, so redeploying the same files changes nothing. */
+  /**
+   * A fixed timestamp makes archives reproducible, so redeploying the same files changes nothing.
+   */
   private static final LocalDateTime TIME = LocalDateTime.of(2000, 1, 1, 0, 0);
 
   private ApplicationArchive() {}
@@ -71,7 +73,9 @@ public final class ApplicationArchive {
   /** The file name under which hosts keep an upload. */
   public static String fileName(String given) {
     String legal = given.replaceAll("[^A-Za-z0-9._-]", "-").replaceAll("^[^A-Za-z0-9]+", "");
-    return legal.isEmpty() ? "upload" : legal.substring(0, Math.min(legal.length(), MAX_NAME_LENGTH));
+    return legal.isEmpty()
+        ? "upload"
+        : legal.substring(0, Math.min(legal.length(), MAX_NAME_LENGTH));
   }
 
   /** The first digits of the SHA-256 of the concatenated files. Blocks. */

@@ -12,7 +12,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
 /**
- * Finds the Java version for which an application was compiled, or 0. Only its entry points count, because libraries often have optional classes for a newer Java. Every call blocks.
+ * Finds the Java version for which an application was compiled, or 0. Only its entry points count,
+ * because libraries often have optional classes for a newer Java. Every call blocks.
  */
 public final class ClassVersion {
 
@@ -24,7 +25,9 @@ public final class ClassVersion {
 
   private ClassVersion() {}
 
-  /** Also inspects the application classes that the Vert.x, Spring Boot and Quarkus launchers start. */
+  /**
+   * Also inspects the application classes that the Vert.x, Spring Boot and Quarkus launchers start.
+   */
   public static int of(Program program) throws IOException {
     List<Path> classPath = program.path();
     List<String> types =

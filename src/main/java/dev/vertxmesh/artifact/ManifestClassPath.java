@@ -26,7 +26,10 @@ import java.util.zip.ZipOutputStream;
  */
 final class ManifestClassPath {
 
-  /** The Quarkus launcher needs more than its manifest names, so the whole directory must be deployed. */
+  /**
+   * The Quarkus launcher needs more than its manifest names, so the whole directory must be
+   * deployed.
+   */
   static final String QUARKUS = "io.quarkus.bootstrap.";
 
   /** Lists the added entries, one on each line. The number is the version of this format. */

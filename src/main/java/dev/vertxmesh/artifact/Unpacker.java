@@ -70,7 +70,8 @@ final class Unpacker {
    * Once that is complete, a file that is missing counts as deleted by the application, and only
    * jars are restored. Blocks.
    *
-   * <p>The empty file {@code marker} records completion. It is never touched again, so a tmp cleaner removes it no later than any other file, and the missing files are then restored.
+   * <p>The empty file {@code marker} records completion. It is never touched again, so a tmp
+   * cleaner removes it no later than any other file, and the missing files are then restored.
    *
    * @throws ZipException as {@link #unpack}
    */

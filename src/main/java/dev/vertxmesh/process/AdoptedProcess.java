@@ -15,7 +15,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A process that an earlier run of this host launched. It is not a child of this JVM, so the kernel reports neither its exit nor its exit code: its control socket closes, and its Java agent leaves an {@link ExitReport}. Every method may block.
+ * A process that an earlier run of this host launched. It is not a child of this JVM, so the kernel
+ * reports neither its exit nor its exit code: its control socket closes, and its Java agent leaves
+ * an {@link ExitReport}. Every method may block.
  */
 final class AdoptedProcess extends Process {
 

@@ -10,7 +10,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Detects whether the kernel's OOM killer has killed a process in our cgroup, by reading {@code oom_kill} in {@code memory.oom_control} (version 1) or {@code memory.events} (version 2). Reports no kill if neither file is readable. Every call blocks.
+ * Detects whether the kernel's OOM killer has killed a process in our cgroup, by reading {@code
+ * oom_kill} in {@code memory.oom_control} (version 1) or {@code memory.events} (version 2). Reports
+ * no kill if neither file is readable. Every call blocks.
  */
 final class CgroupMemory {
 
@@ -33,7 +35,9 @@ final class CgroupMemory {
     }
   }
 
-  /** Claims an OOM kill that is not yet attributed to an exit, and returns whether there was one. */
+  /**
+   * Claims an OOM kill that is not yet attributed to an exit, and returns whether there was one.
+   */
   synchronized boolean explainsEnd() {
     Optional<Long> killed = count();
     if (attributedKills.isEmpty() || killed.isEmpty() || killed.get() <= attributedKills.get()) {
@@ -63,7 +67,8 @@ final class CgroupMemory {
   }
 
   /**
-   * Finds the counter file of a cgroup or its nearest ancestor: in a container, the mount may be rooted at the cgroup or above it.
+   * Finds the counter file of a cgroup or its nearest ancestor: in a container, the mount may be
+   * rooted at the cgroup or above it.
    *
    * @param controllers one empty name in version 2
    */

@@ -18,7 +18,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The launched JVM's side of the control socket to its host. It uses two daemon threads, so it works even while every event loop is blocked: one writes messages and heartbeats, and one reads. When the host is gone, a proc terminates itself and its descendants.
+ * The launched JVM's side of the control socket to its host. It uses two daemon threads, so it
+ * works even while every event loop is blocked: one writes messages and heartbeats, and one reads.
+ * When the host is gone, a proc terminates itself and its descendants.
  */
 public final class ControlSocket {
   public static final String SOCKET_VARIABLE = "MESH_LIFELINE_SOCKET";
@@ -90,9 +92,12 @@ public final class ControlSocket {
   }
 
   /**
-   * Queues a message without blocking. Thread-safe; messages are sent in call order. Text that exceeds one line is truncated and marked. {@link Verb#CLUSTER} messages are neither truncated nor subject to the queue's capacity.
+   * Queues a message without blocking. Thread-safe; messages are sent in call order. Text that
+   * exceeds one line is truncated and marked. {@link Verb#CLUSTER} messages are neither truncated
+   * nor subject to the queue's capacity.
    *
-   * @return false if the message is dropped, because the socket is closed or 1,000 messages are already queued (a frozen host reads nothing)
+   * @return false if the message is dropped, because the socket is closed or 1,000 messages are
+   *     already queued (a frozen host reads nothing)
    * @throws IllegalArgumentException if {@link Verb#CLUSTER} does not fit one line
    */
   public boolean send(Verb verb, String text) {
@@ -102,7 +107,9 @@ public final class ControlSocket {
     return !broken && hasRoom && queue.offer(() -> write(message));
   }
 
-  /** Blocks until all queued messages are written. Returns false on a timeout or a broken socket. */
+  /**
+   * Blocks until all queued messages are written. Returns false on a timeout or a broken socket.
+   */
   public boolean flush(Duration limit) {
     CountDownLatch written = new CountDownLatch(1);
     queue.add(written::countDown);

@@ -25,7 +25,9 @@ public final class LogRotation {
   }
 
   /**
-   * If the file exceeds {@code limit}, copies its last {@code limit} bytes and truncates it. The writing process is unaffected, but output between the last check and the truncation is lost. If the disk is full, the copy is dropped so that the limit still holds. Blocks.
+   * If the file exceeds {@code limit}, copies its last {@code limit} bytes and truncates it. The
+   * writing process is unaffected, but output between the last check and the truncation is lost. If
+   * the disk is full, the copy is dropped so that the limit still holds. Blocks.
    *
    * @param onTruncate receives the length of the file just before it is truncated
    * @return whether it was rotated

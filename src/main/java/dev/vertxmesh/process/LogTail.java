@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Reads the last lines that one run of a process wrote to a log file. Filters out JVM noise: echoed options, deprecation warnings and SLF4J provider notices. Blocks, and reads at most the last {@link #MAXIMUM_BYTES}.
+ * Reads the last lines that one run of a process wrote to a log file. Filters out JVM noise: echoed
+ * options, deprecation warnings and SLF4J provider notices. Blocks, and reads at most the last
+ * {@link #MAXIMUM_BYTES}.
  *
  * @param file an append-only log
  * @param begin the file's size when this run began: lines of earlier runs are not shown. A file
@@ -63,7 +65,8 @@ record LogTail(Path file, long begin) {
       InputStream end = Channels.newInputStream(channel.position(from));
       String text = new String(end.readNBytes((int) (size - from)), StandardCharsets.UTF_8);
       int firstBreak = text.indexOf('\n');
-      boolean beginsInsideLine = from > runStart && firstBreak >= 0 && firstBreak < text.length() - 1;
+      boolean beginsInsideLine =
+          from > runStart && firstBreak >= 0 && firstBreak < text.length() - 1;
       return beginsInsideLine ? text.substring(firstBreak + 1) : text;
     } catch (NoSuchFileException neverWritten) {
       return "";
@@ -77,7 +80,8 @@ record LogTail(Path file, long begin) {
   }
 
   /**
-   * Combines the tails of two logs of one process. Each gets half of the lines, or more if the other is short. The more recently written log comes last.
+   * Combines the tails of two logs of one process. Each gets half of the lines, or more if the
+   * other is short. The more recently written log comes last.
    */
   static List<String> lastOfBoth(int lines, LogTail one, LogTail other) {
     boolean isOtherLater =

@@ -34,7 +34,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Launches processes that connect back over a control socket. Futures complete on the context that created the launcher. If that belongs to a verticle, undeploying it closes the sockets, which makes the launched procs exit.
+ * Launches processes that connect back over a control socket. Futures complete on the context that
+ * created the launcher. If that belongs to a verticle, undeploying it closes the sockets, which
+ * makes the launched procs exit.
  *
  * <p>A process that never opens its control socket survives the loss of this JVM.
  */
@@ -139,7 +141,9 @@ public final class ProcessLauncher {
   }
 
   /**
-   * Takes over a process of an earlier launcher, which then reconnects. If it has exited, or its pid belongs to another process now, the result reports an exit and never signals that pid. The caller sets the handler of its messages, and then calls {@link LaunchedProcess#watch()}.
+   * Takes over a process of an earlier launcher, which then reconnects. If it has exited, or its
+   * pid belongs to another process now, the result reports an exit and never signals that pid. The
+   * caller sets the handler of its messages, and then calls {@link LaunchedProcess#watch()}.
    *
    * @return fails if the earlier launcher still listens
    */
@@ -184,7 +188,8 @@ public final class ProcessLauncher {
   }
 
   /**
-   * Returns the reason why processes cannot be launched, if any. Runs a trial launch after a failed launch or an in-place JDK update.
+   * Returns the reason why processes cannot be launched, if any. Runs a trial launch after a failed
+   * launch or an in-place JDK update.
    *
    * @param trial a program that exits by itself with code 0
    */
@@ -221,7 +226,8 @@ public final class ProcessLauncher {
   }
 
   /**
-   * Stops listening and closes all control sockets, which makes procs exit. To be sure that a process exits, terminate it first.
+   * Stops listening and closes all control sockets, which makes procs exit. To be sure that a
+   * process exits, terminate it first.
    */
   public Future<Void> close() {
     return Contexts.on(context, server::close);
@@ -327,7 +333,8 @@ public final class ProcessLauncher {
   }
 
   /**
-   * In the C locale (cron, systemd, minimal images) or a locale that is not installed, a JVM cannot open files with non-ASCII names, and prints question marks.
+   * In the C locale (cron, systemd, minimal images) or a locale that is not installed, a JVM cannot
+   * open files with non-ASCII names, and prints question marks.
    */
   private static void useUnicode(Map<String, String> environment) {
     Charset own = Charset.forName(System.getProperty("native.encoding"));

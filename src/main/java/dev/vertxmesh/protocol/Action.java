@@ -109,7 +109,9 @@ public enum Action {
     public static final String TAKEOVERS = "takeovers";
 
     /**
-     * In a request, indicates that the sender accepts a refusal with a {@link RequestOutcome} as an ordinary reply, because a failed reply carries only a code and a text. In that reply, holds the outcome.
+     * In a request, indicates that the sender accepts a refusal with a {@link RequestOutcome} as an
+     * ordinary reply, because a failed reply carries only a code and a text. In that reply, holds
+     * the outcome.
      */
     public static final String OUTCOME = "outcome";
 

@@ -36,11 +36,15 @@ public final class ActionConsumer implements Endpoint {
   private static final int MAX_CHARACTERS = 20_000;
   private static final int MAX_LOGGED_CHARACTERS = 1000;
 
-  /** Messages that have no size limit, because they grow with the events and state that they carry. */
+  /**
+   * Messages that have no size limit, because they grow with the events and state that they carry.
+   */
   private static final Set<Action> UNLIMITED_ACTIONS =
       EnumSet.of(Action.REPORT, Action.NOTICE, Action.STORE_MESH, Action.SYNC_MESHES);
 
-  /** Commands that only controllers send. They are read tolerantly, because the sender may be newer. */
+  /**
+   * Commands that only controllers send. They are read tolerantly, because the sender may be newer.
+   */
   private static final Set<Action> CONTROLLER_COMMANDS =
       EnumSet.of(
           Action.GET_STATES,
@@ -163,7 +167,8 @@ public final class ActionConsumer implements Endpoint {
   }
 
   /**
-   * Registers the address again, because the cluster may have lost it. Keeps receiving meanwhile, even if the cluster does not respond.
+   * Registers the address again, because the cluster may have lost it. Keeps receiving meanwhile,
+   * even if the cluster does not respond.
    */
   @Override
   public Future<Void> reopen() {
@@ -175,7 +180,8 @@ public final class ActionConsumer implements Endpoint {
   }
 
   /**
-   * Requires the senders of asks to confirm each further answer within {@code limit}. This node is about to exit, and the report of its exit could overtake its last answers.
+   * Requires the senders of asks to confirm each further answer within {@code limit}. This node is
+   * about to exit, and the report of its exit could overtake its last answers.
    */
   public void confirmAnswers(Duration limit) {
     confirmation = Optional.of(new DeliveryOptions().setSendTimeout(Math.max(1, limit.toMillis())));

@@ -31,7 +31,8 @@ public final class AgentMessages {
    * Anyone → agent: send the states of your ranks. From a controller, this also renews its lease.
    *
    * @param renewal the controller's lease; absent in messages from others
-   * @param ended ranks that the sender knows to have terminated: the answer leaves them out; absent if there are none
+   * @param ended ranks that the sender knows to have terminated: the answer leaves them out; absent
+   *     if there are none
    */
   public record GetStates(String mesh, Optional<Renewal> renewal, Optional<Ranks> ended) {
 
@@ -88,7 +89,8 @@ public final class AgentMessages {
   /**
    * Agent → controller: the states of ranks, when something changed or as an answer.
    *
-   * @param epoch the epoch in which the ranks were started or taken over, which distinguishes meshes of the same name; absent if the agent does not know it
+   * @param epoch the epoch in which the ranks were started or taken over, which distinguishes
+   *     meshes of the same name; absent if the agent does not know it
    * @param states the states of the ranks; an unsolicited report has only the changes
    * @param others from a host, further procs of these ranks: one that runs beside the proc in
    *     {@code states}, or did; absent if there are none
@@ -155,11 +157,13 @@ public final class AgentMessages {
   }
 
   /**
-   * Host agent → controller: migrate your ranks off this host's procs. Answered once they run elsewhere, or immediately if they will not migrate.
+   * Host agent → controller: migrate your ranks off this host's procs. Answered once they run
+   * elsewhere, or immediately if they will not migrate.
    *
    * @param mesh the mesh of procs
    * @param deadline the time after which the host stops the remaining procs
-   * @param successor the proc to migrate to if only one proc is replaced; absent if all procs stop. If a rank fails to start there, all are moved back and the request fails
+   * @param successor the proc to migrate to if only one proc is replaced; absent if all procs stop.
+   *     If a rank fails to start there, all are moved back and the request fails
    */
   public record LeaveHost(
       String mesh,
@@ -172,7 +176,8 @@ public final class AgentMessages {
      * A proc that takes the place of another one on the same host.
      *
      * @param rank the rank of both procs
-     * @param ended whether the old proc has already exited, so that it cannot be asked to stop its actors
+     * @param ended whether the old proc has already exited, so that it cannot be asked to stop its
+     *     actors
      */
     public record Successor(String proc, int rank, long incarnation, boolean ended) {
 
@@ -198,7 +203,8 @@ public final class AgentMessages {
   }
 
   /**
-   * Anyone → proc agent or host agent: stop all that runs there. A launched proc then exits, with code 0 if no actor failed and 1 otherwise.
+   * Anyone → proc agent or host agent: stop all that runs there. A launched proc then exits, with
+   * code 0 if no actor failed and 1 otherwise.
    *
    * @param moving from a host to its proc: another proc follows, so the actors are to start there
    * @param serviceTimeouts to a host: the replicas of services get their own stop timeouts instead
@@ -290,7 +296,8 @@ public final class AgentMessages {
   }
 
   /**
-   * Anyone → agent: answer with the states of this mesh once all its ranks here have reached a status, or one has terminated; refused once the timeout has passed.
+   * Anyone → agent: answer with the states of this mesh once all its ranks here have reached a
+   * status, or one has terminated; refused once the timeout has passed.
    */
   public record WaitStatus(
       String mesh, Status status, @JsonProperty("timeout-ms") Duration timeout) {

@@ -26,7 +26,10 @@ public record ApplicationMetrics(boolean openMetrics, String text, Optional<Stri
   public static final String ACCEPT = "text/plain;version=0.0.4,*/*;q=0.1";
   public static final String OPEN_METRICS = "application/openmetrics-text";
 
-  /** Host → proc agent: requests the metrics. The replica knows the path, which no sender can choose. */
+  /**
+   * Host → proc agent: requests the metrics. The replica knows the path, which no sender can
+   * choose.
+   */
   public record Query(String service) {}
 
   /** A replica whose service has a metrics path. */

@@ -6,7 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes one line per command to the logger {@code dev.vertxmesh.audit}: the command, its sender and its outcome.
+ * Writes one line per command to the logger {@code dev.vertxmesh.audit}: the command, its sender
+ * and its outcome.
  */
 public final class Audit {
 

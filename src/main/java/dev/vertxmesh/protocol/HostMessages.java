@@ -51,7 +51,8 @@ public final class HostMessages {
   /**
    * Host agent → sender of the request: the host, and its procs.
    *
-   * @param majority whether it has quorum, which it needs to take over controllers and to keep running those that could fail over; true by default
+   * @param majority whether it has quorum, which it needs to take over controllers and to keep
+   *     running those that could fail over; true by default
    * @param silent the hosts that left unexpectedly and may still be running
    * @param drained whether it was drained since its start or the last rebalancing
    * @param readyFor how long it has been accepting procs; absent from hosts of earlier releases
@@ -173,7 +174,8 @@ public final class HostMessages {
   /**
    * Host agent → sender of the request: a part of the log of a proc.
    *
-   * @param text the content, decoded as UTF-8; starts at a line boundary if earlier output was skipped, and may end within a line
+   * @param text the content, decoded as UTF-8; starts at a line boundary if earlier output was
+   *     skipped, and may end within a line
    * @param next the position of the next read, in bytes since the proc's start
    * @param end the current end of the log; equal to {@code next} if there is nothing more to read
    */
@@ -235,7 +237,8 @@ public final class HostMessages {
    * Anyone → host agent: read the log of a proc, even if it has exited.
    *
    * @param previous whether to read only the rotated copy; false by default
-   * @param from the start position in bytes since the proc's start, usually {@code next} of the previous part; {@link #TAIL} by default. Output that is no longer retained is skipped
+   * @param from the start position in bytes since the proc's start, usually {@code next} of the
+   *     previous part; {@link #TAIL} by default. Output that is no longer retained is skipped
    * @param mostBytes the maximum number of bytes, 1 to {@value #MOST_BYTES}, which is the default
    * @param since limits the tail to output of at most this age
    * @param masked whether to mask the secrets of the proc's service
@@ -339,7 +342,8 @@ public final class HostMessages {
    * @param classPath names of class-path entries in the host's own configuration, or of uploaded
    *     jars, whose classes come before all others
    * @param jvmOptions name of an entry of JVM options in the host's own configuration; "" for none
-   * @param keep for a service, whether the procs are start-first: their lease never expires, and their host restarts them without a controller. Absent from controllers of earlier releases
+   * @param keep for a service, whether the procs are start-first: their lease never expires, and
+   *     their host restarts them without a controller. Absent from controllers of earlier releases
    * @param standIn the number of such a restart; only the host itself sets it
    * @param version the number of a service's version; absent from controllers of earlier releases
    */

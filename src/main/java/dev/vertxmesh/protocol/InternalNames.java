@@ -18,7 +18,8 @@ public final class InternalNames {
   }
 
   /**
-   * The id of a proc. Controller, host and proc compute the same one. A mesh name that is too long is shortened to a prefix and a hash.
+   * The id of a proc. Controller, host and proc compute the same one. A mesh name that is too long
+   * is shortened to a prefix and a hash.
    */
   public static String proc(String mesh, int rank, long epoch, long incarnation) {
     return proc(mesh, rank, epoch, incarnation, 0);

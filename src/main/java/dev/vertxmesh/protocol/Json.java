@@ -53,7 +53,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Encodes and decodes messages as JSON. Field names are lower case with hyphens, durations are whole milliseconds in fields that end in {@code -ms}, instants are ISO-8601 texts, sets of ranks and shapes are texts such as {@code "0-3,8"} and {@code "hosts=2,procs=2"}, bytes are base64 as {@link JsonObject#getBinary} reads it; absent values are omitted.
+ * Encodes and decodes messages as JSON. Field names are lower case with hyphens, durations are
+ * whole milliseconds in fields that end in {@code -ms}, instants are ISO-8601 texts, sets of ranks
+ * and shapes are texts such as {@code "0-3,8"} and {@code "hosts=2,procs=2"}, bytes are base64 as
+ * {@link JsonObject#getBinary} reads it; absent values are omitted.
  */
 public final class Json {
 
@@ -131,7 +134,9 @@ public final class Json {
   }
 
   /**
-   * An object with the fields of {@code parts}, which must be distinct and immutable. It suits messages that are usually forwarded unread: it is encoded once, when it is first written, and parsed only to read a field that {@code known} does not repeat.
+   * An object with the fields of {@code parts}, which must be distinct and immutable. It suits
+   * messages that are usually forwarded unread: it is encoded once, when it is first written, and
+   * parsed only to read a field that {@code known} does not repeat.
    */
   public static JsonObject deferred(JsonObject known, Supplier<List<?>> parts) {
     return new JsonObject(new DeferredFields(known, parts));
@@ -164,7 +169,8 @@ public final class Json {
   }
 
   /**
-   * Reads a reply, report, notice or record from another node, which may be newer. Unknown fields are ignored, and an unknown enum value is mapped to a neutral fallback.
+   * Reads a reply, report, notice or record from another node, which may be newer. Unknown fields
+   * are ignored, and an unknown enum value is mapped to a neutral fallback.
    *
    * @param body as for {@link #read(Class, Object)}
    * @throws RequestRejectedException if the body is invalid

@@ -9,7 +9,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Tracks the latest controller of each mesh, so that an agent rejects its predecessors, which may have been frozen or partitioned.
+ * Tracks the latest controller of each mesh, so that an agent rejects its predecessors, which may
+ * have been frozen or partitioned.
  */
 public final class LatestControllers {
 

@@ -26,10 +26,12 @@ import java.util.Optional;
  * @param statuses the statuses in rank order, with consecutive equal ones merged
  * @param outOfReach the ranks that are unreachable at present
  * @param stalled the ranks whose event loop is blocked at present
- * @param forced the ranks that were stopped by force: abandoned actors, and processes that needed a signal
+ * @param forced the ranks that were stopped by force: abandoned actors, and processes that needed a
+ *     signal
  * @param stalls how many rounds of polls were late by a whole interval
  * @param failures the terminations so far, each with its ranks and its evidence, oldest first
- * @param forgotten how many older terminations are omitted, because of {@code mesh.evidence.max} and {@code mesh.evidence.retention}
+ * @param forgotten how many older terminations are omitted, because of {@code mesh.evidence.max}
+ *     and {@code mesh.evidence.retention}
  * @param roll the progress of a rolling update; absent if all ranks have the same version
  * @param desired what the mesh converges on; absent from controllers of earlier versions
  * @param keyMapping how keys map to ranks; absent for the default

@@ -2,7 +2,10 @@ package dev.vertxmesh.protocol;
 
 import dev.vertxmesh.model.Ranks;
 
-/** A command: a request that changes state. {@link Audit} logs its target and reason, but none of its settings. */
+/**
+ * A command: a request that changes state. {@link Audit} logs its target and reason, but none of
+ * its settings.
+ */
 interface Order {
 
   /** The name of the mesh or other target. */

@@ -44,7 +44,10 @@ public record ProcListing(
   /** One rank, and the nodes on which procs of it may be running. */
   public record Proc(Target target, List<String> nodes) {}
 
-  /** Asks for the listing. The answer waits up to {@code patience} for a newer listing than the given one. */
+  /**
+   * Asks for the listing. The answer waits up to {@code patience} for a newer listing than the
+   * given one.
+   */
   public record Query(
       String mesh, long takeovers, long sequence, @JsonProperty("patience-ms") Duration patience) {}
 

@@ -13,7 +13,10 @@ import java.util.Optional;
  * host may adopt a replica that an earlier version launched. So a note never changes its
  * components, and gains only optional ones or lists, at its end. Unknown notes are ignored.
  *
- * <p>Besides the notes here, the agent sends HELLO and BEAT as every proc does, READY once (without text), and LAST_WORDS before it terminates its JVM; and it answers {@link ControlMessage.ThreadDumpPart#ask}. After a stop the JVM exits as on SIGTERM, usually with 143. Deadlines are times of {@code Ticker.sinceBoot()}.
+ * <p>Besides the notes here, the agent sends HELLO and BEAT as every proc does, READY once (without
+ * text), and LAST_WORDS before it terminates its JVM; and it answers {@link
+ * ControlMessage.ThreadDumpPart#ask}. After a stop the JVM exits as on SIGTERM, usually with 143.
+ * Deadlines are times of {@code Ticker.sinceBoot()}.
  */
 public final class ReplicaMessages {
 
@@ -53,7 +56,10 @@ public final class ReplicaMessages {
 
     public static final String VARIABLE = "MESH_AGENT_OPTIONS";
 
-    /** The options for a task rather than a replica: the agent only terminates it at the deadline, or when its host exits. */
+    /**
+     * The options for a task rather than a replica: the agent only terminates it at the deadline,
+     * or when its host exits.
+     */
     public static AgentOptions ofTask(Duration deadline) {
       Duration second = Duration.ofSeconds(1);
       return new AgentOptions(
@@ -134,7 +140,8 @@ public final class ReplicaMessages {
   }
 
   /**
-   * Host → agent: extends the lease. When it expires, the agent sends LAST_WORDS and kills its process group.
+   * Host → agent: extends the lease. When it expires, the agent sends LAST_WORDS and kills its
+   * process group.
    */
   public record Lease(Duration deadline) implements Note {}
 
@@ -190,21 +197,29 @@ public final class ReplicaMessages {
   public record Scraped(long question, ApplicationMetrics metrics) implements Note {}
 
   /**
-   * Agent → host: an uncaught exception, which does not stop the application. The first is sent at once. Repeats from the same code location are combined into one note per second ("… (12 times)").
+   * Agent → host: an uncaught exception, which does not stop the application. The first is sent at
+   * once. Repeats from the same code location are combined into one note per second ("… (12
+   * times)").
    */
   public record Thrown(Cause cause) implements Note {}
 
   /**
-   * Agent → host, after READY: an event loop is blocked beyond the hang timeout. Sent once for each blockage; the stack of the loop is in {@link Cause#thrown()}. The agent does not terminate the JVM.
+   * Agent → host, after READY: an event loop is blocked beyond the hang timeout. Sent once for each
+   * blockage; the stack of the loop is in {@link Cause#thrown()}. The agent does not terminate the
+   * JVM.
    */
   public record Blocked(Cause cause) implements Note {}
 
   /**
-   * Agent → host, once and instead of READY: the application cannot start. Its JVM may be exiting, or stay up until the host terminates it.
+   * Agent → host, once and instead of READY: the application cannot start. Its JVM may be exiting,
+   * or stay up until the host terminates it.
    */
   public record StartFailed(Cause cause) implements Note {}
 
-  /** Agent → host, before LAST_WORDS: the number of requests, at least 1, that outlasted the drain timeout. */
+  /**
+   * Agent → host, before LAST_WORDS: the number of requests, at least 1, that outlasted the drain
+   * timeout.
+   */
   public record Interrupted(int requests) implements Note {}
 
   /**
@@ -217,7 +232,8 @@ public final class ReplicaMessages {
   public record Resumed(int protocol, boolean ready, Optional<String> stopReason) implements Note {}
 
   /**
-   * Host → agent, after {@link Resumed} and before a reload: this host knows the replica, which should wait {@code detachedTimeout} for the next host once the connection has closed.
+   * Host → agent, after {@link Resumed} and before a reload: this host knows the replica, which
+   * should wait {@code detachedTimeout} for the next host once the connection has closed.
    */
   public record Adopted(Duration detachedTimeout) implements Note {}
 

@@ -5,7 +5,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Host → controller of a service's procs: which of these replicas are still needed? The lease of a start-first replica never expires, so its host has to ask.
+ * Host → controller of a service's procs: which of these replicas are still needed? The lease of a
+ * start-first replica never expires, so its host has to ask.
  */
 public record ReplicaReview(String mesh, List<Replica> replicas) {
 

@@ -166,7 +166,8 @@ public final class ServiceMessages {
   /**
    * Anyone → host agent: fetch a jar from the sender. Answered with {@link Uploaded}.
    *
-   * @param source an address that answers each {@code read-jar} request, a {@link JarOffset}, with a part of the jar
+   * @param source an address that answers each {@code read-jar} request, a {@link JarOffset}, with
+   *     a part of the jar
    */
   public record UploadJar(String file, String source) implements Order {
 

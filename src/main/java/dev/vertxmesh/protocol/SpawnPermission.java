@@ -11,7 +11,8 @@ public final class SpawnPermission {
   /**
    * Rejects a class whose name begins with none of {@code prefixes}, if there are any.
    *
-   * @param exposed whether other machines can reach this proc, in which case an empty list allows no class
+   * @param exposed whether other machines can reach this proc, in which case an empty list allows
+   *     no class
    */
   public static void require(String type, List<String> prefixes, boolean exposed) {
     if ((exposed || !prefixes.isEmpty()) && prefixes.stream().noneMatch(type::startsWith)) {

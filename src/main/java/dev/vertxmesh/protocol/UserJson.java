@@ -15,7 +15,8 @@ import java.math.RoundingMode;
 import java.util.regex.Pattern;
 
 /**
- * Parses JSON from users strictly. Rejects duplicate fields, and numbers that would lose precision because the event bus delivers fractions as {@code double}.
+ * Parses JSON from users strictly. Rejects duplicate fields, and numbers that would lose precision
+ * because the event bus delivers fractions as {@code double}.
  */
 public final class UserJson {
 

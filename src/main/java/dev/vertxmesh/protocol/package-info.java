@@ -3,7 +3,8 @@
  * docs/event-bus.md} explains the public ones, and {@code docs/agent-messages.md} lists the others.
  * Bad requests are refused with a sentence that names the field.
  *
- * <p><b>Not API</b>, except for the types that signatures of {@link dev.vertxmesh} name: it may change with any version.
+ * <p><b>Not API</b>, except for the types that signatures of {@link dev.vertxmesh} name: it may
+ * change with any version.
  *
  * <h2>How a message changes</h2>
  *
@@ -12,11 +13,21 @@
  * message means what it meant before.
  *
  * <ul>
- *   <b>Replies, reports, notices and registry records</b> may gain fields at any time: every version ignores those that it does not know.
- *   <li><b>Requests and commands</b> carry a new field only if they need it: {@code null} or an empty {@code Optional} is left out. The first release refuses an unknown field, and names it.
- *   <b>Commands from controllers</b> (listed in {@link dev.vertxmesh.protocol.ActionConsumer}) are read tolerantly: unknown fields are ignored. New behaviour that agents must implement therefore needs a new {@link dev.vertxmesh.protocol.Action}, which older agents refuse.
- *   <li><b>Enumerated values</b> (constants of enums, and texts such as that of a restart policy): the first release refuses a whole message for one that it does not know, even a reply or a report. So put new information in new fields. Only events get new kinds: {@link dev.vertxmesh.protocol.JsonModule} has the nearest older kind for each, and older readers get that.
- *   <li>A host and the procs that it starts have the same jar: messages that only they exchange may change with each version.
+ *   <b>Replies, reports, notices and registry records</b> may gain fields at any time: every
+ *   version ignores those that it does not know.
+ *   <li><b>Requests and commands</b> carry a new field only if they need it: {@code null} or an
+ *       empty {@code Optional} is left out. The first release refuses an unknown field, and names
+ *       it. <b>Commands from controllers</b> (listed in {@link
+ *       dev.vertxmesh.protocol.ActionConsumer}) are read tolerantly: unknown fields are ignored.
+ *       New behaviour that agents must implement therefore needs a new {@link
+ *       dev.vertxmesh.protocol.Action}, which older agents refuse.
+ *   <li><b>Enumerated values</b> (constants of enums, and texts such as that of a restart policy):
+ *       the first release refuses a whole message for one that it does not know, even a reply or a
+ *       report. So put new information in new fields. Only events get new kinds: {@link
+ *       dev.vertxmesh.protocol.JsonModule} has the nearest older kind for each, and older readers
+ *       get that.
+ *   <li>A host and the procs that it starts have the same jar: messages that only they exchange may
+ *       change with each version.
  * </ul>
  */
 package dev.vertxmesh.protocol;

@@ -14,7 +14,7 @@ class ManifestClassPathTest {
   @TempDir private Path host;
 
   @Test
-  void whatTheJvmWouldLoadFromBelowTheJarGoesWithIt() throws IOException {
+  void classPathFilesBelowTheJarAreBundled() throws IOException {
     Path jar =
         Jars.write(
             folder.resolve("app/shop.jar"),
@@ -57,7 +57,7 @@ class ManifestClassPathTest {
   }
 
   @Test
-  void aJarWithoutSuchFilesIsUploadedAsItIs() throws IOException {
+  void aJarWithoutClassPathFilesIsUploadedUnchanged() throws IOException {
     Path jar =
         Jars.write(folder.resolve("shop.jar"), Jars.manifest("Class-Path: . lib/a.jar 100%"));
     assertThat(ApplicationArchive.pack(jar, host)).isEqualTo(jar);

@@ -151,7 +151,7 @@ class ProgramTest {
   }
 
   @Test
-  void whatTheApplicationDidToItsFilesOutlastsTheNextStart() throws IOException {
+  void filesChangedByTheApplicationSurviveTheNextStart() throws IOException {
     Path upload = archiveWithData();
     Path home = program(upload, "").home().orElseThrow();
     Files.writeString(home.resolve("data/appended"), " and more", StandardOpenOption.APPEND);
@@ -171,7 +171,7 @@ class ProgramTest {
   }
 
   @Test
-  void missingFilesReturnAfterAnInterruptedUnpackingOrACleanerOfOldFiles() throws IOException {
+  void missingFilesAreRestoredAfterInterruptedUnpackingOrTmpCleanup() throws IOException {
     Path upload = archiveWithData();
     Path home = program(upload, "").home().orElseThrow();
     Files.writeString(home.resolve("data/appended"), " and more", StandardOpenOption.APPEND);
@@ -222,7 +222,7 @@ class ProgramTest {
   }
 
   @Test
-  void whatHoldsNoApplicationIsNotUploaded() throws IOException, InterruptedException {
+  void sourceWithoutAnApplicationIsNotUploaded() throws IOException, InterruptedException {
     assertThatThrownBy(() -> pack(built)).hasMessageContaining("contains no jar");
     Path damaged = Files.writeString(folder.resolve("damaged.tgz"), "<html>");
     assertThatThrownBy(() -> pack(damaged)).hasMessageContaining("not a usable archive");

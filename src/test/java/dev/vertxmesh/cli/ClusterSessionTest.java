@@ -45,7 +45,7 @@ final class ClusterSessionTest {
     "https://[::1]:7443,true,[::1],7443",
     "http://-edge-.example:81,false,-edge-.example,81",
   })
-  @DisplayName("any host that can be named is asked, also one that is no host name by the book")
+  @DisplayName("accepts any server name, even one that is not a strictly valid host name")
   void server(String url, boolean tls, String host, int port) {
     assertThat(Server.parse(url)).isEqualTo(new Server(tls, host, port));
   }
@@ -122,7 +122,8 @@ final class ClusterSessionTest {
     "'\n \n',is empty",
     "%sü,it is not UTF-8"
   })
-  @DisplayName("a file with more or less than a token is refused, and nothing is sent or shown")
+  @DisplayName(
+      "a file that does not contain exactly one token is refused, and nothing is sent or shown")
   void noToken(String text, String problem) throws IOException {
     byte[] saved = text.formatted(TOKEN).getBytes(StandardCharsets.ISO_8859_1);
     Path file = Files.write(folder.resolve("token"), saved);

@@ -91,7 +91,8 @@ class LauncherTest {
   }
 
   @Test
-  @DisplayName("jars that are replaced change nothing for what runs; the next start has them")
+  @DisplayName(
+      "replacing the jars does not affect running processes, and the next start uses the new ones")
   void replaced() throws Exception {
     String[] running = classPath();
     Files.writeString(jar, "two");
@@ -104,7 +105,8 @@ class LauncherTest {
   }
 
   @Test
-  @DisplayName("where its user cannot write, the copies are in the user's cache, or there are none")
+  @DisplayName(
+      "a read-only installation copies its jars to the user's cache, or runs without copies")
   void readOnly() throws Exception {
     // Nobody, not even root, can make a directory below a file.
     Files.createFile(installed.resolve("target/launcher"));

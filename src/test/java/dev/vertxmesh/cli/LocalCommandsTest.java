@@ -109,7 +109,7 @@ final class LocalCommandsTest {
   }
 
   @Test
-  @DisplayName("config says who gave a setting")
+  @DisplayName("config shows the source of each setting")
   void config(@TempDir Path folder) throws IOException {
     Path file = Files.writeString(folder.resolve("mesh.properties"), "mesh.hang-timeout = 3s\n");
     assertThat(mesh.runAlone("config", "--config", file.toString(), "--cluster", "c")).isZero();
@@ -120,7 +120,7 @@ final class LocalCommandsTest {
   }
 
   @Test
-  @DisplayName("explain adds up how late each fault is known")
+  @DisplayName("explain computes the detection time of each fault")
   void explain() {
     assertThat(mesh.runAlone("explain", "--set", "mesh.hang-timeout=4s")).isZero();
     assertThat(mesh.stdout())
@@ -130,7 +130,7 @@ final class LocalCommandsTest {
   }
 
   @Test
-  @DisplayName("explain: a fault of which nothing is known if a setting is off, and short leases")
+  @DisplayName("explain handles disabled detection and short leases")
   void explainExtremes() {
     String poll = "mesh.supervision.poll-frequency=2s";
     String lease = "mesh.orphan-timeout=3s";
@@ -143,7 +143,7 @@ final class LocalCommandsTest {
   }
 
   @Test
-  @DisplayName("doctor says that too many open files would end starts, and what to do")
+  @DisplayName("doctor reports an open-file limit that would make starts fail, with a remedy")
   void openFiles() {
     assertThat(DoctorCommand.files(1_048_576, 64)).contains("1048576 files");
     assertThatThrownBy(() -> DoctorCommand.files(256, 64))
@@ -225,7 +225,7 @@ final class LocalCommandsTest {
   }
 
   @Test
-  @DisplayName("version names ours, and what it stands on")
+  @DisplayName("version prints the versions of vertx-mesh and its platform")
   void version() {
     assertThat(mesh.runAlone("version", "--json")).isZero();
     assertThat(new JsonObject(mesh.stdout()).fieldNames())

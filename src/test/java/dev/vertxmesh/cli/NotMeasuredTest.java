@@ -23,7 +23,7 @@ class NotMeasuredTest {
   }
 
   @Test
-  void theVerdictSaysSo() {
+  void verdictReportsUnmeasuredTraffic() {
     Verdict verdict =
         new Verdict(Verdict.Result.NOT_MEASURED, 0, List.of(), Optional.of(List.of("unreadable")));
     VerdictText text =

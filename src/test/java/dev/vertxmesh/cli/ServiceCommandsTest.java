@@ -266,7 +266,7 @@ final class ServiceCommandsTest {
   }
 
   @Test
-  void verbsSpeakOfReplicas() {
+  void commandOutputRefersToReplicas() {
     api.answer("meshes/shop/stop", "{\"left\": \"\", \"forced\": \"1\"}")
         .answer("meshes/shop/restart", "{\"away\": \"0-1\"}")
         .answer("meshes/shop/scale", "{\"service-name\": \"shop\", \"ranks\": 0}");

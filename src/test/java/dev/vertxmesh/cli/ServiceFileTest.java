@@ -136,7 +136,7 @@ class ServiceFileTest {
 
   @ParameterizedTest
   @CsvSource({"UTF-8,''", "UTF-8,\ufeff", "UTF-16LE,\ufeff", "UTF-16BE,''"})
-  void itIsReadHoweverItWasSaved(String charset, String mark) throws IOException {
+  void fileIsReadHoweverItWasSaved(String charset, String mark) throws IOException {
     List<ServiceFile.Service> plain = read(ALL);
     Files.write(file, (mark + ALL.replace("\n", "\r\n")).getBytes(Charset.forName(charset)));
     assertThat(read()).isEqualTo(plain);
@@ -153,7 +153,7 @@ class ServiceFileTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"null", "~", "NULL"})
-  void nullIsNoValue(String word) throws IOException {
+  void nullCountsAsAbsent(String word) throws IOException {
     for (String key :
         List.of(
             "before-update:",
@@ -281,7 +281,7 @@ class ServiceFileTest {
           services: {};replicas: 2              | line 2: 'replicas' is not a key of the file: indent it
           services: {};---;services: {}         | line 3: a second document
           """)
-  void aWrongOutlineIsExplained(String text, String problem) {
+  void invalidStructureIsExplained(String text, String problem) {
     assertThatThrownBy(() -> read(text.replace(';', '\n'))).hasMessageContaining(problem);
   }
 

@@ -91,7 +91,7 @@ class CompatibleClientTest {
   }
 
   @Test
-  @DisplayName("where ranks run, in a later life than the one that the sender knows")
+  @DisplayName("locates running ranks in a later incarnation than the sender knows")
   void running() throws Exception {
     assertThat(await(find("1-3", "")).running())
         .containsExactly(
@@ -103,7 +103,7 @@ class CompatibleClientTest {
   }
 
   @Test
-  @DisplayName("a rank that restarts is waited for; one that does not is told with its cause")
+  @DisplayName("waits for a restarting rank, and reports the cause for one that will not restart")
   void ended() throws Exception {
     Future<FoundRanks> found = find("2", "");
     Awaitility.await().until(() -> asked.get() > 1);
@@ -118,7 +118,7 @@ class CompatibleClientTest {
   }
 
   @Test
-  @DisplayName("past events; and what it cannot do is refused with the reason")
+  @DisplayName("serves past events from an earlier release, and explains unsupported actions")
   void others() throws Exception {
     EventsQuery events = new EventsQuery("scores", Optional.empty(), 10);
     assertThat(
@@ -188,7 +188,7 @@ class CompatibleClientTest {
   }
 
   @Test
-  @DisplayName("a stop names no incarnation only if the agent has refused that field")
+  @DisplayName("a stop omits the incarnation only if the agent has refused that field")
   void stop(Vertx vertx) throws Exception {
     List<JsonObject> received = new CopyOnWriteArrayList<>();
     vertx

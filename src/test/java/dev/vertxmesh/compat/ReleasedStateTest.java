@@ -123,7 +123,7 @@ class ReleasedStateTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"controller-1/procs.json", "controller-1/actors.json", "controller-2/procs.json"})
-  @DisplayName("what is written beside format 2 says the same in format 1")
+  @DisplayName("the format 1 fields written beside format 2 describe the same state")
   void writtenForEarlierReleases(String file) throws IOException {
     SavedMesh saved = SavedMesh.of(golden(file));
     ControllerRecord record = throughJson(saved.toRecord(TERM));

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReleasesTest {
 
   @Test
-  @DisplayName("are recognized by the refusal of what they do not know, and by no other failure")
+  @DisplayName("earlier releases are recognized only by their refusal of unknown requests")
   void refusals() {
     String text = "the message asks for 'roll'; known here: get-state, stop";
     assertThat(Releases.isTooNew(ErrorCode.BAD_REQUEST.because(text))).isTrue();
@@ -31,7 +31,7 @@ class ReleasesTest {
   }
 
   @Test
-  @DisplayName("get the same refusal from this version")
+  @DisplayName("this version refuses unknown requests in the same words as earlier releases")
   void ownRefusal() {
     JsonObject query = JsonObject.of("mesh", "scores", "later", true);
     assertThat(catchThrowable(() -> Json.read(MeshQuery.class, query))).matches(Releases::isTooNew);
@@ -39,7 +39,8 @@ class ReleasesTest {
 
   @ParameterizedTest
   @CsvSource({"10.0.0.1:5701, 10.0.0.1:05701", "[fe80:0:0::01]:5701, [fe80:0:0::01]:05701"})
-  @DisplayName("list their address without the zero that marks a host with heartbeats")
+  @DisplayName(
+      "earlier releases list their address without the zero that marks support for heartbeats")
   void heartbeats(String plain, String marked) {
     assertThat(Releases.withHeartbeats(plain)).isEqualTo(marked);
     assertThat(Releases.sendsHeartbeats(marked)).isTrue();
@@ -47,7 +48,7 @@ class ReleasesTest {
   }
 
   @Test
-  @DisplayName("may delay the fencing of any host until two minutes after the last was seen")
+  @DisplayName("earlier releases may delay fencing until two minutes after the last one was seen")
   void quorumUpgrade() {
     QuorumUpgrade upgrade = new QuorumUpgrade(Duration.ZERO);
     upgrade.observe(false, Duration.ofSeconds(1));
@@ -59,7 +60,7 @@ class ReleasesTest {
   }
 
   @Test
-  @DisplayName("may be among the replicas until each has answered with a roster")
+  @DisplayName("any store replica may be of an earlier release until it has answered with a roster")
   void replicas() {
     OlderReplicas older = new OlderReplicas();
     Optional<String> roster = Optional.of("digest");
@@ -72,7 +73,7 @@ class ReleasesTest {
   }
 
   @Test
-  @DisplayName("get a deployment with all the fields of the third release, and no other")
+  @DisplayName("earlier releases receive a deployment with exactly the fields of release 0.3")
   void deployment() {
     JsonObject known =
         new JsonObject(

@@ -53,7 +53,9 @@ class KnownTest {
   }
 
   @Test
-  @DisplayName("a later term in the registry ends this one: all are told, its address is free")
+  @DisplayName(
+      "a newer term in the registry stops the controller, which notifies everyone and frees its"
+          + " address")
   void laterTerm() {
     FakeSubscriber hub = mesh.hub();
     hub.subscribesTo("scores");

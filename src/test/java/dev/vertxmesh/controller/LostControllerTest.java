@@ -74,7 +74,9 @@ class LostControllerTest {
   }
 
   @Test
-  @DisplayName("three in a row: a subscriber by JSON hears each end once, in order")
+  @DisplayName(
+      "across three controller crashes, a JSON subscriber receives each termination once and in"
+          + " order")
   void successorsCrash() {
     TestCluster.await(spawn("scores"));
     FakeSubscriber subscriber = mesh.plain();
@@ -97,7 +99,8 @@ class LostControllerTest {
   }
 
   @Test
-  @DisplayName("while a mesh starts: its successor stops it, and its name is free")
+  @DisplayName(
+      "if the controller is lost during a spawn, its successor stops the mesh and frees the name")
   void spawning() {
     proc.startsNothing();
     Future<?> spawned = spawn("scores");
@@ -122,7 +125,7 @@ class LostControllerTest {
   }
 
   @Test
-  @DisplayName("while a mesh stops: its successor stops the rest")
+  @DisplayName("if the controller is lost during a stop, its successor stops the remaining ranks")
   void stopping() {
     TestCluster.await(spawn("scores"));
     proc.stopsNothing();
@@ -138,7 +141,8 @@ class LostControllerTest {
   }
 
   @Test
-  @DisplayName("just after it has restarted a rank: that rank runs, and is told to be back")
+  @DisplayName(
+      "if the controller is lost just after a restart, the rank runs and is reported as restarted")
   void restarting() {
     TestCluster.await(spawn("scores"));
     FakeSubscriber hub = mesh.hub();
@@ -171,7 +175,9 @@ class LostControllerTest {
   }
 
   @Test
-  @DisplayName("during a rolling update: its successor completes it, and starts nothing twice")
+  @DisplayName(
+      "if the controller is lost during a rolling update, its successor completes it and starts"
+          + " nothing twice")
   void rolling() {
     TestCluster.await(spawn("scores"));
     FakeSubscriber hub = mesh.hub();

@@ -70,7 +70,7 @@ class MeasuredMeshTest {
   }
 
   @Test
-  @DisplayName("a rank that was given up is still to run, until the mesh is stopped")
+  @DisplayName("a rank that was given up still counts as desired until the mesh is stopped")
   void givenUp() {
     assertThat(last()).isEqualTo("4 0");
     proc.refusesSpawns(ErrorCode.CONFLICT, "no such class");
@@ -82,14 +82,14 @@ class MeasuredMeshTest {
   }
 
   @Test
-  @DisplayName("ranks that were stopped are not to run")
+  @DisplayName("stopped ranks do not count as desired")
   void stopped() {
     mesh.stopping("scores", Ranks.range(0, 2), "two fewer", false);
     awaits("2 0");
   }
 
   @Test
-  @DisplayName("a mesh that ends with its node was not stopped")
+  @DisplayName("the shutdown of a controller's node is not measured as a stop of its mesh")
   void endOfNode() {
     mesh.undeployControllers();
     assertThat(measured.subList(0, measured.indexOf(CLOSED))).containsOnly("4 0");

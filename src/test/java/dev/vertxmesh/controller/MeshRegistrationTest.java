@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Test;
 class MeshRegistrationTest {
 
   @Test
-  @DisplayName("a mesh that ends with the last host is no running one once a host is back")
+  @DisplayName(
+      "a mesh that terminated with the last host is not listed as running when a host returns")
   void endsWithTheLastHost() {
     try (TestCluster cluster = TestCluster.of(1, 1)) {
       Vertx client = cluster.node(1);

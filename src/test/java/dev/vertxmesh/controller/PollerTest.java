@@ -108,7 +108,7 @@ class PollerTest implements Poller.Listener {
   }
 
   @Test
-  @DisplayName("a round later than twice the interval: a warning with the seconds, counted")
+  @DisplayName("a poll that is later than twice the interval is counted, and logged with its delay")
   void stall() {
     Future<Void> startedAndFrozen =
         Contexts.run(
@@ -130,8 +130,8 @@ class PollerTest implements Poller.Listener {
   }
 
   @Test
-  @DisplayName("who has not answered is not asked again, and the rounds go on")
-  void oneQuestionAtATime() {
+  @DisplayName("an agent with an outstanding poll is skipped, while polling continues")
+  void onePollAtATime() {
     poller = poller(Duration.ofSeconds(20));
     proc.holdsAnswers();
     poller.start();
@@ -145,7 +145,7 @@ class PollerTest implements Poller.Listener {
   }
 
   @Test
-  @DisplayName("who does not answer is told once, asked later, and found again")
+  @DisplayName("an unresponsive agent is reported once, polled with back-off, and found again")
   void backsOff() {
     proc.goesMute();
     poller.start();
@@ -197,7 +197,8 @@ class PollerTest implements Poller.Listener {
   }
 
   @Test
-  @DisplayName("who seems silent because the controller stood still is asked anew, no more")
+  @DisplayName(
+      "an agent that missed a poll because the controller was stalled is simply polled again")
   void ownFreeze() {
     poller = poller(Duration.ofSeconds(1));
     proc.holdsAnswers();

@@ -34,7 +34,7 @@ class ProcMeshTest {
   }
 
   @Test
-  @DisplayName("workers on hosts: hosts first, then the ranks of each; listed in the registry")
+  @DisplayName("procs are numbered host by host, and listed in the registry")
   void workersOnHosts() {
     FakeHost alpha = mesh.host("alpha");
     FakeHost beta = mesh.host("beta");
@@ -70,7 +70,7 @@ class ProcMeshTest {
   }
 
   @Test
-  @DisplayName("one host refuses: the workers of the other are taken back, nothing is left")
+  @DisplayName("if one host refuses, the procs on the other host are stopped")
   void hostRefuses() {
     FakeHost alpha = mesh.host("alpha");
     mesh.host("beta").refusesSpawns(ErrorCode.CONFLICT, "no room: 8 of 8 workers run");
@@ -84,7 +84,7 @@ class ProcMeshTest {
   }
 
   @Test
-  @DisplayName("a worker does not come up: the spawn fails with rank, code and last lines")
+  @DisplayName("a proc does not come up: the spawn fails with rank, code and last lines")
   void workerFails() {
     FakeHost alpha = mesh.host("alpha");
     alpha.startsNothing();
@@ -98,7 +98,8 @@ class ProcMeshTest {
   }
 
   @Test
-  @DisplayName("procs that wait for their turn on a busy host fail no spawn: the host counts")
+  @DisplayName(
+      "procs that are queued on a busy host do not time out, because the host enforces the timeout")
   void busyHost() {
     FakeHost alpha = mesh.host("alpha");
     alpha.startsNothing();
@@ -114,7 +115,7 @@ class ProcMeshTest {
   }
 
   @Test
-  @DisplayName("workers that have not called back are not asked for, nor called out of reach")
+  @DisplayName("procs that are still starting are neither polled nor reported as unreachable")
   void workersOnTheirWay() {
     FakeHost alpha = mesh.host("alpha");
     alpha.startsNothing();
@@ -134,7 +135,7 @@ class ProcMeshTest {
   }
 
   @Test
-  @DisplayName("A worker's lease is renewed at the worker, its state asked at its host")
+  @DisplayName("A proc's lease is renewed at the proc, and its state is polled from its host")
   void workerLease() {
     mesh.host("alpha");
     mesh.spawn(Order.procs("crew"));
@@ -148,7 +149,7 @@ class ProcMeshTest {
   }
 
   @Test
-  @DisplayName("a proc ends: Failed at once by the host's report, with code and output")
+  @DisplayName("a host's report of a proc exit fails the rank at once, with exit code and output")
   void procEnds() {
     FakeHost alpha = mesh.host("alpha");
     FakeOwner owner = mesh.owner();
@@ -167,7 +168,7 @@ class ProcMeshTest {
   }
 
   @Test
-  @DisplayName("a stop of a proc mesh waits for the ends that its hosts report")
+  @DisplayName("a stop of a proc mesh waits for the exits that its hosts report")
   void stop() {
     FakeHost alpha = mesh.host("alpha");
     mesh.spawn(Order.procs("crew").each("slots=2"));
@@ -179,7 +180,7 @@ class ProcMeshTest {
   }
 
   @Test
-  @DisplayName("Procs that run already are attached in the order named, watched, and let go")
+  @DisplayName("Running procs are attached in the given order, watched, and released")
   void attached() {
     FakeProc one = mesh.foreignProc("one", mesh.otherNode());
     mesh.foreignProc("two", mesh.otherNode());
@@ -197,8 +198,8 @@ class ProcMeshTest {
   }
 
   @Test
-  @DisplayName("An attached mesh needs its procs, each once")
-  void attachedInVain() {
+  @DisplayName("Attaching refuses missing and duplicate procs")
+  void invalidAttachment() {
     mesh.foreignProc("one", mesh.otherNode());
 
     assertRefusal(
@@ -212,7 +213,7 @@ class ProcMeshTest {
   }
 
   @Test
-  @DisplayName("a mesh of hosts: watched; a stop lets them go")
+  @DisplayName("a host mesh watches its hosts, and releases them when it stops")
   void hostMesh() {
     FakeHost attached = mesh.host("alpha");
     mesh.host("beta");
@@ -227,8 +228,8 @@ class ProcMeshTest {
   }
 
   @Test
-  @DisplayName("A host says goodbye: Stopped; the owner, which did not ask for it, is told")
-  void goodbye() {
+  @DisplayName("A host that shuts down gracefully is Stopped, and the owner is notified")
+  void gracefulHostShutdown() {
     FakeHost alpha = mesh.host("alpha");
     FakeOwner owner = mesh.owner();
     mesh.spawn(Order.hosts("rack").ownedBy(owner));
@@ -240,7 +241,7 @@ class ProcMeshTest {
   }
 
   @Test
-  @DisplayName("a host node leaves without a goodbye: every rank on it Failed, by that cause")
+  @DisplayName("when a host leaves unexpectedly, all its ranks fail with that cause")
   void hostLost() {
     Vertx guest = mesh.guestNode();
     mesh.host("alpha");
@@ -267,8 +268,7 @@ class ProcMeshTest {
   }
 
   @Test
-  @DisplayName(
-      "A member without Vert.x leaves: nobody's ranks, and nobody's subscription, end by it")
+  @DisplayName("The departure of a member without Vert.x affects no rank and no subscription")
   void strangerLeaves() {
     HazelcastInstance stranger = mesh.stranger();
     mesh.foreignProc("one", mesh.otherNode());
@@ -286,7 +286,7 @@ class ProcMeshTest {
   }
 
   @Test
-  @DisplayName("the node of a foreign proc leaves: its ranks Failed, and only they")
+  @DisplayName("when the node of an external proc leaves, only its ranks fail")
   void foreignProcLost() {
     Vertx guest = mesh.guestNode();
     mesh.foreignProc("one", mesh.otherNode());

@@ -36,7 +36,8 @@ class RetentionTest {
   }
 
   @Test
-  @DisplayName("an ended mesh answers late subscribers, then its controller and record go")
+  @DisplayName(
+      "a terminated mesh answers late subscribers until its controller and record are removed")
   void retention() {
     mesh.setting("mesh.ended.retention", "1s");
     mesh.spawn(Order.actors("scores", "workers"));
@@ -51,7 +52,7 @@ class RetentionTest {
   }
 
   @Test
-  @DisplayName("only so many ended meshes stay: the oldest that is still there goes first")
+  @DisplayName("the number of retained meshes is limited, and the oldest is removed first")
   void limit() {
     mesh.spawn(Order.actors("undeployed", "workers"));
     mesh.undeployControllers();
@@ -68,7 +69,7 @@ class RetentionTest {
   }
 
   @Test
-  @DisplayName("a mesh that has not ended cannot be retired; one that has can")
+  @DisplayName("only a terminated mesh can be retired")
   void retire() {
     mesh.spawn(Order.actors("scores", "workers"));
     assertThatThrownBy(() -> mesh.ask("scores", Action.RETIRE, Object.class))
@@ -82,7 +83,7 @@ class RetentionTest {
   }
 
   @Test
-  @DisplayName("the registry says what became of a mesh, in order, and never goes back")
+  @DisplayName("a mesh's status in the registry only moves forward")
   void registryStatus() {
     for (int life = 0; life < 5; life++) {
       mesh.spawn(Order.actors("scores", "workers"));

@@ -23,7 +23,7 @@ class SlowSubscribersTest {
   @RegisterExtension final ControllerTestSupport mesh = new ControllerTestSupport();
 
   @Test
-  @DisplayName("others have every notice before the slow and the silent answered any")
+  @DisplayName("slow and unresponsive subscribers do not delay notices to the others")
   void slowAndSilent() {
     mesh.setting("mesh.notice.timeout", "50s");
     List<FakeProc> procs = mesh.procMesh("workers", "hosts=1", mesh.host("alpha"));

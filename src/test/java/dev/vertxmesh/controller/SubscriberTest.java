@@ -79,7 +79,7 @@ class SubscriberTest {
   }
 
   @Test
-  @DisplayName("subscribe after a stop: the stop")
+  @DisplayName("subscribing after a stop replays the stop")
   void afterStop() {
     mesh.stop("scores");
 
@@ -90,7 +90,8 @@ class SubscriberTest {
   }
 
   @Test
-  @DisplayName("subscribe after crash and stop: both, the stop for every slice")
+  @DisplayName(
+      "subscribing after a crash and a stop replays both, and the stop applies to every slice")
   void afterCrashAndStop() {
     procs.get(2).fails("scores", 2, "boom");
     mesh.stop("scores");
@@ -104,7 +105,8 @@ class SubscriberTest {
   }
 
   @Test
-  @DisplayName("the hub on the node of the controller gets notices as they are, and no messages")
+  @DisplayName(
+      "a hub on the controller's node receives notices directly, without event-bus messages")
   void hubOnTheSameNode() {
     List<Notice> heard = new CopyOnWriteArrayList<>();
     Optional<LocalHub> before = LocalHub.of(mesh.vertx());
@@ -142,7 +144,8 @@ class SubscriberTest {
   }
 
   @Test
-  @DisplayName("a silent one is removed after as many notices; the others wait for nobody")
+  @DisplayName(
+      "an unresponsive subscriber is removed after repeated misses, without delaying the others")
   void silent() {
     mesh.end("scores");
     mesh.setting("mesh.notice.timeout", "2s");
@@ -179,7 +182,7 @@ class SubscriberTest {
   }
 
   @Test
-  @DisplayName("a heartbeat when it is quiet, with the number of the last notice")
+  @DisplayName("an idle controller sends heartbeats with the number of the last notice")
   void heartbeatWhenQuiet() {
     FakeSubscriber plain = mesh.plain();
     plain.subscribesTo("scores");
@@ -203,7 +206,7 @@ class SubscriberTest {
   }
 
   @Test
-  @DisplayName("heartbeats go on while any rank lives, and end with the last")
+  @DisplayName("heartbeats continue until the last rank terminates")
   void heartbeatsWhileAnyRankLives() {
     FakeSubscriber hub = mesh.hub();
     hub.subscribesTo("scores");
@@ -242,8 +245,7 @@ class SubscriberTest {
   }
 
   @Test
-  @DisplayName(
-      "A plain subscriber of some ranks hears of those, and of what concerns the whole mesh")
+  @DisplayName("A plain subscriber receives events for its ranks and for the whole mesh")
   void trimmed() {
     FakeSubscriber slice = mesh.plain();
     slice.subscribesTo("scores", Ranks.range(2, 4));
@@ -269,7 +271,7 @@ class SubscriberTest {
   }
 
   @Test
-  @DisplayName("subscribing twice counts once; unsubscribing ends it, twice too")
+  @DisplayName("subscribing and unsubscribing are idempotent")
   void unsubscribe() {
     FakeSubscriber plain = mesh.plain();
     plain.subscribesTo("scores");
@@ -283,7 +285,7 @@ class SubscriberTest {
   }
 
   @Test
-  @DisplayName("who missed notices gets them since n, in order")
+  @DisplayName("a subscriber can fetch the notices after a given number, in order")
   void replaySince() {
     for (int rank = 0; rank < 3; rank++) {
       procs.get(rank).fails("scores", rank, "boom " + rank);
@@ -294,7 +296,7 @@ class SubscriberTest {
   }
 
   @Test
-  @DisplayName("what is no longer kept is replaced by the present")
+  @DisplayName("notices that are no longer retained are replaced by the current state")
   void replayBeyondTheLog() {
     mesh.end("scores");
     mesh.setting("mesh.notice.log-limit", "1");
@@ -325,7 +327,7 @@ class SubscriberTest {
   }
 
   @Test
-  @DisplayName("Who does not want to answer listens to the published topic")
+  @DisplayName("Notices are also published to a topic, which needs no acknowledgement")
   void topic() {
     FakeSubscriber listener = mesh.listener(Addresses.events("scores"));
     listener.awaitsHeartbeats(1);
@@ -336,7 +338,7 @@ class SubscriberTest {
   }
 
   @Test
-  @DisplayName("publishing to a topic that nobody listens to asks nothing of the cluster")
+  @DisplayName("publishing to a topic without consumers causes no cluster lookup")
   void desertedTopic() {
     mesh.awaitRounds(procs.get(0), "scores", 3);
     long before = mesh.lookUps();
@@ -348,7 +350,7 @@ class SubscriberTest {
   }
 
   @Test
-  @DisplayName("states in rank order, failed as a whole")
+  @DisplayName("get-state returns the statuses in rank order, and the overall failed status")
   void getState() {
     procs.get(1).fails("scores", 1, "boom");
 
@@ -361,7 +363,7 @@ class SubscriberTest {
   }
 
   @Test
-  @DisplayName("a controller refuses what concerns another mesh, and ignores ranks that it has not")
+  @DisplayName("a controller refuses requests for another mesh, and ignores unknown ranks")
   void badInput() {
     Duration timeout = Duration.ofSeconds(5);
     assertThatThrownBy(

@@ -68,7 +68,7 @@ class TakeoverTest {
   }
 
   @Test
-  @DisplayName("its node ends in order: nobody hears of it, and all goes on")
+  @DisplayName("a graceful node shutdown hands the controller over without any event")
   void handedOver() {
     MeshRecord before = record();
     // On a busy machine the first controller repeats its request.
@@ -94,7 +94,7 @@ class TakeoverTest {
   }
 
   @Test
-  @DisplayName("the cluster does not take the successor's address at first: it is tried again")
+  @DisplayName("a successor retries if registering its address fails")
   void notFoundAtFirst() {
     mesh.setting("mesh.registry.reconcile-interval", "200ms");
     mesh.undeployControllers();

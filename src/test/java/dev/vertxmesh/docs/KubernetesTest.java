@@ -32,7 +32,7 @@ class KubernetesTest {
   private static final int LONGEST_STOP_SECONDS = 95;
 
   @Test
-  @DisplayName("each variable of the environment is a setting, with a value that it takes")
+  @DisplayName("each environment variable is a known setting with a valid value")
   void settings() throws IOException {
     Map<String, String> environment = new TreeMap<>();
     for (JsonNode variable : host().path("env")) {
@@ -111,7 +111,7 @@ class KubernetesTest {
   }
 
   @Test
-  @DisplayName("hosts find one another: no answer of the DNS is kept long")
+  @DisplayName("DNS answers are cached only briefly, so that hosts find each other")
   void finding() throws IOException {
     assertThat(variable("JAVA_TOOL_OPTIONS").path("value").asText())
         .contains("-Dsun.net.inetaddr.ttl=5");
@@ -150,7 +150,7 @@ class KubernetesTest {
 
   @Test
   @DisplayName(
-      "a pod has no rights, three places to write to, and no way out but to the mesh and DNS")
+      "a pod is unprivileged, has three writable paths, and has egress only to the mesh and DNS")
   void rights() throws IOException {
     JsonNode pod = set().at("/spec/template/spec");
     assertThat(pod.path("automountServiceAccountToken").asBoolean(true)).isFalse();
@@ -176,7 +176,9 @@ class KubernetesTest {
   }
 
   @Test
-  @DisplayName("the grace of a pod covers its drain, up to KILL, and the longest stop of a host")
+  @DisplayName(
+      "the termination grace period of a pod covers its drain, up to KILL, and the longest stop of"
+          + " a host")
   void grace() throws IOException {
     Duration untilKill = Settings.defaults().get(MeshSettings.PROCESS_TERMINATE_TIMEOUT);
     assertThat(set().at("/spec/template/spec/terminationGracePeriodSeconds").asLong())
@@ -205,7 +207,7 @@ class KubernetesTest {
   }
 
   @Test
-  @DisplayName("what the image copies is there, or is built")
+  @DisplayName("every file that the image copies exists or is built")
   void image() throws IOException {
     String image = Files.readString(FOLDER.resolve("Dockerfile"));
     List<String> copied =

@@ -96,7 +96,7 @@ class ReadmeTest {
   }
 
   @Test
-  @DisplayName("Getting started speaks of services alone")
+  @DisplayName("Getting started covers only services")
   void gettingStarted() {
     assertThat(read(Path.of("docs", "getting-started.md")))
         .doesNotContainPattern("(?i)\\b(rank|extent|lease|proc|actor)s?\\b");
@@ -155,7 +155,7 @@ class ReadmeTest {
   }
 
   @Test
-  @DisplayName("each verticle of the product stands in the table, and each class named exists")
+  @DisplayName("each verticle of the product is listed in the table, and each class named exists")
   void classes() {
     Set<String> named = new TreeSet<>(found(CLASS, read(LIBRARY)));
     named.removeIf(name -> name.startsWith("dev.vertxmesh.cli."));

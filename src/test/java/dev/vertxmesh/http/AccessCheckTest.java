@@ -66,7 +66,7 @@ final class AccessCheckTest {
   }
 
   @Test
-  @DisplayName("other machines read and change nothing without TLS, and nothing without the token")
+  @DisplayName("other machines have no access without both TLS and the token")
   void otherMachines(@TempDir Path directory) throws IOException {
     Optional<String> address =
         NetworkInterface.networkInterfaces()

@@ -111,7 +111,7 @@ final class ApiSocketTest {
   }
 
   @Test
-  @DisplayName("a socket that a cleaner of old files has removed is there again")
+  @DisplayName("a socket that a tmp cleaner has removed is recreated")
   void cleaned() throws IOException {
     serve("alpha");
     Path socket = ApiSocket.of(cluster, "alpha");
@@ -204,7 +204,7 @@ final class ApiSocketTest {
   }
 
   @Test
-  @DisplayName("what a killed host has left is removed, and its place can be taken")
+  @DisplayName("the stale socket of a killed host is removed, and its path can be reused")
   void stale() throws IOException {
     Path left = ApiSocket.prepare(cluster, "alpha");
     leave(left);

@@ -107,7 +107,7 @@ final class ContractTest {
     "health,     /health/ready,                        Health",
     "problem,    /api/v1/meshes/scrores,               Problem"
   })
-  @DisplayName("an answer is as its golden file and its schema (-Dgolden.update=true)")
+  @DisplayName("each response matches its golden file and its schema (-Dgolden.update=true)")
   void answers(String name, String path, String schema) throws IOException {
     JsonObject answer = api.get(path).json();
     if (name.equals("cluster")) {
@@ -237,7 +237,7 @@ final class ContractTest {
           drained   | hosts/alpha/drain   | Drain | Drained      | {"reason": "new kernel"}
           reloading | hosts/alpha/reload  | Reload | Reloading   | {"reason": "new version"}
           """)
-  @DisplayName("a change and its answer are as their schemas, the answer as its golden file")
+  @DisplayName("write requests and responses match their schemas, and responses their golden files")
   void changes(String name, String path, String order, String schema, String body)
       throws IOException {
     api.cluster.meshes = List.of(FakeCluster.SCORES, FakeCluster.WORKERS);
@@ -248,7 +248,7 @@ final class ContractTest {
   }
 
   @Test
-  @DisplayName("the settings are as their schema; metrics are a text")
+  @DisplayName("the settings match their schema, and metrics are plain text")
   void others() {
     assertFits(api.get("/api/v1/config").json(), "Config");
     ApiFixture.Answer scraped = api.get("/metrics");
@@ -259,7 +259,7 @@ final class ContractTest {
   }
 
   @Test
-  @DisplayName("a host that is not well answers 503, as the contract says")
+  @DisplayName("an unhealthy host answers 503, as the contract says")
   void unwell() {
     api.close();
     try (ApiFixture sick =
@@ -279,7 +279,7 @@ final class ContractTest {
   }
 
   @Test
-  @DisplayName("docs/http-api.md asks for routes and parameters that there are")
+  @DisplayName("docs/http-api.md uses only routes and parameters that exist")
   void page() throws IOException {
     Matcher asked =
         Pattern.compile("http://127.0.0.1:7080(/api[^\\s'?]+)(?:\\?([^\\s']+))?")

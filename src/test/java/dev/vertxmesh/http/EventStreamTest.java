@@ -28,7 +28,7 @@ final class EventStreamTest {
   }
 
   @Test
-  @DisplayName("hello comes first; what had happened before is not told, what happens is, at once")
+  @DisplayName("the stream starts with hello, omits past events, and delivers new ones at once")
   void failures() {
     Listening listening = api.listen("/api/v1/events");
     awaitFrames(listening, 1);
@@ -43,7 +43,7 @@ final class EventStreamTest {
   }
 
   @Test
-  @DisplayName("rows are told when they have changed, and when they are gone")
+  @DisplayName("rows are sent when they change or are removed")
   void rows() {
     Listening listening = api.listen("/api/v1/events");
     awaitFrames(listening, 1);
@@ -57,7 +57,7 @@ final class EventStreamTest {
   }
 
   @Test
-  @DisplayName("one mesh alone can be listened to")
+  @DisplayName("a stream can be limited to one mesh")
   void oneMesh() {
     Listening listening = api.listen("/api/v1/events?mesh=scores");
     awaitFrames(listening, 1);
@@ -69,7 +69,7 @@ final class EventStreamTest {
   }
 
   @Test
-  @DisplayName("nobody listens: nothing is asked, nobody subscribed")
+  @DisplayName("without clients, the stream neither polls nor subscribes")
   void quiet() {
     assertThat(api.cluster.polls.get()).isZero();
     assertThat(api.cluster.followers).isEmpty();

@@ -38,7 +38,8 @@ final class MeshSummaryTest {
           0-1 not-exist, 2 initializing         | - | -   | -   | starting    | 0 of 3 actors running, 1 starting, 2 missing
           0-99998 running, 99999 unknown        | - | -   | -   | unknown     | 99,999 of 100,000 actors running, 1 unknown
           """)
-  @DisplayName("each rank counts once, as what most needs attention; the worst names the state")
+  @DisplayName(
+      "each rank is counted once by its most severe condition, and the worst determines the state")
   void summary(
       String statuses,
       String unreachable,
@@ -53,7 +54,7 @@ final class MeshSummaryTest {
   }
 
   @Test
-  void aFirstStartIsNoRestart() {
+  void aFirstStartDoesNotCountAsARestart() {
     MeshState starting = mesh("0-1 initializing", Ranks.none(), Ranks.none(), Ranks.range(0, 2), 0);
     assertThat(MeshSummary.of(starting))
         .isEqualTo(new MeshSummary("starting", "2 actors starting"));

@@ -52,7 +52,8 @@ final class SlowClientTest {
   }
 
   @Test
-  @DisplayName("who takes nothing is cut off and counted; who listens beside it misses nothing")
+  @DisplayName(
+      "a client that does not read is disconnected and counted, and other clients miss nothing")
   void slow() {
     Listening slow = api.listen(EVENTS);
     Awaitility.await().until(() -> slow.frames().size() == 1);
@@ -86,7 +87,7 @@ final class SlowClientTest {
   }
 
   @Test
-  @DisplayName("who went while it was checked who it is takes no place")
+  @DisplayName("a client that disconnects during authentication occupies no stream slot")
   void goneEarly() {
     SseResponse.Streams streams = new SseResponse.Streams(1, 1);
     Promise<Void> asked = Promise.promise();
@@ -116,7 +117,7 @@ final class SlowClientTest {
   }
 
   @Test
-  @DisplayName("who has gone gives its place back once: the bound of streams holds")
+  @DisplayName("a disconnected client releases its slot exactly once, so the stream limit holds")
   void places() {
     for (int visit = 0; visit < 3; visit++) {
       Listening listening = api.listen(EVENTS);

@@ -266,7 +266,8 @@ class PlainApplicationTest {
   }
 
   @Test
-  @DisplayName("A metrics port that answers any path does not pass for the predecessor's real port")
+  @DisplayName(
+      "A metrics port that answers any path is not mistaken for the predecessor's real port")
   void metricsPortFirst() throws Exception {
     int metrics = FreePorts.one();
     host.health = Optional.of("/health");
@@ -336,7 +337,7 @@ class PlainApplicationTest {
   }
 
   @Test
-  @DisplayName("Without its host a replica shuts down gracefully, and takes its children along")
+  @DisplayName("Without its host a replica shuts down gracefully, and terminates its children")
   void hostGone() throws Exception {
     Jvm jvm = start("parent").ready();
     ProcessHandle child =

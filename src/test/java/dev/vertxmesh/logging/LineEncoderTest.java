@@ -94,7 +94,7 @@ class LineEncoderTest {
         "src/test/resources/golden/release-0.1/logback.xml",
         "src/main/resources/dev/vertxmesh/process/proc-logback.xml"
       })
-  @DisplayName("hosts, workers and the command have configurations that work, and are alike")
+  @DisplayName("the logging configurations of hosts, procs and the command work and are consistent")
   void configurations(String file) throws JoranException {
     JoranConfigurator configurator = new JoranConfigurator();
     configurator.setContext(context);

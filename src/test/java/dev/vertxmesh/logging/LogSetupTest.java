@@ -61,7 +61,7 @@ class LogSetupTest {
 
   @Test
   @DisplayName(
-      "can write the mesh and the rank of an actor in each line, also when it is read again")
+      "can write the mesh and the rank of an actor in each line, even when it is read again")
   void rank() throws Exception {
     LoggerContext logback = configured("");
     LogSetup.Logback.prepareProc(logback);

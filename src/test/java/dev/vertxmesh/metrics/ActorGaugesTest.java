@@ -45,7 +45,7 @@ class ActorGaugesTest {
   }
 
   @Test
-  @DisplayName("gauges read the instance that runs, and one that outlives its actor stays")
+  @DisplayName("gauges read the running instance, and a gauge that outlives its actor is kept")
   void restart() {
     try (TestMesh test = new TestMesh()) {
       AgentMetrics.install(test.vertx(), gauges);

@@ -20,7 +20,7 @@ class AlertsTest {
   private static final Path CASES = Path.of("src/test/resources/alerts/vertx-mesh.test.yml");
 
   @Test
-  @DisplayName("by the rules of Prometheus")
+  @DisplayName("the alert test cases pass in promtool")
   void cases() throws IOException, InterruptedException {
     boolean installed =
         Stream.of(System.getenv("PATH").split(File.pathSeparator))
@@ -35,7 +35,7 @@ class AlertsTest {
   }
 
   @Test
-  @DisplayName("none is without a case")
+  @DisplayName("every alert has a test case")
   void all() throws IOException {
     String cases = Files.readString(CASES);
     assertThat(Pattern.compile("- alert: (\\w+)").matcher(Files.readString(RULES)).results())

@@ -41,7 +41,7 @@ class DashboardFilesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {DASHBOARD, RULES})
-  @DisplayName("each name is one of a series, and each metric that can fail is watched")
+  @DisplayName("every referenced series exists, and every failure metric is monitored")
   void names(String file) throws IOException {
     String text = Files.readString(Path.of(file));
     Set<String> known =
@@ -93,7 +93,7 @@ class DashboardFilesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {DASHBOARD, RULES})
-  @DisplayName("statuses that are matched are those that there are")
+  @DisplayName("expressions match only statuses that exist")
   void labels(String file) throws IOException {
     Set<String> statuses =
         Arrays.stream(Status.values()).map(Status::text).collect(Collectors.toSet());

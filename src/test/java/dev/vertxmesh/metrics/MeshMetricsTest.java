@@ -62,7 +62,7 @@ class MeshMetricsTest {
   }
 
   @Test
-  @DisplayName("what is declared is there under its name, with its type, and no other")
+  @DisplayName("exactly the declared metrics are exposed, with their names and types")
   void declared() {
     meters.mesh("scores", true);
     meters.host("alpha", 64, 2, () -> true, MeshMetricsTest::oneWorker);
@@ -128,7 +128,7 @@ class MeshMetricsTest {
   }
 
   @Test
-  @DisplayName("a proc tells which it is, and is read beside its host under one heading")
+  @DisplayName("a proc labels its metrics, which are merged with its host's under one TYPE line")
   void proc() {
     String own = await(metrics.scrape(vertx)) + "# TYPE vertx_mesh_proc_waiting gauge\n";
     Exposition page = new Exposition(JoinedScrapes.join(List.of(own, ofProc(3), ofProc(4))));
@@ -160,7 +160,7 @@ class MeshMetricsTest {
   }
 
   @Test
-  @DisplayName("a mesh is told as its controller reports it")
+  @DisplayName("the metrics of a mesh reflect its controller's reports")
   void mesh() {
     AgentMetrics.ControllerMetrics scores = meters.mesh("scores", true);
     scores.ranks(status -> status == Status.RUNNING ? 6 : status == Status.FAILED ? 2 : 0);
@@ -207,7 +207,8 @@ class MeshMetricsTest {
   }
 
   @Test
-  @DisplayName("what has ended is removed; a mesh of the same name begins anew")
+  @DisplayName(
+      "the series of a terminated mesh are removed, and a new mesh of that name starts afresh")
   void removed() {
     Set<String> before = scrape().series();
     AgentMetrics.ControllerMetrics first = meters.mesh("scores", true);
@@ -227,7 +228,7 @@ class MeshMetricsTest {
   }
 
   @Test
-  @DisplayName("workers are read at each scrape; who cannot be read is not shown")
+  @DisplayName("procs are sampled at each scrape, and unreadable ones are omitted")
   void workers() {
     meters.host("alpha", 64, 2, () -> true, MeshMetricsTest::oneWorker);
     Exposition page = scrape();
@@ -279,7 +280,7 @@ class MeshMetricsTest {
   }
 
   @Test
-  @DisplayName("no label is anything but those declared")
+  @DisplayName("only declared labels are used")
   void labels() {
     meters.mesh("scores", true);
     Set<String> allowed =

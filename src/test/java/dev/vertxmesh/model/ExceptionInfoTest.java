@@ -44,14 +44,14 @@ class ExceptionInfoTest {
   }
 
   @Test
-  @DisplayName("of a Future that failed with a text the text is told, and no class")
+  @DisplayName("a Future that failed with a string is reported by that string, without a class")
   void text() {
     Throwable failure = Future.failedFuture("no room").cause();
     assertThat(ExceptionInfo.of(failure)).hasToString("no room");
   }
 
   @Test
-  @DisplayName("it is bounded: 4,096 characters, 32 frames, 8 causes")
+  @DisplayName("exception details are limited to 4,096 characters, 32 frames, 8 causes")
   void bounded() {
     Throwable chain = new RuntimeException("x".repeat(5_000));
     StackTraceElement frame = new StackTraceElement("Type", "method", "File", 1);
@@ -68,7 +68,7 @@ class ExceptionInfoTest {
   }
 
   @Test
-  @DisplayName("an exception whose methods call themselves for ever is evidence all the same")
+  @DisplayName("an exception whose methods recurse endlessly is still captured")
   void endless() {
     Throwable endless =
         new RuntimeException() {
@@ -91,7 +91,7 @@ class ExceptionInfoTest {
 
   @Test
   @Timeout(30)
-  @DisplayName("an exception whose methods never return is evidence all the same")
+  @DisplayName("an exception whose methods never return is still captured")
   void neverReturns() {
     Throwable silent =
         new RuntimeException() {
@@ -113,7 +113,7 @@ class ExceptionInfoTest {
   }
 
   @Test
-  @DisplayName("an exception whose methods throw is evidence all the same")
+  @DisplayName("an exception whose methods throw is still captured")
   void hostile() {
     ExceptionInfo thrown = ExceptionInfo.of(new Hostile());
     assertThat(thrown.type()).isEqualTo(Hostile.class.getName());

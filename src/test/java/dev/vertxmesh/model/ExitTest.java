@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class ExitTest {
   @Test
-  @DisplayName("An exit is told in words")
+  @DisplayName("An exit has a readable description")
   void words() {
     assertThat(new Exit(0)).hasToString("exited cleanly");
     assertThat(new Exit(1)).hasToString("exited with non-zero code 1");

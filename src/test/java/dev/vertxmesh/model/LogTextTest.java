@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 final class LogTextTest {
 
   @Test
-  @DisplayName("what breaks a line, moves a cursor or turns letters around is an escape")
+  @DisplayName("line breaks, cursor controls and bidirectional overrides are escaped")
   void escapes() {
     assertThat(LogText.escape("a\nb\r\tc")).isEqualTo("a\\nb\\r\\tc");
     assertThat(LogText.escape("\u001b[31m")).isEqualTo("\\u001b[31m");
@@ -19,7 +19,7 @@ final class LogTextTest {
   }
 
   @Test
-  @DisplayName("what is cut says how much there was")
+  @DisplayName("truncated text states how many characters were omitted")
   void cuts() {
     assertThat(LogText.cut("abcdef", 6)).isEqualTo("abcdef");
     assertThat(LogText.cut("abcdef", 2)).isEqualTo("ab ... and 4 characters more");

@@ -36,7 +36,7 @@ class MeshEventTest {
   }
 
   @Test
-  @DisplayName("a failure with ranks concerns those, and can be told of others")
+  @DisplayName("a failure applies to its ranks, and can be copied for other ranks")
   void someRanks() {
     MeshEvent some = failure(Kind.FAILED, Status.FAILED, Ranks.parse("2-3"));
     assertThat(some.concerns(Ranks.of(3, 9))).isTrue();
@@ -62,7 +62,8 @@ class MeshEventTest {
     "CONTROLLER_LOST, UNKNOWN, ': why',                  false, false",
     "CLUSTER_LOST,    UNKNOWN, ': why',                  false, false"
   })
-  @DisplayName("each kind of event has its sentence; only ends end, only failures fail")
+  @DisplayName(
+      "each kind of event has a description, and is classified as termination or failure correctly")
   void events(Kind kind, Status status, String text, boolean isFailure, boolean isEnd) {
     MeshEvent event = event(kind, status);
     assertThat(event).hasToString("proc workers[1]" + text);
@@ -71,7 +72,7 @@ class MeshEventTest {
   }
 
   @Test
-  @DisplayName("an end is a failure or a stop, as the status says")
+  @DisplayName("a termination is a failure or a stop, as the status says")
   void ended() {
     Subject subject = new Subject(Subject.Kind.ACTOR, "scores[1]");
     Cause cause = Cause.of(DetectedBy.SELF, "done");
@@ -82,7 +83,8 @@ class MeshEventTest {
   }
 
   @Test
-  @DisplayName("a heartbeat is empty and no replay; the last notice says so; ids are unique")
+  @DisplayName(
+      "a heartbeat is empty and not a replay, the last notice is marked, and ids are unique")
   void notices() {
     MeshEvent ended = failure(Kind.ENDED, Status.STOPPED, Ranks.none());
     Notice last = new Notice("scores", 2, 5, false, List.of(ended));
@@ -102,7 +104,7 @@ class MeshEventTest {
   }
 
   @Test
-  @DisplayName("a cause keeps its evidence under another sentence")
+  @DisplayName("a cause keeps its evidence when its message is replaced")
   void causes() {
     Cause killed = Cause.exit("was killed", new Exit(137), List.of("last line"));
     Cause other = killed.says("the process was killed");

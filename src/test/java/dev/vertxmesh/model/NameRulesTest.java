@@ -13,14 +13,14 @@ class NameRulesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a", "scores", "A.b_c-9", "9lives"})
-  @DisplayName("letters, digits, dots, underscores and hyphens are taken")
+  @DisplayName("letters, digits, dots, underscores and hyphens are accepted")
   void legal(String name) {
     assertThat(NameRules.require("mesh name", name)).isEqualTo(name);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"-a", ".a", "a b", "a/b", "a\nb", "ä", "a$"})
-  @DisplayName("any other character, or another beginning, is refused with what to use")
+  @DisplayName("an invalid character or first character is refused, listing the valid ones")
   void illegal(String name) {
     assertThatThrownBy(() -> NameRules.require("mesh name", name))
         .isInstanceOf(IllegalArgumentException.class)
@@ -31,14 +31,14 @@ class NameRulesTest {
 
   @ParameterizedTest
   @NullAndEmptySource
-  @DisplayName("a missing name is named by what it is for")
+  @DisplayName("the error for a missing name says which name is missing")
   void missing(String name) {
     assertThatThrownBy(() -> NameRules.require("mesh name", name))
         .hasMessage("mesh name is missing");
   }
 
   @Test
-  @DisplayName("100 characters are the most")
+  @DisplayName("a name has at most 100 characters")
   void length() {
     assertThat(NameRules.require("id", "x".repeat(100))).hasSize(100);
     assertThatThrownBy(() -> NameRules.require("id", "x".repeat(101)))

@@ -35,7 +35,7 @@ class RankHistoryTest {
   }
 
   @Test
-  @DisplayName("a rank that never comes up has its last attempt alone, however many there were")
+  @DisplayName("a rank that keeps failing retains only its last attempt")
   void attempts() {
     fails(Ranks.of(3), "another rank");
     for (int attempt = 1; attempt <= 100; attempt++) {
@@ -46,7 +46,7 @@ class RankHistoryTest {
   }
 
   @Test
-  @DisplayName("ranks of one restart fail again one by one: the others keep theirs")
+  @DisplayName("when one of several restarted ranks fails again, the others keep their history")
   void oneByOne() {
     fails(Ranks.of(0, 1), "both");
     restarts(Ranks.of(0, 1), "restart 1");

@@ -13,7 +13,7 @@ class RankReportTest {
   private static final ResourceState RESTARTED = ResourceState.of(Status.RUNNING, 2, 2);
 
   @Test
-  @DisplayName("ranks that share a state are told together, those of another life are not")
+  @DisplayName("ranks with the same state are reported together, unless their incarnations differ")
   void together() {
     assertThat(
             RankReport.together(

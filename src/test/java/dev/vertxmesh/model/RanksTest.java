@@ -48,7 +48,7 @@ class RanksTest {
   }
 
   @Test
-  @DisplayName("people read no more than the first of very many")
+  @DisplayName("the description of a very large set lists only its first ranks")
   void named() {
     assertThat(Ranks.of(3).named()).isEqualTo("rank 3");
     assertThat(Ranks.parse("0-3,8").named()).isEqualTo("ranks 0-3,8");
@@ -57,7 +57,7 @@ class RanksTest {
   }
 
   @Test
-  @DisplayName("contains tells ranks in a run from those beside it")
+  @DisplayName("contains distinguishes ranks inside a run from adjacent ones")
   void containsRanks() {
     Ranks ranks = Ranks.parse("2-3,7");
     assertThat(Ranks.range(0, 10).stream().filter(ranks::contains)).containsExactly(2, 3, 7);
@@ -80,7 +80,7 @@ class RanksTest {
   }
 
   @Test
-  @DisplayName("shift moves every rank, within the ranks there can be")
+  @DisplayName("shift moves every rank, within the valid range")
   void shiftMoves() {
     Ranks ranks = Ranks.parse("4-5,9");
     assertThat(ranks.shift(3)).hasToString("7-8,12");
@@ -94,7 +94,7 @@ class RanksTest {
   }
 
   @Test
-  @DisplayName("a set of all ranks there can be is one run")
+  @DisplayName("the set of all possible ranks is one run")
   void extremesWork() {
     Ranks all = Ranks.range(0, Integer.MAX_VALUE);
     Ranks odd = all.minus(Ranks.of(7));
@@ -116,13 +116,13 @@ class RanksTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a", ",", " ", "1-", "-1", "3-1", "1-2-3", "1 2", "2147483647"})
-  @DisplayName("text of another form is refused")
+  @DisplayName("malformed text is refused")
   void refusesOtherText(String text) {
     assertThatIllegalArgumentException().isThrownBy(() -> Ranks.parse(text));
   }
 
   @Test
-  @DisplayName("what cannot be a rank or a range is refused")
+  @DisplayName("invalid ranks and ranges are refused")
   void refusesImpossible() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Ranks.of(-1))

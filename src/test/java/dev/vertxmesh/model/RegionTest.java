@@ -15,7 +15,7 @@ class RegionTest {
   private final Region whole = Region.of(grid);
 
   @Test
-  @DisplayName("the region of an extent takes every rank as it is")
+  @DisplayName("the region of a whole extent maps every rank to itself")
   void wholeTakesEveryRank() {
     assertThat(whole.extent()).isEqualTo(grid);
     assertThat(whole.ranks()).isEqualTo(12);
@@ -64,7 +64,7 @@ class RegionTest {
   }
 
   @Test
-  @DisplayName("a slice of a slice counts in the slice, not in the mesh")
+  @DisplayName("a slice of a slice is indexed relative to the slice, not the mesh")
   void sliceOfSlice() {
     Region first = Region.parse("4+hosts=2/4,procs=2/2");
     Region second = first.at("hosts", 1).at("procs", 1);
@@ -73,7 +73,7 @@ class RegionTest {
   }
 
   @Test
-  @DisplayName("a slice is within what it was cut from, and within what covers it")
+  @DisplayName("a slice is within its parent region and any region that covers it")
   void isWithinWhatCoversIt() {
     Region host = whole.at("hosts", 1);
     Region corner = host.at("procs", 3);
@@ -86,7 +86,7 @@ class RegionTest {
   }
 
   @Test
-  @DisplayName("unity has a region of one rank, at an offset too")
+  @DisplayName("the unit extent has a region of one rank, even at an offset")
   void unityIsARegion() {
     assertThat(Region.of(Extent.unity()).baseRanks()).isEqualTo(Ranks.of(0));
     Region offset = Region.parse("5+");
@@ -162,13 +162,13 @@ class RegionTest {
         "1+x=2/2147483646",
         "x=3/2147483647"
       })
-  @DisplayName("text of another form, or whose ranks would clash or be too large, is refused")
+  @DisplayName("malformed text, or text whose ranks would clash or be too large, is refused")
   void refusesOtherText(String text) {
     assertThatIllegalArgumentException().isThrownBy(() -> Region.parse(text));
   }
 
   @Test
-  @DisplayName("the error of a stride names the least that works")
+  @DisplayName("the error for an invalid stride names the smallest valid one")
   void errorOfStrideHelps() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Region.parse("a=2/3,b=4/1"))

@@ -30,7 +30,7 @@ class StatusTest {
   }
 
   @Test
-  @DisplayName("a wait ends at the status or a later one, and never at unknown")
+  @DisplayName("a status reaches itself and earlier ones, but unknown reaches none")
   void reaches() {
     assertThat(Status.RUNNING.reaches(Status.RUNNING)).isTrue();
     assertThat(Status.FAILED.reaches(Status.RUNNING)).isTrue();

@@ -135,7 +135,7 @@ class ClusteredVertxTest {
   }
 
   @Test
-  @DisplayName("Who is no member finds no port, though it knows the cluster's name")
+  @DisplayName("A Hazelcast client cannot connect, even with the cluster's name")
   void noClients() {
     try (TestCluster cluster = TestCluster.of(1)) {
       ClientConfig config = new ClientConfig().setClusterName(cluster.name());
@@ -183,7 +183,7 @@ class ClusteredVertxTest {
   }
 
   @Test
-  @DisplayName("a host has the time to join that its settings give: over a slow network it is long")
+  @DisplayName("a host uses its configured join timeout, which can be long for a slow network")
   void joinTimeout() {
     String seconds = ClusterProperty.MAX_JOIN_SECONDS.getName();
     Settings longer =
@@ -248,7 +248,7 @@ class ClusteredVertxTest {
   }
 
   @Test
-  @DisplayName("a host that is late blames another program for its port, and never itself")
+  @DisplayName("the search for unresponsive ports excludes the host's own address")
   void ownPort() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String address = "127.0.0.1:" + silent.getLocalPort();
@@ -262,7 +262,7 @@ class ClusteredVertxTest {
   }
 
   @Test
-  @DisplayName("a join that is late for a slow DNS names it, and the slowest name")
+  @DisplayName("a join that times out because of slow DNS says so, and names the slowest lookup")
   void slowNames() {
     Config config =
         HazelcastConfigs.load(alone().members(List.of("127.0.0.1:1", "a:5701", "b", "[::1]:5701")));
@@ -285,7 +285,7 @@ class ClusteredVertxTest {
   }
 
   @Test
-  @DisplayName("a node without data waits longer for a busy host than one that can do without")
+  @DisplayName("a lite member waits longer for a busy host than a data member does")
   void busyHost() {
     for (boolean lite : List.of(true, false)) {
       Config config =
@@ -334,7 +334,8 @@ class ClusteredVertxTest {
   }
 
   @Test
-  @DisplayName("an application without vertx-mesh has the event bus by event-bus.xml, and no data")
+  @DisplayName(
+      "an application without vertx-mesh joins the event bus with event-bus.xml, and holds no data")
   void eventBusAlone() throws IOException {
     Path file = Path.of("cluster-config", "event-bus.xml");
     assertThat(Files.readString(file)).doesNotContain("dev.vertxmesh");
@@ -365,7 +366,7 @@ class ClusteredVertxTest {
   }
 
   @Test
-  @DisplayName("a node that cannot leave in order is cut off, and the others see it gone")
+  @DisplayName("a node that cannot leave gracefully is terminated, and the others see it leave")
   void cutOff() {
     try (TestCluster cluster = TestCluster.of(1)) {
       Vertx stuck = await(ClusteredVertx.start(cluster.options(true)));

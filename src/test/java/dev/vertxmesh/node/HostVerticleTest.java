@@ -48,7 +48,7 @@ class HostVerticleTest {
   }
 
   @Test
-  @DisplayName("takes its name again after it has died, also if no other host has cleaned up")
+  @DisplayName("a host reclaims its name after a crash, even if no other host has cleaned up")
   void diedAlone(@TempDir Path directory) {
     try (TestCluster cluster = TestCluster.of(2)) {
       Vertx vertx = cluster.node(0);
@@ -78,7 +78,7 @@ class HostVerticleTest {
   }
 
   @Test
-  @DisplayName("may have the metrics of Vert.x without the registry of Prometheus")
+  @DisplayName("a host works with Vert.x metrics that have no Prometheus registry")
   void withoutPrometheus() throws ReflectiveOperationException, IOException {
     List<URL> places = new ArrayList<>();
     for (String place : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {

@@ -20,7 +20,7 @@ class MemberSearchTest {
   }
 
   @Test
-  @DisplayName("a member that was lost is looked for, and asked only if it can be reached")
+  @DisplayName("a lost member is searched for, and contacted only if it is reachable")
   void lostMember() {
     try (TestCluster cluster = TestCluster.of(2)) {
       HazelcastInstance lost = Registry.hazelcast(cluster.node(1));

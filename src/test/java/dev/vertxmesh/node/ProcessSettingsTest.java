@@ -23,7 +23,7 @@ class ProcessSettingsTest {
   }
 
   @Test
-  @DisplayName("an application joins by them, however it asks for the usual ones")
+  @DisplayName("a client joins with the process's settings, whether or not it passes the defaults")
   void client() {
     System.setProperty(FILE, "/nowhere/cluster.xml");
     assertThat(ClientNode.join().cause()).hasMessageContaining("/nowhere/cluster.xml");

@@ -36,7 +36,9 @@ class TraceExportTest {
   }
 
   @Test
-  @DisplayName("spans leave without a configured protocol; a hanging collector delays no exit long")
+  @DisplayName(
+      "spans are exported without a configured protocol, and a hung collector barely delays the"
+          + " exit")
   void hangingCollector() throws TimeoutException {
     Promise<Buffer> traces = Promise.promise();
     Promise<Void> resumed = Promise.promise();

@@ -91,7 +91,7 @@ class TracingTest {
   }
 
   @Test
-  @DisplayName("an ask and a cast are spans under the name of their mesh, as far as the actor")
+  @DisplayName("asks and casts create spans named after their mesh, which propagate to the actor")
   void messages() throws TimeoutException {
     ActorMesh scores =
         await(

@@ -29,7 +29,7 @@ class LedgerTest {
   }
 
   @Test
-  void ofTwoHostsThatSeeAChangeOneSendsIt() {
+  void onlyOneOfTwoHostsSendsAChange() {
     Promise<Void> compared = Promise.promise();
     Promise<Boolean> confirmed = Promise.promise();
     Ledger slow =

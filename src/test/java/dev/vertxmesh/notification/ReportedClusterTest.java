@@ -35,7 +35,7 @@ class ReportedClusterTest {
   }
 
   @Test
-  void aGracefulRestartIsNoNews() {
+  void aGracefulRestartIsNotReported() {
     seenBy("b1", "a1", "b1");
     hosts = hosts.without("b1");
     assertThat(seenBy("a1", "a1")).isEmpty();

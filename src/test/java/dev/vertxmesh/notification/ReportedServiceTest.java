@@ -176,7 +176,7 @@ class ReportedServiceTest {
   }
 
   @Test
-  void versionsFromBeforeARestartOfTheClusterAreNoNews() {
+  void versionsFromBeforeAClusterRestartAreNotReported() {
     watchedSince = START.plusSeconds(1);
     assertThat(versions("replaced", "current", "rolled back")).isEmpty();
   }
@@ -196,7 +196,7 @@ class ReportedServiceTest {
   }
 
   @Test
-  void scatteredCrashesAndRequestedRestartsAreNoLoop() {
+  void scatteredCrashesAndRequestedRestartsAreNotACrashLoop() {
     during(1);
     for (int turn = 0; turn < 5; turn++) {
       assertThat(crash(0)).isEmpty();
@@ -228,7 +228,7 @@ class ReportedServiceTest {
   }
 
   @Test
-  void aNewControllerThatHasNotJudgedYetIsNoRecovery() {
+  void aNewControllerWithoutAVerdictDoesNotCountAsRecovery() {
     during(1);
     List<Waiting> failing = List.of(new Waiting(Ranks.of(1), "/health answers 503"));
     unhealthy = failing;

@@ -23,7 +23,7 @@ class CgroupMemoryTest {
   }
 
   @Test
-  @DisplayName("version 2: what the counter of our own group has counted explains as many ends")
+  @DisplayName("cgroup v2: each OOM kill in our group is attributed to one exit")
   void version2() throws IOException {
     write("proc/self/cgroup", VERSION_2);
     write("sys/fs/cgroup/mesh.slice/memory.events", "oom_kill 90\n");
@@ -48,7 +48,8 @@ class CgroupMemoryTest {
   }
 
   @Test
-  @DisplayName("version 1: that of the memory controller, also if the mount begins at it")
+  @DisplayName(
+      "cgroup v1: reads the memory controller's counter, even if the mount is rooted at the group")
   void version1() throws IOException {
     write("proc/self/cgroup", VERSION_1);
     String counter = "oom_kill_disable 0\nunder_oom 0\noom_kill ";
@@ -64,7 +65,7 @@ class CgroupMemoryTest {
   }
 
   @Test
-  @DisplayName("where nothing can be read, nothing is known")
+  @DisplayName("no OOM kill is reported if the counter is unreadable")
   void unknown() throws IOException {
     CgroupMemory memory = begun();
     assertThat(memory.explainsEnd()).isFalse();

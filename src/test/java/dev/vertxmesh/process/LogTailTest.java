@@ -18,7 +18,7 @@ class LogTailTest {
   @TempDir private Path directory;
 
   @ParameterizedTest
-  @DisplayName("what a JVM says of itself, and SLF4J of its providers, is no evidence")
+  @DisplayName("JVM and SLF4J notices are filtered from the tail")
   @ValueSource(
       strings = {
         "Picked up JAVA_TOOL_OPTIONS: -XX:+UseSerialGC",
@@ -44,7 +44,7 @@ class LogTailTest {
   }
 
   @Test
-  @DisplayName("a lack of memory that the JVM warns of is evidence")
+  @DisplayName("JVM warnings about low memory are kept")
   void memory() throws IOException {
     String told =
         "OpenJDK 64-Bit Server VM warning: INFO: os::commit_memory(0x0, 1, 0) failed; error='Not"
@@ -53,7 +53,7 @@ class LogTailTest {
   }
 
   @Test
-  @DisplayName("evidence is what a process wrote to stdout and stderr, the last words last")
+  @DisplayName("the tail combines stdout and stderr, with the most recent output last")
   void bothStreams() throws IOException {
     LogTail out = tail("proc.out", "1\n2\n3\nDATABASE_URL is not set\n");
     LogTail err = tail("proc.err", "a\nb\nc\n");

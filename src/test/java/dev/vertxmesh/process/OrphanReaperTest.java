@@ -52,7 +52,7 @@ class OrphanReaperTest {
   }
 
   @Test
-  @DisplayName("A stopped proc of a SIGKILLed host is ended, and its child with it")
+  @DisplayName("A frozen proc of a killed host is terminated together with its child")
   void orphan() throws Exception {
     LaunchedProcess host = host();
     long proc = Long.parseLong(get(host.ready()).split(" ", -1)[0]);
@@ -72,7 +72,7 @@ class OrphanReaperTest {
   }
 
   @Test
-  @DisplayName("What a dead proc of a dead host started is ended, also in a session of its own")
+  @DisplayName("Descendants of a dead host's dead proc are terminated, even in separate sessions")
   void startedByTheDead() throws Exception {
     LaunchedProcess host = host();
     String[] pids = get(host.ready()).split(" ", -1);
@@ -100,7 +100,7 @@ class OrphanReaperTest {
   }
 
   @Test
-  @DisplayName("A pid that is another's by now is left alone")
+  @DisplayName("A process that has reused the pid is left alone")
   void reusedPid() throws Exception {
     LaunchedProcess stranger = launch(plan("stranger", "ready"));
     get(stranger.ready());
@@ -114,7 +114,8 @@ class OrphanReaperTest {
   }
 
   @Test
-  @DisplayName("A restarted container: the launcher's pid is ours, its start a moment earlier")
+  @DisplayName(
+      "A launcher that had our pid before a container restart is recognized by its start time")
   void samePidAgain() throws Exception {
     LaunchedProcess left = launch(plan("left", "ready"));
     get(left.ready());
@@ -130,7 +131,7 @@ class OrphanReaperTest {
   }
 
   @Test
-  @DisplayName("A record is there while its JVM runs, for this user only, and then removed")
+  @DisplayName("A pid file is owner-only, and exists only while its JVM runs")
   void recorded() throws Exception {
     LaunchedProcess jvm = launch(plan("ready", "ready"));
     get(jvm.ready());
@@ -163,7 +164,7 @@ class OrphanReaperTest {
 
   @Test
   @DisplayName(
-      "A second host of that name removes what Vert.x cached for dead ones, not the first's")
+      "A second host of the same name removes the caches of dead hosts, but not of the running one")
   void caches() throws IOException {
     Path folder = Files.createDirectories(PidFile.folder(ofHost));
     long living = ProcessHandle.current().parent().orElseThrow().pid();
@@ -178,7 +179,7 @@ class OrphanReaperTest {
   }
 
   @Test
-  @DisplayName("What is no record is left alone")
+  @DisplayName("A file that is not a pid file is left alone")
   void unreadable() throws IOException {
     Path folder = Files.createDirectories(PidFile.folder(ofHost));
     Files.writeString(folder.resolve("empty.json"), "");

@@ -64,7 +64,7 @@ class ProcessLauncherTest {
   }
 
   @Test
-  @DisplayName("A JVM gets ready, says so, and beats")
+  @DisplayName("A launched JVM sends READY and heartbeats")
   void ready() {
     LaunchedProcess jvm = launch("ready");
 
@@ -76,7 +76,7 @@ class ProcessLauncherTest {
   }
 
   @Test
-  @DisplayName("Hidden options reach the JVM, and no list of processes")
+  @DisplayName("Hidden options reach the JVM without appearing in the process list")
   void hiddenOptions() throws IOException {
     List<String> command = new ArrayList<>(LaunchedMain.command("property", "secret"));
     command.add(1, LaunchPlan.hidden("-Dsecret=a \\ \"b\""));
@@ -96,7 +96,7 @@ class ProcessLauncherTest {
   }
 
   @Test
-  @DisplayName("A JVM without room for classes exits as one without memory")
+  @DisplayName("A JVM that exhausts its metaspace exits as out of memory")
   void metaspace() {
     assertThat(get(launch("classes").ended())).isEqualTo(new Exit(3));
   }
@@ -158,7 +158,7 @@ class ProcessLauncherTest {
   }
 
   @Test
-  @DisplayName("Last words come before the end, which tells the exit code")
+  @DisplayName("The final message is delivered before the exit and its code")
   void lastWords() {
     LaunchedProcess jvm = launch("last-words");
     Queue<String> heard = new ConcurrentLinkedQueue<>();
@@ -176,7 +176,7 @@ class ProcessLauncherTest {
   }
 
   @Test
-  @DisplayName("What a process leaves is read by its end: as many lines as its plan says")
+  @DisplayName("The planned number of output lines is available when the exit is reported")
   void remains() {
     List<String> command = List.of("sh", "-c", "seq 1 30; exit 3");
     LaunchedProcess jvm = launch(plan("counts").running(command).with(LIMIT, 25));
@@ -190,7 +190,7 @@ class ProcessLauncherTest {
   }
 
   @Test
-  @DisplayName("A process that the kernel kills at once for lack of memory is known for that")
+  @DisplayName("An OOM kill immediately after the launch is recognized")
   void noMemoryAtAll() throws IOException {
     Path machine = directory.resolve("machine");
     Files.createDirectories(machine.resolve("sys/fs/cgroup"));
@@ -207,7 +207,7 @@ class ProcessLauncherTest {
   }
 
   @Test
-  @DisplayName("A JVM that is killed by a stranger ended by signal 9")
+  @DisplayName("A JVM that is killed externally is reported with signal 9")
   void killedByHand() {
     LaunchedProcess jvm = launch("ready");
     get(jvm.ready());
@@ -270,7 +270,7 @@ class ProcessLauncherTest {
   }
 
   @Test
-  @DisplayName("A JVM that does not get ready in time is named, with its output, and lives")
+  @DisplayName("A JVM that is not ready in time is reported with its output, and keeps running")
   void notReadyInTime() {
     LaunchedProcess jvm =
         launch(
@@ -285,8 +285,7 @@ class ProcessLauncherTest {
   }
 
   @Test
-  @DisplayName(
-      "A start that computes or writes has three times its timeout, one that waits has it once")
+  @DisplayName("A start that uses CPU or writes output gets three times the timeout of an idle one")
   void slowStart() {
     Duration timeout = Duration.ofSeconds(30);
     assertThat(looks(timeout, 1000, 0, 0, 0, 0, 0)).as("hangs after its start").isEqualTo(3);
@@ -311,7 +310,7 @@ class ProcessLauncherTest {
   }
 
   @Test
-  @DisplayName("A JVM that heeds TERM ends by it, within the grace")
+  @DisplayName("A JVM that honours SIGTERM exits within the grace period")
   void endsByTerm() {
     LaunchedProcess jvm = launch("ready");
     get(jvm.ready());
@@ -347,7 +346,7 @@ class ProcessLauncherTest {
   }
 
   @Test
-  @DisplayName("What a JVM started goes when it is ended, also in a session of its own")
+  @DisplayName("Terminating a JVM terminates its descendants, even in separate sessions")
   void childrenGoWhenEnded() {
     LaunchedProcess jvm = launch("parent");
     long[] children = pids(get(jvm.ready()));
@@ -361,7 +360,7 @@ class ProcessLauncherTest {
   }
 
   @Test
-  @DisplayName("What a JVM started goes when it dies unasked, also in a session of its own")
+  @DisplayName("A JVM's descendants are terminated when it dies, even in separate sessions")
   void childrenGoWhenKilled() {
     LaunchedProcess jvm = launch("parent");
     long[] children = pids(get(jvm.ready()));
@@ -374,7 +373,7 @@ class ProcessLauncherTest {
   }
 
   @Test
-  @DisplayName("A directory that was removed meanwhile is made anew; who runs does not notice")
+  @DisplayName("A deleted directory is recreated without affecting running processes")
   void directoryRemoved() throws IOException {
     LaunchedProcess first = launch("ready");
     get(first.ready());
@@ -439,7 +438,9 @@ class ProcessLauncherTest {
   }
 
   @Test
-  @DisplayName("An update of Java under its host: nothing starts, which it says; all can be ended")
+  @DisplayName(
+      "After an in-place JDK update, launches fail with the reason, but processes can still be"
+          + " terminated")
   void updatedJava() throws IOException {
     Path java = copyOfJava(directory.resolve("java"));
     List<String> command =
@@ -490,7 +491,7 @@ class ProcessLauncherTest {
   }
 
   @Test
-  @DisplayName("What Vert.x caches for a process is gone with it")
+  @DisplayName("The Vert.x file cache of a process is deleted when it exits")
   void cache() {
     LaunchedProcess process = launch("vertx");
     Path cache = Path.of(get(process.ready()));
@@ -502,7 +503,8 @@ class ProcessLauncherTest {
   }
 
   @Test
-  @DisplayName("When the host is SIGKILLed its proc ends itself, and a program that left its group")
+  @DisplayName(
+      "When the host is killed, its proc terminates itself and a child that left its group")
   void hostIsKilled() {
     LaunchedProcess host = launch(plan("host", "host", directory.resolve("h").toString()));
     long[] pids = pids(get(host.ready()));
@@ -517,7 +519,7 @@ class ProcessLauncherTest {
   }
 
   @Test
-  @DisplayName("When the launcher closes its proc ends itself, and the socket is gone")
+  @DisplayName("When the launcher closes its proc exits, and the socket is gone")
   void launcherCloses() throws IOException {
     LaunchedProcess jvm = launch("ready");
     get(jvm.ready());
@@ -534,7 +536,7 @@ class ProcessLauncherTest {
   }
 
   @Test
-  @DisplayName("The host can speak to its proc")
+  @DisplayName("The host can send messages to its proc")
   void hostSpeaks() {
     LaunchedProcess jvm = launch("ready");
     get(jvm.ready());
@@ -545,8 +547,8 @@ class ProcessLauncherTest {
   }
 
   @Test
-  @DisplayName("The tail shows one life of a JVM, and stdout only if stderr is empty")
-  void tailOfOneLife() {
+  @DisplayName("The tail shows only one run of a JVM, and stdout only if stderr is empty")
+  void tailOfOneRun() {
     LaunchedProcess first = launch(plan("w").running(List.of("sh", "-c", "echo one >&2")));
     get(first.ended());
     LaunchedProcess second = launch(plan("w").running(List.of("sh", "-c", "echo two; echo three")));
@@ -567,7 +569,7 @@ class ProcessLauncherTest {
   }
 
   @Test
-  @DisplayName("A JVM whose Vert.x closes while it is being ended ends all the same, in silence")
+  @DisplayName("Termination completes quietly even if Vert.x closes meanwhile")
   void closedMeanwhile() {
     Queue<Throwable> escaped = new ConcurrentLinkedQueue<>();
     Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();

@@ -103,7 +103,7 @@ class ActionConsumerTest {
   }
 
   @Test
-  @DisplayName("nothing to say is accepted; a buffer goes out as it is")
+  @DisplayName("an empty result is sent as an acknowledgement, and a buffer is sent unchanged")
   void otherReplies() throws Exception {
     open(query -> Future.succeededFuture());
     assertThat(await(send(Json.toJson(QUERY), "get-state")))
@@ -136,7 +136,7 @@ class ActionConsumerTest {
 
   @Test
   @DisplayName(
-      "an order leaves one line: what, by whom and its outcome, on one line, without secrets")
+      "a command writes one audit line with its action, sender and outcome, and no secrets")
   void audit() throws Exception {
     ActionConsumer orders =
         ActionConsumer.at(vertx, "orders")
@@ -221,7 +221,9 @@ class ActionConsumerTest {
   }
 
   @Test
-  @DisplayName("a poll with a field of a later version is answered; a new word in an order is not")
+  @DisplayName(
+      "a poll with an unknown field is answered, but a command with an unknown enum value is"
+          + " refused")
   void laterController() throws Exception {
     ActionConsumer agent =
         ActionConsumer.at(vertx, ADDRESS)
@@ -246,7 +248,7 @@ class ActionConsumerTest {
   }
 
   @Test
-  @DisplayName("the line that tells of a refusal is one line, and bounded")
+  @DisplayName("a refusal is logged on one line of bounded length")
   void logLine() throws Exception {
     open(query -> Future.succeededFuture());
     try (LogLines log = LogLines.of(ActionConsumer.class)) {
@@ -264,7 +266,7 @@ class ActionConsumerTest {
   }
 
   @Test
-  @DisplayName("an order above the limit is refused, a notice is not")
+  @DisplayName("the size limit applies to commands, but not to notices")
   void limit() throws Exception {
     ActionConsumer door =
         ActionConsumer.at(vertx, ADDRESS)
@@ -281,7 +283,7 @@ class ActionConsumerTest {
 
   @ParameterizedTest
   @EnumSource(ErrorCode.class)
-  @DisplayName("a refusal reaches the caller with its code and its sentence")
+  @DisplayName("a refusal reaches the caller with its code and its message")
   void refusals(ErrorCode refusal) throws Exception {
     open(query -> Future.failedFuture(refusal.because("not now")));
     Throwable failure =
@@ -292,7 +294,7 @@ class ActionConsumerTest {
   }
 
   @Test
-  @DisplayName("a handler that throws a refusal, or calls an argument illegal, refuses")
+  @DisplayName("a handler refuses a request by throwing a rejection or an IllegalArgumentException")
   void thrownRefusals() throws Exception {
     open(
         query -> {
@@ -306,7 +308,8 @@ class ActionConsumerTest {
   }
 
   @Test
-  @DisplayName("a handler that breaks, now or later, is 500 to the sender, and logged")
+  @DisplayName(
+      "a handler that fails synchronously or asynchronously is logged, and the sender gets 500")
   void brokenHandlers() throws Exception {
     open(
         query ->
@@ -330,8 +333,8 @@ class ActionConsumerTest {
   }
 
   @Test
-  @DisplayName("what failed further on is said to have failed there, with its code")
-  void furtherOn() throws Exception {
+  @DisplayName("a downstream failure is reported as such, with its code")
+  void downstreamFailure() throws Exception {
     open(
         query ->
             Future.failedFuture(new ReplyException(ReplyFailure.RECIPIENT_FAILURE, 404, "gone")));
@@ -339,7 +342,7 @@ class ActionConsumerTest {
   }
 
   @Test
-  @DisplayName("a bad message that wants no reply is passed over")
+  @DisplayName("a bad message that expects no reply is ignored")
   void noReplyWanted() throws Exception {
     open(query -> Future.succeededFuture());
     DeliveryOptions options = new DeliveryOptions().addHeader(Headers.ACTION, "explode");
@@ -350,7 +353,7 @@ class ActionConsumerTest {
   }
 
   @Test
-  @DisplayName("every question has its own timeout, and nobody there is told at once")
+  @DisplayName("every request has its own timeout, and a missing handler fails at once")
   void timeouts() throws Exception {
     ActionConsumer door = open(query -> Future.future(never -> {}));
     Duration soon = Duration.ofMillis(50);
@@ -363,7 +366,7 @@ class ActionConsumerTest {
   }
 
   @Test
-  @DisplayName("a door that is opened anew answers once")
+  @DisplayName("a reopened consumer answers each request once")
   void reopen() throws Exception {
     ActionConsumer door = open(query -> Future.succeededFuture());
     await(door.reopen());
@@ -388,7 +391,8 @@ class ActionConsumerTest {
   }
 
   @Test
-  @DisplayName("a door that is opened anew twice at once answers once; a closed one stays so")
+  @DisplayName(
+      "a consumer that is reopened twice concurrently answers once, and a closed one stays closed")
   void reopenTwice() throws Exception {
     ActionConsumer door = open(query -> Future.succeededFuture());
     Future<Void> first = door.reopen();
@@ -404,7 +408,7 @@ class ActionConsumerTest {
   }
 
   @Test
-  @DisplayName("a door that is opened anew takes messages while the cluster does not answer")
+  @DisplayName("a reopening consumer keeps receiving while the cluster is unresponsive")
   void reopenWhileHeldUp() throws Exception {
     AtomicBoolean heldUp = new AtomicBoolean();
     vertx = await(Vertx.builder().withClusterManager(cluster(heldUp)).buildClustered());
@@ -422,7 +426,7 @@ class ActionConsumerTest {
   }
 
   @Test
-  @DisplayName("an order says from which node it comes")
+  @DisplayName("a command carries the node of its sender")
   void fromNode() throws Exception {
     vertx =
         await(Vertx.builder().withClusterManager(cluster(new AtomicBoolean())).buildClustered());
@@ -473,7 +477,7 @@ class ActionConsumerTest {
   }
 
   @Test
-  @DisplayName("a caller reads its reply, or says that it cannot")
+  @DisplayName("a client decodes the reply, or reports that it is unreadable")
   void callerReads() throws Exception {
     open(query -> Future.succeededFuture(new SubscriberCount(2)));
     assertThat(await(caller.ask(ADDRESS, Action.GET_STATE, QUERY, SubscriberCount.class, TIMEOUT)))
@@ -486,7 +490,7 @@ class ActionConsumerTest {
   }
 
   @Test
-  @DisplayName("What is encoded once is the same JSON for everybody; a receiver's copy is its own")
+  @DisplayName("An encoded message gives each receiver its own copy of the same JSON")
   void encodedOnce() {
     EncodedMessage news = new EncodedMessage(QUERY);
     assertThat(news.bytes()).isEqualTo(Json.toBuffer(QUERY));

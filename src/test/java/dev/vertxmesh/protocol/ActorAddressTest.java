@@ -28,7 +28,7 @@ class ActorAddressTest {
   private static final Extent EXTENT = Extent.of("hosts", 2).and("procs", 2);
 
   @Test
-  @DisplayName("an inbox names the actor's place in full, and is read back")
+  @DisplayName("an inbox address contains the actor's full position, and round-trips")
   void roundTrip() {
     ActorAddress inbox = new ActorAddress("scores", 3, 2, EXTENT);
     assertThat(inbox.address()).isEqualTo("mesh.inbox/scores/3/2/" + EXTENT);
@@ -38,7 +38,7 @@ class ActorAddressTest {
   }
 
   @Test
-  @DisplayName("the inboxes of one life are those of its ranks")
+  @DisplayName("addresses built for a whole incarnation equal those built per rank")
   void many() {
     ActorAddresses inboxes = new ActorAddresses("scores", 2, EXTENT);
     assertThat(inboxes.address(0)).isEqualTo(new ActorAddress("scores", 0, 2, EXTENT).address());
@@ -56,7 +56,7 @@ class ActorAddressTest {
         "mesh.inbox/scores/x/1/hosts=2",
         "mesh.inbox/scores/3/99999999999999999999/hosts=2"
       })
-  @DisplayName("what is no inbox is an error that says where to find one")
+  @DisplayName("an invalid inbox address is an error that says where to find the right one")
   void notAnInbox(String address) {
     assertThatThrownBy(() -> ActorAddress.parse(address))
         .isInstanceOf(IllegalArgumentException.class)
@@ -103,7 +103,7 @@ class ActorAddressTest {
   }
 
   @Test
-  @DisplayName("a body that cannot travel is an error that says which can")
+  @DisplayName("an unsupported reply body is an error that lists the supported types")
   void strangeReply() {
     assertThatThrownBy(() -> Reply.of(1, new Object()))
         .hasMessage(
@@ -124,7 +124,7 @@ class ActorAddressTest {
   }
 
   @Test
-  @DisplayName("other failures are no refusals")
+  @DisplayName("other failures are not mistaken for refusals")
   void noRefusal() {
     assertThat(ErrorCode.of(reply(ReplyFailure.RECIPIENT_FAILURE, 418))).isEmpty();
     assertThat(ErrorCode.of(new IllegalStateException())).isEmpty();

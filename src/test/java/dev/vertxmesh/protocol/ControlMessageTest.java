@@ -35,7 +35,7 @@ class ControlMessageTest {
   }
 
   @Test
-  @DisplayName("A line that is none is refused, saying why")
+  @DisplayName("A malformed line is refused with the reason")
   void refused() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> ControlMessage.decode("HULLO x"))
@@ -48,7 +48,7 @@ class ControlMessageTest {
   }
 
   @Test
-  @DisplayName("A line above 64 KiB is refused on both ways; one byte less is not")
+  @DisplayName("A line above 64 KiB is refused in both directions; one byte less is not")
   void tooLong() {
     String longest = "x".repeat(MAXIMUM - "NOTE ".length());
 

@@ -29,7 +29,7 @@ class EventBusClientTest {
   }
 
   @Test
-  @DisplayName("a question that got lost is asked once more, an order is not")
+  @DisplayName("a lost query is retried once, but a command is not")
   void lost() {
     vertx
         .eventBus()

@@ -115,7 +115,7 @@ class EventBusDocTest {
   }
 
   @Test
-  @DisplayName("each word that a field may hold is named")
+  @DisplayName("each enum value of a field is documented")
   void words() {
     assertNamed(
         Stream.<Enum<?>[]>of(

@@ -37,7 +37,7 @@ class GoldenMessagesTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("examples")
-  @DisplayName("each golden file can be read, and says the same again")
+  @DisplayName("each golden file round-trips")
   void goldenIsRead(MessageExamples.Example example) throws IOException {
     String text = Files.readString(FOLDER.resolve(example.name() + ".json"));
     Object message = Json.read(example.message().getClass(), text);

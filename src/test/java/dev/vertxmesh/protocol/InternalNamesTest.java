@@ -18,7 +18,7 @@ class InternalNamesTest {
   }
 
   @Test
-  @DisplayName("meshes of any name that is allowed have procs, each with an id of its own")
+  @DisplayName("procs get distinct ids for any valid mesh name, however long")
   void longNames() {
     Set<String> ids = new TreeSet<>();
     for (int length = 80; length <= NameRules.MOST_CHARACTERS; length++) {

@@ -108,7 +108,8 @@ class JsonTest {
   }
 
   @Test
-  @DisplayName("a kind of event that the first release lacks is told by the nearest that it has")
+  @DisplayName(
+      "an event kind that the first release lacks is sent as the closest kind that it knows")
   void nearestKind() {
     JsonObject notice = Json.toJson(MessageExamples.of("notice"));
     notice
@@ -122,7 +123,7 @@ class JsonTest {
   }
 
   @Test
-  @DisplayName("news in words of a later version is read, and nothing is taken for a failure")
+  @DisplayName("unknown enum values from a later version are tolerated, and never read as failures")
   void laterWords() {
     JsonObject notice = Json.toJson(MessageExamples.of("notice"));
     JsonObject event = notice.getJsonArray("failures").getJsonObject(0).getJsonObject("event");
@@ -162,7 +163,7 @@ class JsonTest {
   }
 
   @Test
-  @DisplayName("what only databind can write is written all the same")
+  @DisplayName("values that need Jackson databind are encoded too")
   void beans() {
     JsonObject config = new JsonObject().put("limits", new SubscriberCount(3));
     assertThat(Json.toJson(new SpawnActorsConfig(config)).encode())
@@ -204,7 +205,7 @@ class JsonTest {
   }
 
   @Test
-  @DisplayName("what JSON cannot say is an error that names the message")
+  @DisplayName("a value that JSON cannot represent is an error that names the message")
   void unfit() {
     JsonObject config = new JsonObject().put("context", new Object());
     SpawnActors message =

@@ -158,8 +158,8 @@ class MessageErrorsTest {
   }
 
   @Test
-  @DisplayName("news with a field of a later version is read, a wrong type in it is refused")
-  void news() {
+  @DisplayName("tolerant reading ignores unknown fields, but refuses wrong types")
+  void tolerantReading() {
     JsonObject later = new JsonObject("{'mesh':'m','since':{'release':9}}".replace('\'', '"'));
     assertThat(Json.readNews(MeshQuery.class, later)).isEqualTo(new MeshQuery("m"));
     assertThatThrownBy(() -> Json.readNews(MeshQuery.class, later.put("mesh", 1)))
@@ -175,7 +175,7 @@ class MessageErrorsTest {
   }
 
   @Test
-  @DisplayName("what is not JSON, and what is no object, is refused")
+  @DisplayName("a body that is not a JSON object is refused")
   void notJson() {
     assertRefusedLike(MeshQuery.class, Buffer.buffer("hello"), "the body is not JSON: ");
     assertRefusedLike(MeshQuery.class, Buffer.buffer("{\"mesh\":x}"), "the body is not JSON: ");
@@ -188,7 +188,7 @@ class MessageErrorsTest {
   }
 
   @Test
-  @DisplayName("a field that stands twice in an object is refused, by its name")
+  @DisplayName("a duplicate field is refused by name")
   void duplicates() {
     assertRefused(
         MeshQuery.class,
@@ -209,7 +209,7 @@ class MessageErrorsTest {
   }
 
   @Test
-  @DisplayName("an object that nests deeper than a stack is refused")
+  @DisplayName("an object nested deeply enough to overflow the stack is refused")
   void deepObject() {
     JsonObject deep = new JsonObject();
     for (int level = 0; level < 100_000; level++) {

@@ -96,7 +96,7 @@ class ReleasedMessagesTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("orders")
-  @DisplayName("an order is read, also with more fields, and sent without new ones")
+  @DisplayName("a command is read even with extra fields, and is sent without new ones")
   void order(String name, Class<?> type, JsonObject then) {
     Object read = Json.readOrder(type, then, Long.MAX_VALUE);
     assertThat(Json.toJson(read)).isEqualTo(then);
@@ -156,7 +156,7 @@ class ReleasedMessagesTest {
   }
 
   @Test
-  @DisplayName("words of requests are still known")
+  @DisplayName("the released enum values of requests are still accepted")
   void words() {
     JsonObject words = file("words");
     assertKnown(words, "kind of a mesh", MeshKind.class);
@@ -170,7 +170,8 @@ class ReleasedMessagesTest {
   }
 
   @Test
-  @DisplayName("words of news are those of the release: it refuses a report or notice with others")
+  @DisplayName(
+      "reports and notices use only released enum values, because that release refuses others")
   void wordsOfNews() {
     JsonObject words = file("words");
     assertSame(words, "status", Status.values());
@@ -180,7 +181,7 @@ class ReleasedMessagesTest {
   }
 
   @Test
-  @DisplayName("a kind of event that the release lacks is told with the nearest that it has")
+  @DisplayName("an event kind that the release lacks is sent as the closest kind that it knows")
   void laterKinds() {
     for (MeshEvent.Kind kind : MeshEvent.Kind.values()) {
       Subject subject = new Subject(Subject.Kind.HOST, "host beta");

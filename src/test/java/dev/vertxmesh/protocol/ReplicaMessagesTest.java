@@ -107,7 +107,7 @@ class ReplicaMessagesTest {
   }
 
   @Test
-  @DisplayName("Other messages are no notes, and a malformed note is refused")
+  @DisplayName("Other messages are not read as notes, and a malformed note is refused")
   void others() {
     assertThat(ReplicaMessages.read(ThreadDumpPart.ask(1))).isEmpty();
     assertThatIllegalArgumentException()

@@ -31,7 +31,7 @@ class RollMeshTest {
   }
 
   @Test
-  @DisplayName("nothing but an uploaded jar is one, no path above all")
+  @DisplayName("the jar must be the name of an upload, and never a path")
   void path() {
     assertThatThrownBy(() -> roll("\"jar\": \"/tmp/a.jar\""))
         .hasMessageContaining("field 'jar' is '/tmp/a.jar'");

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class ThreadDumpPartTest {
 
   @Test
-  @DisplayName("the question is a note that others pass over")
+  @DisplayName("the request is a note, which other readers ignore")
   void question() {
     ControlMessage asked = ControlMessage.decode(ThreadDumpPart.ask(7).encode());
     assertThat(asked.verb()).isEqualTo(Verb.NOTE);
@@ -42,7 +42,7 @@ class ThreadDumpPartTest {
   }
 
   @Test
-  @DisplayName("other notes are none")
+  @DisplayName("other notes are not read as thread dump parts")
   void others() {
     assertThat(ThreadDumpPart.of(new ControlMessage(Verb.NOTE, "threads are fine"))).isEmpty();
     assertThat(ThreadDumpPart.of(new ControlMessage(Verb.STOP, "threads 7 0\n"))).isEmpty();

@@ -55,7 +55,7 @@ final class UserJsonTest {
         "1e-400",
         "1e999999999"
       })
-  @DisplayName("a number that would arrive as another one is refused, and told")
+  @DisplayName("a number that would lose precision is refused and named")
   void unfitNumbers(String number) {
     assertThatThrownBy(() -> decode("{\"price\": " + number + "}"))
         .isInstanceOf(IllegalArgumentException.class)
@@ -86,7 +86,7 @@ final class UserJsonTest {
           {oops                   | line 1, column
           {                       | Object (start marker at line: 1, column: 1) (line 1,
           """)
-  @DisplayName("what is no JSON, or says something twice, is told with its place")
+  @DisplayName("malformed JSON and duplicate fields are reported with their location")
   void malformed(String text, String words) {
     assertThatThrownBy(() -> decode(text))
         .isInstanceOf(DecodeException.class)
@@ -95,7 +95,7 @@ final class UserJsonTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  @DisplayName("a byte order mark is no part of the text")
+  @DisplayName("a byte order mark is ignored")
   void byteOrderMark(String charset) {
     byte[] text = "\uFEFF{\"name\": \"Zoë\"}".getBytes(Charset.forName(charset));
     assertThat(UserJson.decode(text)).isEqualTo(new JsonObject().put("name", "Zoë"));

@@ -125,7 +125,8 @@ class CostsTest {
   }
 
   @Test
-  @DisplayName("an event is encoded once and sent once to each node, however many subscribers hear")
+  @DisplayName(
+      "an event is encoded once and sent once to each node, however many subscribers there are")
   void subscribers() {
     ActorMesh actors = cluster.spawn("heard", FEW);
     List<Vertx> nodes = List.of(cluster.addNode(), cluster.addNode());

@@ -37,7 +37,7 @@ class DeploymentTest {
   }
 
   @Test
-  void anAnswerOfTheActorsToAnEarlierGenerationCountsForNothing() {
+  void anAnswerOfTheActorsToAnEarlierGenerationIsIgnored() {
     service.followers = new Followers(service.desired.generation(), 3, Optional.of("outdated"));
     deploy();
     service.settle();
@@ -53,7 +53,7 @@ class DeploymentTest {
   }
 
   @Test
-  void aReplicaThatDoesNotStartTakesTheVersionBackToo() {
+  void aReplicaThatDoesNotStartAlsoRollsBackTheVersion() {
     service.broken = placed -> placed.ranks().contains(2);
     deploy();
     service.settle();
@@ -61,7 +61,7 @@ class DeploymentTest {
   }
 
   @Test
-  void anActorThatDoesNotStartTakesBothBack() {
+  void anActorThatDoesNotStartRollsBackVersionAndScaling() {
     deploy();
     service.settle();
     follow(Optional.of("no database"));
@@ -69,7 +69,7 @@ class DeploymentTest {
   }
 
   @Test
-  void aRollbackSupersedesItAndKeepsTheReplicas() {
+  void aRollbackSupersedesTheDeploymentAndKeepsTheReplicas() {
     deploy();
     service.step();
     service.rollBack();

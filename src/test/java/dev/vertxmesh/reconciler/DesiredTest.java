@@ -51,7 +51,7 @@ class DesiredTest {
   }
 
   @Test
-  @DisplayName("of stops and restarts of one rank the later wins")
+  @DisplayName("the latest stop or restart of a rank wins")
   void laterWins() {
     Desired desired =
         initial

@@ -64,14 +64,14 @@ class KeptReplicasTest {
   }
 
   @Test
-  void itIsReplacedWithoutAWaitAndIsNotStopped() {
+  void replicaOnALostHostIsReplacedAtOnceAndNotStopped() {
     replace();
 
     assertThat(service.assignments.leftovers()).containsExactly(new Placed(RANK, kept));
   }
 
   @Test
-  void rankThatIsDownWaitsForTheAnswerOfItsHostAndGetsItBack() {
+  void downRankWaitsForItsHostAndGetsItsReplicaBack() {
     service.noQuorum = Optional.of("no quorum");
     loseHost();
     hostReturns();
@@ -86,7 +86,7 @@ class KeptReplicasTest {
   }
 
   @Test
-  void itGetsItsRankBackFromAHostWithMoreReplicas() {
+  void keptReplicaRegainsItsRankFromAHostWithMoreReplicas() {
     replace();
     hostReturns();
 
@@ -137,7 +137,7 @@ class KeptReplicasTest {
   }
 
   @Test
-  void stopFirstVersionWaitsForItAndLeavesItsReplacementRunning() {
+  void stopFirstVersionWaitsForAKeptReplicaAndLeavesItsReplacementRunning() {
     replace();
     service.policy = service.policy.forService(Set.of(2), false, STOP_DEADLINE);
 

@@ -248,7 +248,7 @@ class ReconcilerTest {
   // Scaling
 
   @Test
-  @DisplayName("more ranks are announced once they all run")
+  @DisplayName("a scale-up is announced once all new ranks run")
   void scaleUp() {
     mesh.scale(MeshFixture.procShape("a", "b", "a", "b"));
     mesh.run(Ranks.of(2));
@@ -259,7 +259,7 @@ class ReconcilerTest {
   }
 
   @Test
-  @DisplayName("fewer ranks are announced before the others stop")
+  @DisplayName("a scale-down is announced before the surplus ranks stop")
   void scaleDown() {
     mesh.scale(MeshFixture.procShape("a"));
     assertThat(mesh.events()).containsExactly("RESIZED 0");

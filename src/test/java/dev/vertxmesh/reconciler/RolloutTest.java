@@ -139,7 +139,7 @@ class RolloutTest {
 
   @ParameterizedTest
   @EnumSource
-  @DisplayName("a failure rolls the updated ranks back if the terms say so")
+  @DisplayName("a failure rolls the updated ranks back if automatic rollback is enabled")
   void reverts(Variant variant) {
     mesh = variant.spawn();
     breakVersion(2, 2);

@@ -18,7 +18,7 @@ class KnownRecordsTest {
   }
 
   @Test
-  @DisplayName("all records are known after a read of all, and each change after it")
+  @DisplayName("the cache has all records after a full read, and tracks later changes")
   void changes() {
     known.changed("a", Optional.of("a1"));
     assertThat(known.all()).isEmpty();
@@ -34,7 +34,7 @@ class KnownRecordsTest {
   }
 
   @Test
-  @DisplayName("what changes while it is read is not set back by what was read")
+  @DisplayName("a full read does not overwrite changes that arrive during it")
   void changesWhileReading() {
     known.beginRead();
     known.changed("a", Optional.of("a2"));
@@ -50,7 +50,7 @@ class KnownRecordsTest {
   }
 
   @Test
-  @DisplayName("a read that failed, or heard of no changes, makes nothing complete")
+  @DisplayName("the cache stays incomplete after a failed read")
   void incomplete() {
     known.beginRead();
     known.endRead(Optional.empty());

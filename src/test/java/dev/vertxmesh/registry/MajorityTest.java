@@ -32,7 +32,7 @@ class MajorityTest {
   }
 
   @Test
-  @DisplayName("fewer than half are silent: the others may; the silent ones may not")
+  @DisplayName("if fewer than half of the hosts are unreachable, only the others have quorum")
   void majority() {
     List<Voter> three = List.of(OLDEST, SECOND, THIRD);
     assertThat(judge(three, OLDEST, SECOND, THIRD).holds()).isTrue();
@@ -43,7 +43,7 @@ class MajorityTest {
   }
 
   @Test
-  @DisplayName("two halves: the one with the oldest host may, whoever else is there")
+  @DisplayName("in an even split, the half with the oldest host has quorum")
   void tie() {
     assertThat(judge(List.of(OLDEST, SECOND), OLDEST).holds()).isTrue();
     assertThat(judge(List.of(OLDEST, SECOND), SECOND).holds()).isFalse();
@@ -53,7 +53,7 @@ class MajorityTest {
   }
 
   @Test
-  @DisplayName("a cluster without such hosts, as of applications alone, may do as it likes")
+  @DisplayName("a cluster without voting hosts always has quorum")
   void noVoters() {
     assertThat(judge(List.of()).holds()).isTrue();
     assertThat(judge(List.of()).reason()).isEmpty();

@@ -35,8 +35,7 @@ class MergeTest {
   }
 
   @Test
-  @DisplayName(
-      "Two halves of a cluster find each other: one hears MERGED, and the higher epoch is kept")
+  @DisplayName("When two halves of a cluster merge, one receives MERGED, and the higher epoch wins")
   void merged(@TempDir Path folder) throws IOException, InterruptedException {
     Path file = mergingSoon(folder);
     int port = FreePorts.one();

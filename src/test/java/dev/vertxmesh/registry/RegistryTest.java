@@ -103,7 +103,7 @@ class RegistryTest {
   }
 
   @Test
-  @DisplayName("Of several keys those records come that there are, and no others, in their order")
+  @DisplayName("Reading several keys returns only the existing records, in the order of the keys")
   void severalKeys() {
     await(host.procs().put(proc("several-2", "n1", 1)));
     await(host.procs().put(proc("several-1", "n1", 1)));
@@ -124,7 +124,7 @@ class RegistryTest {
   }
 
   @Test
-  @DisplayName("what is no record does not keep its key from who owns the name")
+  @DisplayName("an invalid entry does not prevent the owner of a name from writing it")
   void foreignEntry() {
     var map = Registry.hazelcast(cluster.node(0)).<String, Object>getMap("mesh.hosts");
     List<Object> foreign =
@@ -173,7 +173,7 @@ class RegistryTest {
   }
 
   @Test
-  @DisplayName("of twenty claims of one name from two nodes exactly one is told that it has it")
+  @DisplayName("exactly one of twenty concurrent claims of a name from two nodes succeeds")
   void claimsRace() {
     List<Future<Boolean>> claims =
         IntStream.range(0, 20)
@@ -187,7 +187,8 @@ class RegistryTest {
   }
 
   @Test
-  @DisplayName("an older epoch or incarnation, and another node's host, are not written over")
+  @DisplayName(
+      "a record is not overwritten by an older epoch or incarnation, or by another node's host")
   void olderTermsAreRefused() {
     await(host.meshes().put(mesh("term", "n2", 20)));
     await(host.procs().put(proc("term", "n2", 20)));
@@ -202,7 +203,7 @@ class RegistryTest {
   }
 
   @Test
-  @DisplayName("only the owner removes, also when other fields have changed")
+  @DisplayName("only the owner removes, even when other fields have changed")
   void conditionalRemoval() {
     await(host.meshes().put(mesh("mine", "n1", 5)));
     await(host.hosts().put(host("mine", "n1")));
@@ -246,7 +247,7 @@ class RegistryTest {
   }
 
   @Test
-  @DisplayName("of several entries those stay that another node has written meanwhile")
+  @DisplayName("a bulk removal keeps entries that another node has rewritten meanwhile")
   void removeAll() {
     await(host.procs().put(proc("left", "gone", 1)));
     await(host.procs().put(proc("taken", "alive", 2)));
@@ -291,7 +292,7 @@ class RegistryTest {
   }
 
   @Test
-  @DisplayName("what is done after its caller was told that it had failed is taken back")
+  @DisplayName("a write that completes after it was reported as failed is undone")
   void doneTooLate() {
     Promise<String> claim = Promise.promise();
     List<String> undone = new ArrayList<>();
@@ -304,7 +305,7 @@ class RegistryTest {
   }
 
   @Test
-  @DisplayName("an entry that was written by an earlier try of the same claim is its own")
+  @DisplayName("a retried claim recognizes the entry from its earlier attempt")
   void repeatedClaim() {
     AtomicReference<Object> entry = new AtomicReference<>();
     RecordMap<MeshRecord> meshes =

@@ -47,7 +47,8 @@ class AgentTimersTest {
   }
 
   @Test
-  @DisplayName("rounds that begin at any time share 20 wake-ups an interval, and do not drift")
+  @DisplayName(
+      "periodic tasks share 20 wake-ups per interval whenever they start, and do not drift")
   void coalescedRounds(Vertx vertx) {
     Duration interval = Duration.ofSeconds(10);
     Set<Duration> wakeUps = new HashSet<>();
@@ -66,7 +67,8 @@ class AgentTimersTest {
   }
 
   @Test
-  @DisplayName("time in suspension is the kernel's to tell; without a word of it time goes on")
+  @DisplayName(
+      "the boot ticker includes suspended time, and keeps running if the uptime is unreadable")
   void suspended(@TempDir Path directory) throws IOException {
     Path uptime = directory.resolve("uptime");
     Ticker ticker = new PeriodicTask.BootTicker(uptime);
@@ -83,7 +85,7 @@ class AgentTimersTest {
   }
 
   @Test
-  @DisplayName("rounds come again, know when they were due, and end with stop")
+  @DisplayName("a periodic task repeats, receives its due time, and can be stopped")
   void rounds(Vertx vertx) throws Exception {
     AtomicInteger clock = new AtomicInteger();
     Ticker ticker = () -> Duration.ofSeconds(clock.get());
@@ -109,7 +111,7 @@ class AgentTimersTest {
   }
 
   @Test
-  @DisplayName("a round that throws is followed by the next; start twice is start once")
+  @DisplayName("a periodic task continues after an exception, and starting it is idempotent")
   void roundThatThrows(Vertx vertx) throws Exception {
     AtomicInteger rounds = new AtomicInteger();
     Promise<Integer> second = Promise.promise();
@@ -153,7 +155,7 @@ class AgentTimersTest {
   }
 
   @Test
-  @DisplayName("a deadline gives the result, or the failure, if it comes in time")
+  @DisplayName("a result or failure that arrives before the deadline is passed through")
   void inTime(Vertx vertx) throws Exception {
     Promise<String> work = Promise.promise();
     Future<String> result = Deadlines.within(vertx, LONG, "the work", work.future());
@@ -170,7 +172,7 @@ class AgentTimersTest {
   }
 
   @Test
-  @DisplayName("a deadline that passes names the work; a late result changes nothing")
+  @DisplayName("a timeout names the operation, and a late result is ignored")
   void tooLate(Vertx vertx) {
     Promise<String> work = Promise.promise();
     Future<String> result = Deadlines.within(vertx, SHORT, "the work", work.future());
@@ -182,7 +184,7 @@ class AgentTimersTest {
   }
 
   @Test
-  @DisplayName("what is deployed detached outlives the verticle that asked for it")
+  @DisplayName("a detached deployment outlives the verticle that requested it")
   void outlives(Vertx vertx) throws Exception {
     Promise<String> child = Promise.promise();
     String parent =
@@ -203,7 +205,7 @@ class AgentTimersTest {
   private static final class Idle extends AbstractVerticle {}
 
   @Test
-  @DisplayName("a detached task fails its future, also when it throws")
+  @DisplayName("a detached task fails its future, even when it throws")
   void detachedFailures(Vertx vertx) {
     assertThatThrownBy(() -> await(Contexts.run(vertx, () -> Future.failedFuture("later"))))
         .hasRootCauseMessage("later");

@@ -16,7 +16,7 @@ class DeadlinesTest {
   private final Vertx vertx = Vertx.vertx();
 
   @Test
-  @DisplayName("What follows a wait completes though it closes the Vertx, with its loops")
+  @DisplayName("A continuation completes even if it closes the Vertx instance")
   void closing() throws Exception {
     Future<String> done = vertx.executeBlocking(() -> "done");
     await(done);

@@ -56,7 +56,7 @@ class EventBusLoopTest {
   }
 
   @Test
-  @DisplayName("a station's verticle runs there, whichever loop it was deployed on")
+  @DisplayName("agent verticles run on the event-bus loop, wherever they were deployed from")
   void everyVerticle(Vertx vertx) {
     List<Untidy> all = Stream.generate(Untidy::new).limit(5).toList();
     all.forEach(one -> await(vertx.deployVerticle(one)));
@@ -67,7 +67,9 @@ class EventBusLoopTest {
   }
 
   @Test
-  @DisplayName("messages from other nodes arrive there, also while every other loop is blocked")
+  @DisplayName(
+      "messages from other nodes arrive on the event-bus loop even while all other loops are"
+          + " blocked")
   void fromOtherNodes() {
     try (TestCluster cluster = TestCluster.of(1, 1)) {
       Vertx here = cluster.node(0);
@@ -92,7 +94,7 @@ class EventBusLoopTest {
   }
 
   @Test
-  @DisplayName("a promise completes on the context of who made it")
+  @DisplayName("a promise completes on the context that created it")
   void promise(Vertx vertx) {
     Context caller = vertx.getOrCreateContext();
     Promise<String> promise =
@@ -118,7 +120,7 @@ class EventBusLoopTest {
   }
 
   @Test
-  @DisplayName("what it began and did not end, ends with it")
+  @DisplayName("undeploying an agent verticle unregisters its remaining consumers")
   void leftovers(Vertx vertx) {
     JsonObject config = new JsonObject().put("word", "yes");
     String id =

@@ -15,7 +15,7 @@ class FenceTest {
   private final Fence fence = new Fence(() -> now, () -> expiries++);
 
   @Test
-  @DisplayName("it never moves back, and expires once")
+  @DisplayName("a fence never moves its deadline back, and expires only once")
   void expires() {
     fence.extend(ofSeconds(15));
     fence.extend(ofSeconds(10));
@@ -28,7 +28,7 @@ class FenceTest {
   }
 
   @Test
-  @DisplayName("an extension that arrives after the deadline saves nothing")
+  @DisplayName("an extension that arrives after the deadline has no effect")
   void lateExtension() {
     fence.extend(ofSeconds(15));
     now = ofSeconds(40);

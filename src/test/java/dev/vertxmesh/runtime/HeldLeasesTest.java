@@ -24,7 +24,8 @@ class HeldLeasesTest {
   }
 
   @Test
-  @DisplayName("the first is granted, the same epoch renews, a newer one takes over")
+  @DisplayName(
+      "the first lease is granted, the same epoch renews it, and a newer epoch takes it over")
   void grants() {
     assertThat(grant("scores", 2, 10, 0)).isEqualTo(Outcome.GRANTED);
     assertThat(grant("scores", 2, 10, 3)).isEqualTo(Outcome.RENEWED);
@@ -34,7 +35,7 @@ class HeldLeasesTest {
   }
 
   @Test
-  @DisplayName("an older epoch is stale, and prolongs nothing")
+  @DisplayName("an older epoch is stale, and does not renew the lease")
   void stale() {
     grant("scores", 2, 10, 0);
     assertThat(grant("scores", 1, 99, 5)).isEqualTo(Outcome.STALE);
@@ -42,7 +43,7 @@ class HeldLeasesTest {
   }
 
   @Test
-  @DisplayName("it lapses after its length on the agent's clock, once, also before zero")
+  @DisplayName("a lease expires once, by the agent's clock, even at negative clock values")
   void lapses() {
     grant("scores", 1, 10, -20);
     assertThat(ledger.expired(at(-10))).isEmpty();
@@ -52,7 +53,7 @@ class HeldLeasesTest {
   }
 
   @Test
-  @DisplayName("a renewal counts from when it arrives; other meshes are on their own")
+  @DisplayName("a renewal counts from its arrival, and does not affect other meshes")
   void renewal() {
     grant("scores", 1, 10, 0);
     grant("others", 1, 10, 0);
@@ -63,7 +64,7 @@ class HeldLeasesTest {
   }
 
   @Test
-  @DisplayName("zero never lapses")
+  @DisplayName("a lease of zero never expires")
   void never() {
     grant("scores", 1, 0, 0);
     assertThat(ledger.expired(at(1_000_000))).isEmpty();
@@ -71,7 +72,7 @@ class HeldLeasesTest {
   }
 
   @Test
-  @DisplayName("looked at a quarter of the shortest")
+  @DisplayName("the check interval is a quarter of the shortest lease")
   void quarter() {
     grant("never", 1, 0, 0);
     grant("long", 1, 60, 0);
@@ -83,7 +84,7 @@ class HeldLeasesTest {
   }
 
   @Test
-  @DisplayName("a lease that lapsed while the agent stood still: a quarter more, once")
+  @DisplayName("a lease that expired while the agent was stalled is extended by a quarter, once")
   void excusedOnce() {
     ledger.grant("scores", "controller", 3, TEN, at(0));
     ledger.grant("fresh", "controller", 4, TEN, at(20));
@@ -94,7 +95,7 @@ class HeldLeasesTest {
   }
 
   @Test
-  @DisplayName("a renewal gives the right to another excuse")
+  @DisplayName("a renewal allows another extension after a stall")
   void excusedAfterRenewal() {
     ledger.grant("scores", "controller", 3, TEN, at(0));
     ledger.excuse(at(11));
@@ -104,7 +105,7 @@ class HeldLeasesTest {
   }
 
   @Test
-  @DisplayName("an older controller is not obeyed after the lease has lapsed or ended either")
+  @DisplayName("an older controller is still rejected after the lease has expired or ended")
   void olderAfterTheEnd() {
     Duration length = Duration.ofSeconds(10);
     ledger.grant("lapsed", "c2", 2, length, Duration.ZERO);

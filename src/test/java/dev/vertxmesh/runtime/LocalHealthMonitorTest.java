@@ -48,7 +48,8 @@ class LocalHealthMonitorTest {
   }
 
   @Test
-  @DisplayName("a freeze is known before the pulse tells it, is told once, and is over")
+  @DisplayName(
+      "a freeze is detected before the timer fires, is reported once, and is followed by recovery")
   void freeze() throws Exception {
     vertx
         .<Void>executeBlocking(
@@ -71,7 +72,8 @@ class LocalHealthMonitorTest {
   }
 
   @Test
-  @DisplayName("a loss of sight is told, and one that was never started judges by that alone")
+  @DisplayName(
+      "losing contact with most peers degrades health, even if the monitor was never started")
   void lossOfSight() {
     self.sight(1, 3);
     assertThat(heard).isEmpty();
@@ -81,7 +83,7 @@ class LocalHealthMonitorTest {
   }
 
   @Test
-  @DisplayName("the end of one observer, with its verticle, ends no other one of the node")
+  @DisplayName("undeploying one monitor does not stop the other monitors of the node")
   void shared() throws Exception {
     AtomicReference<Duration> other = new AtomicReference<>(Duration.ZERO);
     LocalHealthMonitor first =

@@ -56,7 +56,7 @@ class StateReporterTest {
   }
 
   @Test
-  @DisplayName("What changes while a report is under way is told together by the next one")
+  @DisplayName("Changes that occur while a report is in flight are combined in the next one")
   void coalesces() throws Exception {
     Queue<Message<Object>> unanswered = new ConcurrentLinkedQueue<>();
     receiver("r", unanswered::add);
@@ -73,8 +73,8 @@ class StateReporterTest {
   }
 
   @Test
-  @DisplayName("What two receivers are told alike is looked up and encoded once")
-  void sharesWhatIsAlike() throws Exception {
+  @DisplayName("A report that is identical for two receivers is built and encoded once")
+  void sharesIdenticalReports() throws Exception {
     receiver("r", message -> message.reply(null));
     receiver("s", message -> message.reply(null));
     onContext(() -> streams.quiet()).await(1, TimeUnit.MINUTES);
@@ -87,7 +87,8 @@ class StateReporterTest {
   }
 
   @Test
-  @DisplayName("A report without an answer is told again, after some with the next change only")
+  @DisplayName(
+      "An unacknowledged report is retried, and then merged into the report of the next change")
   void silent() throws Exception {
     open(Duration.ofMillis(200));
     receiver("r", message -> {});
@@ -119,7 +120,7 @@ class StateReporterTest {
   }
 
   @Test
-  @DisplayName("receivers that are gone are forgotten also where nothing ever changes")
+  @DisplayName("receivers that are gone are removed even if no state changes")
   void goneUnnoticed() throws Exception {
     receiver("r", message -> message.reply(null));
     for (int i = 0; i < 100; i++) {
@@ -135,7 +136,7 @@ class StateReporterTest {
   }
 
   @Test
-  @DisplayName("A receiver that refuses has heard it: it is not told the same again, and stays")
+  @DisplayName("A rejected report is not repeated, and its receiver stays registered")
   void refuses() throws Exception {
     receiver("r", message -> message.fail(ErrorCode.CONFLICT.code(), "no"));
     tell(Ranks.of(0));

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StopTimeoutsTest {
 
   @Test
-  @DisplayName("each level keeps a share of a deadline, so that answers come before it is over")
+  @DisplayName("each layer reserves part of a deadline, so that answers arrive before it expires")
   void shares() {
     Duration deadline = Duration.ofSeconds(8);
     Duration below = Deadlines.forThoseBelow(deadline);

@@ -22,7 +22,7 @@ class KeyFileTest {
   }
 
   @Test
-  @DisplayName("only their owner can read what was made, and no file is written over")
+  @DisplayName("a generated key file is owner-only, and never overwrites an existing file")
   void made() throws IOException {
     Path file = KeyFile.make(directory.resolve("new/keys.p12"));
 
@@ -33,7 +33,8 @@ class KeyFileTest {
   }
 
   @Test
-  @DisplayName("a group may read them, as in a Secret of Kubernetes; not everybody")
+  @DisplayName(
+      "a key file may be group-readable, as in a Kubernetes Secret, but not world-readable")
   void permissions() throws IOException {
     Path file = KeyFile.make(directory.resolve("keys.p12"));
     permit(file, "r--r-----");
@@ -63,7 +64,7 @@ class KeyFileTest {
   }
 
   @Test
-  @DisplayName("what is missing or something else is an error that says so")
+  @DisplayName("a missing or invalid key file is reported as such")
   void unusable() throws IOException {
     Path text = Files.writeString(directory.resolve("text"), "keys");
     permit(text, "rw-------");

@@ -19,7 +19,7 @@ class PeerUserTest {
 
   @ParameterizedTest
   @CsvSource({"127.0.0.1, 127.0.0.1", "::1, ::1", "0.0.0.0, 127.0.0.1", "::, 127.0.0.1"})
-  @DisplayName("this user's is known, at each kind of address, until it has gone")
+  @DisplayName("a connection of this user is recognized on each kind of address, until it closes")
   void own(String listens, String connects) throws IOException {
     InetSocketAddress client;
     InetSocketAddress server;
@@ -37,7 +37,7 @@ class PeerUserTest {
 
   @Test
   @SuppressWarnings("LockOnNonEnclosingClassLiteral")
-  @DisplayName("one read of the sockets answers all who wait for it, and nobody who comes later")
+  @DisplayName("one read of the socket table serves all waiting lookups, but no later ones")
   void together() {
     CompletableFuture<Set<String>> first;
     synchronized (PeerUser.class) {

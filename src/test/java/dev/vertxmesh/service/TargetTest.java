@@ -44,7 +44,7 @@ class TargetTest {
   }
 
   @Test
-  void acceptAndWatchTravelWithAnUpdateButMakeNone() {
+  void acceptAndWatchApplyToAnUpdateButDoNotTriggerOne() {
     String once = "\"accept\": [\"GET /items/:id\"], \"watch-ms\": 0";
     assertThat(standalone(Optional.of(running), once).outcome(state(true))).isEqualTo("unchanged");
     RollMesh update =
@@ -57,7 +57,7 @@ class TargetTest {
   }
 
   @Test
-  void theJavaOfAJarNeitherReachesAnOlderHostNorUpdatesWhatOneHasStored() {
+  void requiredJavaIsNotSentToOlderHostsAndTriggersNoUpdate() {
     ServiceDefinition old = running.service().orElseThrow();
     ServiceDefinition inspected = old.compiledFor(21);
     assertThat(OlderServiceHosts.storable(inspected, Optional.empty(), List.of(2, 1)))
@@ -160,7 +160,7 @@ class TargetTest {
           Shop         | "start-timeout-ms": 1000     | --start-timeout
           Shop         | "stop-timeout-ms": 1000      | --stop-timeout
           """)
-  void aHostOfAnEarlierReleaseRulesOutWhatItDoesNotKnow(String type, String field, String option) {
+  void optionsUnknownToAnOlderHostAreRefused(String type, String field, String option) {
     HostRecord current = host("alpha", HostRecord.PROTOCOL);
     List<HostRecord> mixed = List.of(current, host("beta", 0));
     Target target = target(type, Optional.empty(), field);

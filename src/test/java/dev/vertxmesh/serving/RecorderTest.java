@@ -100,7 +100,7 @@ class RecorderTest {
   }
 
   @Test
-  void aLongPollThatSucceedsIsNoFailure() {
+  void aSuccessfulLongPollIsNotAFailure() {
     Call poll = recorder.request("GET", "/poll");
     now = 25_000 * MILLI;
     assertThat(routes()).extracting(Route::errors).containsExactly(0L);

@@ -79,7 +79,7 @@ class SettingsTest {
   }
 
   @Test
-  @DisplayName("of two layers of one source the one added later wins")
+  @DisplayName("within one source, the layer added last wins")
   void sameSource() {
     Settings settings = commandLine(STOP, "1s");
     Settings later = settings.with(SettingsLayer.commandLine(Map.of(STOP, "7s")));
@@ -106,7 +106,7 @@ class SettingsTest {
   }
 
   @Test
-  @DisplayName("a key without mesh. is an error too, save among the system properties")
+  @DisplayName("a key without the mesh. prefix is an error, except in system properties")
   void foreignKeys() {
     assertThatThrownBy(() -> commandLine("poll-frequency", "1s"))
         .hasMessageContaining("nearest known one is mesh.supervision.poll-frequency.");
@@ -211,7 +211,7 @@ class SettingsTest {
   }
 
   @Test
-  void theProcessIsReadWithItsCommandLineLast() {
+  void commandLineOverridesOtherProcessSettings() {
     Settings settings = Settings.fromProcess(Optional.empty(), Map.of(STOP, "6s"));
     assertThat(settings.get(ACTOR_STOP_TIMEOUT)).hasSeconds(6);
   }

@@ -20,7 +20,7 @@ class TimingChecksTest {
     "mesh.orphan-timeout, 29s, mesh.orphan-timeout = 29s is less than 3 times",
     "mesh.supervision.watchdog-timeout, 10s, mesh.supervision.watchdog-timeout = 10s is not longer"
   })
-  void refused(String name, String text, String words) {
+  void inconsistentTimingsAreRefused(String name, String text, String words) {
     assertThatThrownBy(() -> settings(name, text).requireSound())
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith(words)
@@ -33,7 +33,7 @@ class TimingChecksTest {
     "mesh.orphan-timeout,0",
     "mesh.supervision.watchdog-timeout,10001ms"
   })
-  void accepted(String name, String text) {
+  void consistentTimingsAreAccepted(String name, String text) {
     assertThatCode(() -> settings(name, text).requireSound()).doesNotThrowAnyException();
   }
 }

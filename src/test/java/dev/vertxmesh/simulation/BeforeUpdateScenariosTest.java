@@ -75,7 +75,7 @@ class BeforeUpdateScenariosTest extends Scenario {
   }
 
   @Test
-  void itPrecedesEachNewVersionButNoScalingOrRepetition() {
+  void runsBeforeEachNewVersionButNotForScalingOrARepeatedDeployment() {
     world.start("a", "b");
     Future<Deployed> first = deploy(world.host("a"), FIRST, 2, 100, 0);
     world.run(ofSeconds(90));
@@ -137,7 +137,7 @@ class BeforeUpdateScenariosTest extends Scenario {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void theRunOfASilentHostIsWaitedOut(boolean crashes) {
+  void waitsOutTheRunOnAnUnreachableHost(boolean crashes) {
     create();
     Future<Deployed> second = deploy(world.host("c"), SECOND, 2, 170, 0);
     Host runner = awaitRun(2);
@@ -155,7 +155,7 @@ class BeforeUpdateScenariosTest extends Scenario {
   }
 
   @Test
-  void aRestartOfAllHostsDoesNotRunItAgain() {
+  void aRestartOfAllHostsDoesNotRepeatTheRun() {
     create();
     deploy(world.host("c"), SECOND, 2, 100, 0);
     awaitRun(2);
@@ -181,7 +181,7 @@ class BeforeUpdateScenariosTest extends Scenario {
 
   @ParameterizedTest(name = "{0} after {1} ms, first deployment: {2}")
   @MethodSource("faultsAtEachStep")
-  void aFaultOfTheControllerNeitherRepeatsNorSkipsIt(String fault, int delay, boolean first) {
+  void aControllerFaultNeitherRepeatsNorSkipsTheRun(String fault, int delay, boolean first) {
     if (first) {
       world.start("a", "b", "c");
       // Until the others are voters, the loss of the first host is that of the quorum.

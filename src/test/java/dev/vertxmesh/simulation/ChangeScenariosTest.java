@@ -74,7 +74,7 @@ class ChangeScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void newRanksThatDoNotStartAreTakenBack() {
+  void newRanksThatDoNotStartAreRemoved() {
     deployActors(1, 3);
     requests.refuse(withAction(Action.SPAWN_ACTORS), ErrorCode.FAILED, "no memory");
 
@@ -85,7 +85,7 @@ class ChangeScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void actorsScaleOntoTheProcsThatThereAre() {
+  void actorsScaleOntoExistingProcs() {
     deployActors(2, 2);
 
     assertThat(failure(scale(3)))
@@ -123,7 +123,7 @@ class ChangeScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void rollHaltsAtARankThatDoesNotStartAndBackReturnsTheOthers() {
+  void rollHaltsAtARankThatDoesNotStartAndRollbackRestoresTheOthers() {
     deployActors(1, 4);
     requests.refuse(
         request ->

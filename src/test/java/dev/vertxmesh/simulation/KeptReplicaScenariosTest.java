@@ -132,7 +132,7 @@ class KeptReplicaScenariosTest extends ScriptedScenario {
 
   @ParameterizedTest
   @ValueSource(strings = {STANDALONE, CLUSTERED})
-  void replicasKeepServingWhenOnlyHazelcastIsCut(String runtime) {
+  void replicasKeepServingWhenOnlyHazelcastIsPartitioned(String runtime) {
     deployService(runtime, 3, "a", "b", "c");
     List<Instance> before = serving();
 

@@ -97,7 +97,7 @@ class OutdatedDiskScenariosTest extends Scenario {
 
   @ParameterizedTest
   @ValueSource(strings = {"standalone", "clustered"})
-  void replicaIsNotTakenForOneOfTheLaterStateWithItsIncarnation(String runtime) {
+  void outdatedReplicaIsNotMistakenForANewerOneWithTheSameIncarnation(String runtime) {
     // Both histories give out the same incarnation on "a" only if its ranks stay there.
     world.settings =
         world.settings.with(
@@ -127,7 +127,7 @@ class OutdatedDiskScenariosTest extends Scenario {
 
   @ParameterizedTest
   @ValueSource(strings = {"standalone", "clustered"})
-  void supersededControllerCallsNoReplicaOfItsSuccessorUnwanted(String runtime) {
+  void supersededControllerDoesNotRejectItsSuccessorsReplicas(String runtime) {
     world.settings =
         world.settings.with(
             SettingsLayer.commandLine(Map.of(MeshSettings.REBALANCE.name(), "false")));
@@ -197,7 +197,7 @@ class OutdatedDiskScenariosTest extends Scenario {
   }
 
   @Test
-  void snapshotOfTheOnlyHostRunsNothingIfEachStartTakesTwoHosts() {
+  void snapshotOfTheOnlyHostRunsNothingIfStartupRequiresTwoHosts() {
     Snapshot alone = deployAlone();
     growUpdateAndCutPower();
     disk.restore(alone);
@@ -272,7 +272,7 @@ class OutdatedDiskScenariosTest extends Scenario {
   }
 
   @Test
-  void nameOfADamagedFileIsNotTakenForFree() {
+  void meshWithADamagedFileKeepsItsNameReserved() {
     world.start("a", "b", "c");
     faults.failDisk(world.machine("b"), Fault.READ_ONLY, ofMinutes(3));
     deploy("a", V2);

@@ -205,7 +205,8 @@ class QuorumScenariosTest {
   }
 
   @Test
-  @DisplayName("nor is one that has lost its disk, if a new cluster takes two hosts")
+  @DisplayName(
+      "a host that has lost its disk has no quorum alone if a new cluster requires two hosts")
   void restartsWithoutDisk() {
     requireTwoHostsToFound();
     start("a", "b", "c");
@@ -221,7 +222,8 @@ class QuorumScenariosTest {
   }
 
   @Test
-  @DisplayName("nor is one whose voter list names only itself, if each start takes two hosts")
+  @DisplayName(
+      "a host that lists only itself as a voter has no quorum alone if startup requires two hosts")
   void restartsWithTheListOfItsOwn() {
     start("a");
     requireTwoHostsToFound();
@@ -453,7 +455,7 @@ class QuorumScenariosTest {
   }
 
   @Test
-  @DisplayName("on one machine, restarted hosts learn that a frozen one has gone on without them")
+  @DisplayName("on one machine, restarted hosts learn that a frozen one has continued without them")
   void restartsAfterAFrozenHostWentOnAlone() {
     world.oneMachine = true;
     start("a", "b", "c");
@@ -598,7 +600,8 @@ class QuorumScenariosTest {
 
   @Test
   @DisplayName(
-      "a host of the second release brings its rule, and fast failover returns 2 min later")
+      "a host of release 0.2 imposes its quorum rule, and fast failover returns 2 min after it"
+          + " leaves")
   void olderHost() {
     start("a", "b");
     Quorum quorum = world.host("a").quorum();

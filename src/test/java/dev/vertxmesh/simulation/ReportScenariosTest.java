@@ -199,7 +199,7 @@ class ReportScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void endOfAStallIsToldOfTheLiveRanks() {
+  void recoveryFromAStallIsReportedForLiveRanks() {
     report(proc(0), timeout(), stalled(STALLED));
 
     report(proc(0), warning(Kind.ANSWERS_AGAIN, BLOCKING.union(STALLED), "loop-1 answers again"));
@@ -222,7 +222,7 @@ class ReportScenariosTest extends ScriptedScenario {
   // The owner
 
   @Test
-  void ownerIsToldOfAnEndOnceWhoeverReportsIt() {
+  void ownerIsNotifiedOfATerminationOnceWhoeverReportsIt() {
     fail(1, "boom");
     report(proc(0), ended(Ranks.of(1), Status.FAILED, "boom again"));
     proc(0).exit(1);
@@ -234,7 +234,7 @@ class ReportScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void ranksThatEndByOneCauseAreToldInOneNotice() {
+  void ranksWithTheSameCauseAreReportedInOneNotice() {
     report(proc(0), ended(Ranks.range(0, 2), Status.FAILED, "lost"));
 
     assertThat(owner.events()).map(MeshEvent::ranks).containsExactly(Ranks.range(0, 2));
@@ -279,7 +279,7 @@ class ReportScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void ownerIsToldOfARankThatStopsByItselfAndGetsNoHeartbeats() {
+  void ownerIsNotifiedOfARankThatStopsByItselfAndGetsNoHeartbeats() {
     actor(0).stop(ActorStop.atOnce(Cause.of(DetectedBy.SELF, "done")));
 
     world.await(

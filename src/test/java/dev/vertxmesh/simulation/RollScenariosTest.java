@@ -35,7 +35,7 @@ class RollScenariosTest extends Scenario {
   }
 
   @Test
-  void rollHaltsOnceAnUpdatedRankFailsAndBackRestoresAll() {
+  void rollHaltsOnceAnUpdatedRankFailsAndRollbackRestoresAll() {
     deploy(Spec.pool(3).each("procs", 3));
 
     fails(operator.roll(POOL, THROWING));
@@ -61,7 +61,7 @@ class RollScenariosTest extends Scenario {
   }
 
   @Test
-  void backDuringARollReversesIt() {
+  void rollbackDuringARollReversesIt() {
     deploy(Spec.pool(3).each("procs", 2));
     Command roll = operator.roll(POOL, V2);
     world.await("two updated ranks", () -> reachedBy(POOL, V2).size() == 2);
@@ -75,7 +75,7 @@ class RollScenariosTest extends Scenario {
 
   @ParameterizedTest
   @EnumSource(names = {"FAILS_AT_START", "PROC_FAILS_AT_START"})
-  void backAfterAFailedRollReturnsToTheLastGoodVersion(Defect defect) {
+  void rollbackAfterAFailedRollReturnsToTheLastGoodVersion(Defect defect) {
     deploy(Spec.pool(3));
     succeeds(operator.roll(POOL, V2));
     fails(operator.roll(POOL, new Version(3, defect)));

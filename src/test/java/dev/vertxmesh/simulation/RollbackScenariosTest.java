@@ -76,7 +76,7 @@ class RollbackScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void anInterruptedUpdateIsNoGoodVersion() {
+  void anInterruptedUpdateDoesNotCountAsAGoodVersion() {
     Future<Deployed> update = deploy(Version.good(2));
     world.await("a new replica", () -> running(Deployments.PROCS).size() == 3);
 

@@ -81,14 +81,14 @@ class SamplingScenariosTest extends Scenario {
   }
 
   @Test
-  void atRestLivenessAndTheHistoryAskAtTheirIntervals() {
+  void livenessAndHistoryPollAtTheirOwnIntervalsWithoutAnUpdate() {
     create(3);
 
     assertThat(requestsInACycle()).containsExactly(7, 7, 7);
   }
 
   @Test
-  void duringAnUpdateTheRequestsOfTheTrialServeAll() {
+  void allMonitorsShareTheSamplesOfTheTrial() {
     create(2);
     beginUpdate();
 
@@ -105,7 +105,7 @@ class SamplingScenariosTest extends Scenario {
   }
 
   @Test
-  void duringTheWatchItsRequestsServeAll() {
+  void allMonitorsShareTheSamplesOfTheWatch() {
     create(2);
     world.await("the update", beginUpdate()::isOver);
     world.run(ofSeconds(2));

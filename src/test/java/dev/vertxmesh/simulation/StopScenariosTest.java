@@ -123,7 +123,7 @@ class StopScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void killNeedsNoStopAndCutsOneShort() {
+  void killWorksWithoutAStopAndInterruptsOne() {
     assertThat(result(kill(SHOP, 0)).byRank().values())
         .containsExactly(Status.STOPPED, Status.RUNNING);
     assertThat(kills(proc(0))).hasSize(1);
@@ -150,7 +150,7 @@ class StopScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void stopByTheOwnerIsToldToSubscribersAlone() {
+  void stopByTheOwnerNotifiesOnlySubscribers() {
     MeshState state = result(stop(SHOP, "enough"));
 
     assertThat(state.status()).isEqualTo(Status.STOPPED);
@@ -162,7 +162,7 @@ class StopScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void stopByAnotherIsToldToTheOwner() {
+  void stopByAnotherClientNotifiesTheOwner() {
     result(stopByAnother("for repairs", null));
 
     assertThat(owner.await(1))
@@ -198,7 +198,7 @@ class StopScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void failureDuringAStopIsToldToSubscribersAlone() {
+  void failureDuringAStopNotifiesOnlySubscribers() {
     Future<MeshState> stop = stopThatWaitsForRankOne();
 
     fail(1, "cannot save");

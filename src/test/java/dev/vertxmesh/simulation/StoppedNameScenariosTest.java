@@ -250,7 +250,7 @@ class StoppedNameScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void actorsWaitForThoseOfTheirNameAlthoughTheyRunOnOtherProcs() {
+  void actorsWaitForPredecessorsOfTheSameNameEvenOnOtherProcs() {
     spawnOnA(Spec.pool(1));
     spawn(Spec.actors(SHOP));
     forbidOverlap(SHOP);

@@ -309,7 +309,7 @@ class StoreScenariosTest extends Scenario {
   }
 
   @Test
-  void stopWaitsForTheEndThatIsBeingStored() {
+  void stopWaitsUntilTheTerminationIsStored() {
     deployWithoutRestarts();
     faults.loseNext(Action.STORE_MESH);
     world.actors().forEach(faults::fail);

@@ -19,7 +19,7 @@ class EventSequencerTest {
   private final EventSequencer sequencer = new EventSequencer("scores");
 
   @Test
-  @DisplayName("notices in order are told, repeats are not")
+  @DisplayName("notices in sequence are delivered, and duplicates are dropped")
   void order() {
     sequencer.take(journal.replay());
     Notice first = fail(0);
@@ -55,7 +55,7 @@ class EventSequencerTest {
   }
 
   @Test
-  @DisplayName("a replay tells only what was not told")
+  @DisplayName("a replay delivers only events that were not delivered before")
   void replay() {
     sequencer.take(journal.replay());
     MeshEvent event = FakeController.failed("proc died");
@@ -69,7 +69,7 @@ class EventSequencerTest {
   }
 
   @Test
-  @DisplayName("events of a newer epoch wait until it has told the present")
+  @DisplayName("events of a newer epoch wait for its replay of the current state")
   void newerEpoch() {
     sequencer.take(journal.replay());
     Notice old = fail(0);
@@ -90,7 +90,8 @@ class EventSequencerTest {
   }
 
   @Test
-  @DisplayName("a newcomer to a new mesh is not told the ends of an old one by that name")
+  @DisplayName(
+      "a new subscriber does not receive terminations from an earlier mesh of the same name")
   void respawned() {
     sequencer.take(journal.replay());
     sequencer.take(fail(0));
@@ -99,7 +100,7 @@ class EventSequencerTest {
   }
 
   @Test
-  @DisplayName("the end of the mesh is known, also from a replay")
+  @DisplayName("the termination of the mesh is detected, even from a replay")
   void end() {
     journal.record(
         new MeshEvent("scores", Ranks.none(), FakeController.of(MeshEvent.Kind.ENDED, "all")),
@@ -110,8 +111,7 @@ class EventSequencerTest {
   }
 
   @Test
-  @DisplayName(
-      "a restart makes it forget the ends: a mesh that restarts for months costs no memory")
+  @DisplayName("a restart discards earlier terminations, so memory stays bounded")
   void restarts() {
     sequencer.take(journal.replay());
     sequencer.take(fail(0));

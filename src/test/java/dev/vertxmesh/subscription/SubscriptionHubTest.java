@@ -50,7 +50,7 @@ class SubscriptionHubTest {
   }
 
   @Test
-  @DisplayName("a late subscriber is told both crashes, then what follows")
+  @DisplayName("a late subscriber receives both earlier crashes, and then new events")
   void replay() {
     controller.record(Ranks.of(0), FakeController.failed("first"));
     controller.record(Ranks.of(3), FakeController.failed("second"));
@@ -62,7 +62,7 @@ class SubscriptionHubTest {
   }
 
   @Test
-  @DisplayName("the second subscriber of a node is told the present as the first was")
+  @DisplayName("the second subscriber on a node receives the current state like the first")
   void newcomer() {
     subscribe(new ReceivedEvents(), Ranks.none());
     controller.fail(Ranks.of(0), "first");
@@ -74,7 +74,7 @@ class SubscriptionHubTest {
   }
 
   @Test
-  @DisplayName("a repeated notice is told once, and acknowledged each time")
+  @DisplayName("a repeated notice is delivered once, and acknowledged each time")
   void repeats() {
     ReceivedEvents heard = new ReceivedEvents();
     subscribe(heard, Ranks.none());
@@ -87,7 +87,7 @@ class SubscriptionHubTest {
   }
 
   @Test
-  @DisplayName("a lost notice is found by the next one, asked for, and told in order")
+  @DisplayName("a lost notice is detected by the next one, fetched, and delivered in order")
   void gap() {
     ReceivedEvents heard = new ReceivedEvents();
     subscribe(heard, Ranks.none());
@@ -109,7 +109,7 @@ class SubscriptionHubTest {
   }
 
   @Test
-  @DisplayName("a slice hears of its own ranks, and of the whole mesh")
+  @DisplayName("a slice receives events for its own ranks and for the whole mesh")
   void slices() {
     ReceivedEvents heard = new ReceivedEvents();
     subscribe(heard, Ranks.range(2, 4));
@@ -135,7 +135,8 @@ class SubscriptionHubTest {
   }
 
   @Test
-  @DisplayName("a handler that throws breaks no other, and its context's handler is told")
+  @DisplayName(
+      "a handler's exception goes to its context's exception handler, and affects no other handler")
   void brokenHandler() throws InterruptedException {
     BlockingQueue<Throwable> escaped = new LinkedBlockingQueue<>();
     vertx.exceptionHandler(escaped::add);
@@ -155,7 +156,7 @@ class SubscriptionHubTest {
   }
 
   @Test
-  @DisplayName("a thousand handlers are one subscriber with their count")
+  @DisplayName("a thousand handlers register as one subscriber with a handler count")
   void thousand() {
     List<ReceivedEvents> all = new ArrayList<>();
     List<Future<Subscription>> joined = new ArrayList<>();
@@ -175,7 +176,9 @@ class SubscriptionHubTest {
   }
 
   @Test
-  @DisplayName("silence beyond the watchdog's timeout is told once, and ends it")
+  @DisplayName(
+      "a controller that is silent beyond the watchdog timeout is reported once, which ends the"
+          + " subscription")
   void watchdog() {
     ReceivedEvents heard = new ReceivedEvents();
     Subscription subscription = await(hub.subscribe("scores", Ranks.of(1), HASTY, heard));
@@ -187,7 +190,7 @@ class SubscriptionHubTest {
   }
 
   @Test
-  @DisplayName("after a silence it asks for what it missed, and subscribes again")
+  @DisplayName("after a silence, the hub fetches missed notices and subscribes again")
   void removed() {
     ReceivedEvents heard = new ReceivedEvents();
     await(hub.subscribe("scores", Ranks.none(), HASTY, heard));
@@ -236,7 +239,7 @@ class SubscriptionHubTest {
   }
 
   @Test
-  @DisplayName("a lost cluster is told to all; once it is back the hub subscribes again")
+  @DisplayName("a lost cluster is reported to all; once it is back the hub subscribes again")
   void clusterLost() {
     ReceivedEvents heard = new ReceivedEvents();
     subscribe(heard, Ranks.none());
@@ -251,7 +254,8 @@ class SubscriptionHubTest {
   }
 
   @Test
-  @DisplayName("a mesh that ends because the cluster is lost says the latter first, and once")
+  @DisplayName(
+      "if a mesh terminates because the cluster is lost, the loss is reported first and only once")
   void endedByTheLoss() {
     FakeController other = FakeController.open(vertx, "other", 7);
     ReceivedEvents heard = new ReceivedEvents();
@@ -271,7 +275,7 @@ class SubscriptionHubTest {
   }
 
   @Test
-  @DisplayName("a newer epoch is subscribed with, and repeats nothing")
+  @DisplayName("the hub subscribes again for a newer epoch, without repeating events")
   void takeover() {
     ReceivedEvents heard = new ReceivedEvents();
     subscribe(heard, Ranks.none());
@@ -289,7 +293,7 @@ class SubscriptionHubTest {
   }
 
   @Test
-  @DisplayName("the last cancel unsubscribes; nothing is told after a cancel")
+  @DisplayName("the last cancel unsubscribes; nothing is delivered after a cancel")
   void cancel() {
     ReceivedEvents one = new ReceivedEvents();
     ReceivedEvents two = new ReceivedEvents();
@@ -329,7 +333,7 @@ class SubscriptionHubTest {
   }
 
   @Test
-  @DisplayName("a mesh without controller is refused with a sentence")
+  @DisplayName("subscribing to a mesh without a controller fails with an explanation")
   void noController() {
     assertThatThrownBy(
             () -> await(hub.subscribe("nothing", Ranks.none(), PATIENT, new ReceivedEvents())))

@@ -34,7 +34,7 @@ class SubscriptionTest {
   private final Queue<String> astray = new ConcurrentLinkedQueue<>();
 
   @Test
-  @DisplayName("each handler hears in order on its own context, also beside broken ones")
+  @DisplayName("each handler receives events in order on its own context, even if others throw")
   void everyoneHears(Vertx vertx) {
     List<Queue<Integer>> heard = new ArrayList<>();
     List<Subscription> interests = new ArrayList<>();
@@ -56,7 +56,7 @@ class SubscriptionTest {
   }
 
   @Test
-  @DisplayName("each hears of its ranks alone; who has left hears nothing")
+  @DisplayName("each handler receives only events for its ranks, and none after it cancels")
   void eachItsRanks(Vertx vertx) {
     Queue<Integer> one = new ConcurrentLinkedQueue<>();
     Queue<Integer> left = new ConcurrentLinkedQueue<>();

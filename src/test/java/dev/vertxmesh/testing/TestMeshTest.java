@@ -48,7 +48,7 @@ class TestMeshTest {
   }
 
   @RepeatedTest(2)
-  @DisplayName("what is spawned answers; the next test can take its names")
+  @DisplayName("spawned actors answer, and the next test can reuse their names")
   void spawns() {
     ActorMesh greeters =
         mesh.await(

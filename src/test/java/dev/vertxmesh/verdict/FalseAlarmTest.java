@@ -50,7 +50,8 @@ class FalseAlarmTest {
 
   @Test
   @Timeout(3_600)
-  @DisplayName("fewer than 1 in 1,000 are rolled back, and at most 1 % for any kind of client")
+  @DisplayName(
+      "fewer than 1 in 1,000 good versions are rolled back, and at most 1 % for any kind of client")
   void areKept() {
     List<Long> rolledBack =
         LongStream.rangeClosed(1, UPDATES)

@@ -55,7 +55,7 @@ class LivenessTest {
   }
 
   @Test
-  void leavesTheOnlyReplicaItsTraffic() {
+  void doesNotWithdrawTrafficFromTheOnlyReplica() {
     poll(16, sample("a", Optional.empty(), 0.97, 0));
     assertThat(replaced).containsOnlyKeys(15L);
     assertThat(replaced.get(15L).reason()).startsWith("its heap stays 97 % full");
@@ -94,7 +94,7 @@ class LivenessTest {
   }
 
   @Test
-  void doesNotSpareOneThatIsBlocked() {
+  void doesNotSpareABlockedReplica() {
     liveness.setIrreplaceable(true);
     poll(1, sample("a", Optional.of("no response"), 0, 5_000));
     assertThat(replaced).containsOnlyKeys(0L);

@@ -90,7 +90,7 @@ class TrialTest {
   }
 
   @Test
-  void excusesAColdJvm() {
+  void toleratesAColdJvm() {
     Behaviour cold = (route, time, random) -> new Response(200, 5 + 400_000.0 / (time + 100));
     assertThat(outcomes(seed -> shop(seed).update(GOOD, cold)))
         .allMatch(outcome -> outcome.verdict().result() == Result.NOT_WORSE);

@@ -49,7 +49,7 @@ class EventLogTest {
   }
 
   @Test
-  @DisplayName("a newcomer is told nothing if nothing happened")
+  @DisplayName("a new subscriber gets an empty replay if nothing has happened")
   void emptyReplay() {
     assertThat(log.replay().failures()).isEmpty();
     assertThat(log.replay().replay()).isTrue();
@@ -86,7 +86,7 @@ class EventLogTest {
   }
 
   @Test
-  @DisplayName("reach is told when it changes, and not replayed")
+  @DisplayName("changes of reachability are published, but not replayed")
   void reachIsNotReplayed() {
     log.record(told(AWAY, 1), START);
     assertThat(log.since(0)).hasSize(1);
@@ -95,7 +95,7 @@ class EventLogTest {
   }
 
   @Test
-  @DisplayName("who missed notices gets them in order")
+  @DisplayName("missed notices are returned in order")
   void since() {
     log.record(told(CRASH, 1), START);
     Notice second = log.record(told(CRASH, 2), START);
@@ -126,7 +126,7 @@ class EventLogTest {
   }
 
   @Test
-  @DisplayName("the latest failure is the latest cause with all its ranks; a stop is none")
+  @DisplayName("the latest failure has its cause and all its ranks, and stops are ignored")
   void trouble() {
     log.record(told(STOP, 4), START);
     assertThat(log.trouble()).isEmpty();
@@ -136,7 +136,8 @@ class EventLogTest {
   }
 
   @Test
-  @DisplayName("of thousands of causes the first have their stacks; a newcomer is told as all were")
+  @DisplayName(
+      "only the first of thousands of causes keep their stacks, and the replay matches the notices")
   void manyCauses() {
     List<MeshEvent> told = new ArrayList<>();
     for (int rank = 0; rank < 5_000; rank++) {
@@ -160,7 +161,7 @@ class EventLogTest {
   }
 
   @Test
-  @DisplayName("ends are kept in order, those by one event together; nothing else is an end")
+  @DisplayName("only terminations are retained, in order and grouped by event")
   void keepsEnds() {
     EventLog log = log(3, 10, HOUR);
     log.record(end("first", Ranks.of(0)), START);
@@ -177,7 +178,7 @@ class EventLogTest {
   }
 
   @Test
-  @DisplayName("of more than the limit the oldest is forgotten, and counted")
+  @DisplayName("beyond the limit, the oldest event is dropped and counted")
   void boundedInNumber() {
     EventLog log = log(3, 2, HOUR);
     for (int rank = 0; rank < 5; rank++) {
@@ -190,7 +191,7 @@ class EventLogTest {
   }
 
   @Test
-  @DisplayName("what is older than the retention is forgotten, and counted")
+  @DisplayName("events older than the retention are dropped and counted")
   void boundedInAge() {
     EventLog log = log(3, 10, HOUR);
     log.record(end("old", Ranks.of(0)), START);
@@ -203,7 +204,7 @@ class EventLogTest {
   }
 
   @Test
-  @DisplayName("extremes: no limit of age, and none kept at all")
+  @DisplayName("retention can be unlimited in age, or keep nothing")
   void extremes() {
     EventLog ageless = log(3, 1, Duration.ZERO);
     ageless.record(end("old", Ranks.of(0)), START);

@@ -33,7 +33,7 @@ class SubscribersTest {
   }
 
   @Test
-  @DisplayName("one without a handler is removed at once, and only that one")
+  @DisplayName("a subscriber without a handler is removed at once, and the others stay")
   void removed() {
     assertThat(ledger.remove("page")).contains(PLAIN);
     assertThat(ledger.remove("page")).isEmpty();
@@ -41,7 +41,7 @@ class SubscribersTest {
   }
 
   @Test
-  @DisplayName("one that does not answer several times in a row is removed")
+  @DisplayName("a subscriber that does not answer several times in a row is removed")
   void silent() {
     assertThat(miss("page")).isEmpty();
     ledger.acknowledged("page");
@@ -52,7 +52,7 @@ class SubscribersTest {
   }
 
   @Test
-  @DisplayName("notices that were under way together are one miss")
+  @DisplayName("notices that were in flight together count as one miss")
   void pause() {
     Duration answersWereDue = Duration.ofSeconds(5);
     for (int notice = 0; notice < 4; notice++) {
@@ -62,7 +62,7 @@ class SubscribersTest {
   }
 
   @Test
-  @DisplayName("one that subscribes again begins without misses")
+  @DisplayName("subscribing again resets the miss count")
   void subscribesAgain() {
     miss("page");
     ledger.add(PLAIN);
@@ -73,7 +73,7 @@ class SubscribersTest {
   }
 
   @Test
-  @DisplayName("those of a node that left are removed")
+  @DisplayName("the subscribers of a node that left are removed")
   void nodeLeft() {
     assertThat(ledger.nodeLeft("a")).containsExactly(HUB);
     assertThat(ledger.nodeLeft("a")).isEmpty();
@@ -81,7 +81,7 @@ class SubscribersTest {
   }
 
   @Test
-  @DisplayName("the same address is one subscriber; the count is of handlers")
+  @DisplayName("each address is one subscriber, and the count is the number of handlers")
   void count() {
     assertThat(ledger.count()).isEqualTo(4);
     ledger.add(new Subscriber("mesh.hub.a", "a", Form.HUB, Ranks.none(), 5));

@@ -29,7 +29,7 @@ class StartupBarrierTest {
   }
 
   @Test
-  @DisplayName("ranks with the same cause are told together, in runs")
+  @DisplayName("ranks with the same cause are reported together, in runs")
   void together() {
     List<MeshEvent> causes =
         StartupBarrier.together(
@@ -45,7 +45,7 @@ class StartupBarrierTest {
   }
 
   @Test
-  @DisplayName("of very many causes the first ones are told, and how many more there are")
+  @DisplayName("with many causes, only the first are reported, followed by the number of others")
   void many() {
     List<MeshEvent> causes =
         IntStream.range(0, 12).mapToObj(rank -> failure(rank, "cause " + rank)).toList();

@@ -28,7 +28,7 @@ class ReportsTest {
     "TIMEOUT,   FAILED,  TIMEOUT, its status is timeout; it may have been killed",
     "FAILED,    FAILED,  FAILED,  its status is failed; it may have been killed"
   })
-  @DisplayName("it is made up if the agent reports none")
+  @DisplayName("a termination event is synthesized if the agent reports none")
   void synthetic(Status status, MeshEvent.Kind kind, Status verdict, String message) {
     MeshEvent event = eventOf(ResourceState.of(status, 1, 2)).orElseThrow();
     assertThat(event.kind()).isEqualTo(kind);
@@ -53,7 +53,7 @@ class ReportsTest {
       value = Status.class,
       names = {"STOPPED", "FAILED", "TIMEOUT", "NOT_EXIST"},
       mode = Mode.EXCLUDE)
-  @DisplayName("a rank that has not terminated has none")
+  @DisplayName("a rank that has not terminated has no termination event")
   void none(Status status) {
     assertThat(eventOf(ResourceState.of(status, 1, 2))).isEmpty();
   }

@@ -106,7 +106,7 @@ class SavedMeshTest {
   }
 
   @Test
-  @DisplayName("every field and word of format 2 is read, and written to the same bytes")
+  @DisplayName("every field and enum value of format 2 is read, and written to the same bytes")
   void everyField() throws IOException {
     ControllerRecord golden = golden("controller-2/every-field.json");
     ControllerRecord written = full().toRecord(TERM);
@@ -117,7 +117,8 @@ class SavedMeshTest {
   }
 
   @Test
-  @DisplayName("the golden record has every field of format 2, and the word of every constant")
+  @DisplayName(
+      "the golden record has every field of format 2, and the stored name of every constant")
   void goldenIsComplete() throws ReflectiveOperationException {
     Set<String> expected = new HashSet<>();
     for (Class<?> type : reachableFrom(SavedMesh.class)) {
@@ -137,7 +138,7 @@ class SavedMeshTest {
   }
 
   @Test
-  @DisplayName("each state of a rollout has its word")
+  @DisplayName("each state of a rollout has a stored name")
   void rolloutStates() {
     assertThat(Stream.of("RUNNING", "HALTED", "COMPLETE"))
         .map(word -> SavedMesh.of(edited("RUNNING", word)).state().plan().desired().rollout())
@@ -155,7 +156,7 @@ class SavedMeshTest {
   }
 
   @Test
-  @DisplayName("an unknown word is refused, but an unknown state of a proc counts as pending")
+  @DisplayName("an unknown enum value is refused, but an unknown state of a proc counts as pending")
   void unknownWords() {
     assertThat(SavedMesh.of(edited("\"ready\"", "\"dozing\"")).state().members().targets())
         .extracting(Target::state)

@@ -13,7 +13,7 @@ class NodeMonitorTest {
       new NodeMonitor.Departures(Set.of("me", "a", "b", "c", "d"));
 
   @Test
-  @DisplayName("usually it has, and that is said once")
+  @DisplayName("a node that leaves is normally reported as gone at once, and only once")
   void believed() {
     assertThat(departures.update(Set.of("me", "b", "c", "d"), true)).containsExactly("a");
     assertThat(departures.update(Set.of("me", "b", "c", "d"), true)).isEmpty();
@@ -22,14 +22,16 @@ class NodeMonitorTest {
   }
 
   @Test
-  @DisplayName("the other one of two nodes has ended as well")
+  @DisplayName("in a cluster of two, the other node is reported as gone when it leaves")
   void theOnlyOther() {
     assertThat(new NodeMonitor.Departures(Set.of("me", "a")).update(Set.of("me"), true))
         .containsExactly("a");
   }
 
   @Test
-  @DisplayName("an observer that was frozen asks nobody until it is trusted; who is back has not")
+  @DisplayName(
+      "after a freeze, departed nodes are probed once the observer is healthy, unless they have"
+          + " returned")
   void frozen() {
     assertThat(departures.update(Set.of("me", "c", "d"), false)).isEmpty();
     assertThat(departures.toAsk(false)).isEmpty();
@@ -44,7 +46,7 @@ class NodeMonitorTest {
   }
 
   @Test
-  @DisplayName("more than half of the others at once: they are asked first")
+  @DisplayName("if more than half of the other nodes leave at once, they are probed first")
   void mostAtOnce() {
     assertThat(departures.update(Set.of("me", "d"), true)).isEmpty();
     assertThat(departures.toAsk(true)).containsOnly("a", "b", "c").hasSize(3);
@@ -52,7 +54,7 @@ class NodeMonitorTest {
   }
 
   @Test
-  @DisplayName("who left again after it was back is judged anew")
+  @DisplayName("a node that returns and leaves again is evaluated again")
   void leavesAgain() {
     departures.update(Set.of("me", "b", "c", "d"), false);
     departures.update(Set.of("me", "a", "b", "c", "d"), false);

@@ -19,8 +19,8 @@ class PolledAgentsTest {
   }
 
   @Test
-  @DisplayName("one question at a time; who answers may be asked again at once")
-  void oneQuestionAtATime() {
+  @DisplayName("an agent has one outstanding poll at most, and can be polled again once it answers")
+  void onePollAtATime() {
     assertThat(agents.ask("a", at(0))).isTrue();
     assertThat(agents.ask("a", at(5))).isFalse();
     assertThat(agents.ask("b", at(5))).isTrue();
@@ -35,8 +35,8 @@ class PolledAgentsTest {
   }
 
   @Test
-  @DisplayName("out of reach is told once, back in reach once")
-  void toldOnce() {
+  @DisplayName("becoming unreachable and becoming reachable are each reported once")
+  void reportedOnce() {
     assertThat(misses(false, 0)).isTrue();
     assertThat(misses(false, 1)).isFalse();
     assertThat(agents.answered("a")).isTrue();
@@ -45,7 +45,7 @@ class PolledAgentsTest {
   }
 
   @Test
-  @DisplayName("asked less and less often, never less than a third of the lease")
+  @DisplayName("the poll back-off grows to at most a third of the lease")
   void backOffIsBounded() {
     List<Long> waits = new ArrayList<>();
     long asked = 0;
@@ -63,7 +63,7 @@ class PolledAgentsTest {
   }
 
   @Test
-  @DisplayName("a bound below the interval is the interval")
+  @DisplayName("the back-off limit is at least the poll interval")
   void smallBound() {
     PolledAgents tight = new PolledAgents(Duration.ofSeconds(3), Duration.ofSeconds(3));
     tight.ask("a", at(0));
@@ -83,7 +83,7 @@ class PolledAgentsTest {
   }
 
   @Test
-  @DisplayName("after a change of the cluster, those that did not answer are asked at once")
+  @DisplayName("after a membership change, unresponsive agents are polled at once")
   void retryAll() {
     misses(false, 0);
     misses(false, 1);
@@ -97,7 +97,7 @@ class PolledAgentsTest {
   }
 
   @Test
-  @DisplayName("a host that stands still for half of its lease, and leaves the cluster, keeps it")
+  @DisplayName("a host keeps its lease although it stalls for half of it and leaves the cluster")
   void pause() {
     PolledAgents usual = new PolledAgents(at(10), at(60));
     long asked = -1;
@@ -123,7 +123,7 @@ class PolledAgentsTest {
   }
 
   @Test
-  @DisplayName("the order carries the first lease")
+  @DisplayName("the spawn request carries the first lease")
   void first() {
     agents.begin(Set.of(), at(100));
     assertThat(agents.leaseLeft("w0", at(110))).isEqualTo(at(50));
@@ -151,7 +151,7 @@ class PolledAgentsTest {
   }
 
   @Test
-  @DisplayName("an answer that comes late takes nothing back")
+  @DisplayName("a late answer does not shorten the lease")
   void late() {
     agents.renewed("w0", at(30));
     agents.renewed("w0", at(20));
@@ -159,14 +159,16 @@ class PolledAgentsTest {
   }
 
   @Test
-  @DisplayName("what has lapsed is zero, and not less")
+  @DisplayName("the remaining time of an expired lease is zero, never negative")
   void lapsed() {
     agents.renewed("w0", at(30));
     assertThat(agents.leaseLeft("w0", at(91))).isZero();
   }
 
   @Test
-  @DisplayName("an address without a handler counts the second time: its host may say why before")
+  @DisplayName(
+      "a missing handler is reported on the second miss, so that the host can report the cause"
+          + " first")
   void gone() {
     assertThat(misses(true, 0)).isFalse();
     assertThat(misses(true, 1)).isTrue();

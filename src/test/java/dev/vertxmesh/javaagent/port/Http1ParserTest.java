@@ -33,7 +33,7 @@ class Http1ParserTest {
   }
 
   @Test
-  void takesNoBodyForARequest() {
+  void doesNotMistakeABodyForARequest() {
     assertThat(
             parse(
                 true,
@@ -69,7 +69,7 @@ class Http1ParserTest {
         "POST / HTTP/1.1|Content-Length: -1|",
         "POST / HTTP/1.1|Transfer-Encoding: chunked||ffffffffffffffff|"
       })
-  void givesUpOnAnythingElse(String text) {
+  void givesUpOnOtherProtocols(String text) {
     assertThat(parse(true, text)).containsExactly("NOT_HTTP");
   }
 
