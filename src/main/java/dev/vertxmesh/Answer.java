@@ -1,5 +1,6 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.Payload;
@@ -18,41 +19,71 @@ import java.util.Optional;
  * @param body the actor's reply, as its codec decodes it, or null; shared by ranks with equal
  *     replies
  * @param problem why there is no body; "" if there is one
- * @param code the failure code that the actor gave; -1 for none
+ * @param code the code that the actor gave to {@code message.fail}; otherwise 503 if the rank or
+ *     the sender is busy, 409 if the rank is starting or stopping, or -1
  * @param cause the failure or stop of the rank, if that is the reason; its ranks are those of the
  *     whole mesh
+ * @param kind the kind of failure; empty if the actor replied
+ * @param mayHaveBeenProcessed false only if it is certain that no actor has begun to process the
+ *     message, and that none will. A retry is then safe
  */
-public record Answer(Object body, String problem, int code, Optional<MeshEvent> cause) {
+public record Answer(
+    Object body,
+    String problem,
+    int code,
+    Optional<MeshEvent> cause,
+    Optional<FailureKind> kind,
+    boolean mayHaveBeenProcessed) {
+
+  /** Creates a reply if {@code problem} is empty, and otherwise a failure of unknown kind. */
+  public Answer(Object body, String problem, int code, Optional<MeshEvent> cause) {
+    this(
+        body,
+        problem,
+        code,
+        cause,
+        problem.isEmpty() ? Optional.empty() : Optional.of(FailureKind.OTHER),
+        true);
+  }
 
   static Answer of(Outcome outcome, Payloads payloads) {
     try {
       Object body =
           outcome.body() instanceof Payload payload ? payloads.decode(payload) : outcome.body();
-      return new Answer(body, outcome.describe(), outcome.code(), outcome.end());
+      return new Answer(
+          body,
+          outcome.describe(),
+          outcome.code(),
+          outcome.end(),
+          outcome.succeeded() ? Optional.empty() : Optional.of(outcome.failure()),
+          outcome.mayHaveBeenProcessed());
     } catch (IllegalArgumentException unreadable) {
       return new Answer(
           null,
           "its reply cannot be read: " + unreadable.getMessage(),
           Outcome.NO_CODE,
-          Optional.empty());
+          Optional.empty(),
+          Optional.of(FailureKind.CODEC),
+          true);
     }
   }
 
   /** Whether the actor replied. */
   public boolean succeeded() {
-    return problem.isEmpty();
+    return kind.isEmpty();
   }
 
   /**
    * Returns the body.
    *
-   * @throws MeshException if there is none, with the {@link #problem()} and the {@link #cause()}
+   * @throws MeshException if there is none, with all that this answer says about the failure
    */
   public Object orThrow() {
     if (succeeded()) {
       return body;
     }
-    throw new MeshException(problem, cause.stream().toList());
+    throw new MeshException(
+        problem, cause.stream().toList(), kind.orElseThrow(), code, mayHaveBeenProcessed);
   }
 
   /**
@@ -70,6 +101,7 @@ public record Answer(Object body, String problem, int code, Optional<MeshEvent> 
       return type.cast(value);
     }
     throw new MeshException(
+        FailureKind.CODEC,
         "the answer is a %s, not a %s: %s"
             .formatted(value.getClass().getSimpleName(), type.getSimpleName(), value));
   }

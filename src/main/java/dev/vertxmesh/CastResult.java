@@ -1,5 +1,6 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Region;
@@ -12,18 +13,31 @@ import java.util.Optional;
  * The ranks that a cast has reached. For a slice, these are the slice's own rank numbers.
  *
  * @param accepted the ranks whose inbox accepted the message
- * @param missed the ranks that it did not reach, with the reason
+ * @param missed the ranks that did not confirm it, with the reason
  */
 public record CastResult(Ranks accepted, List<Missed> missed) {
 
   /**
-   * Ranks that a cast did not reach.
+   * Ranks that did not confirm a cast.
    *
    * @param problem the reason
    * @param cause the failure or stop of the ranks, if that is the reason; its ranks are those of
    *     the whole mesh
+   * @param mayHaveBeenProcessed false only if it is certain that the message has reached no actor,
+   *     and will reach none. A retry is then safe
    */
-  public record Missed(Ranks ranks, String problem, Optional<MeshEvent> cause) {}
+  public record Missed(
+      Ranks ranks,
+      String problem,
+      Optional<MeshEvent> cause,
+      FailureKind kind,
+      boolean mayHaveBeenProcessed) {
+
+    /** Creates a failure of unknown kind. */
+    public Missed(Ranks ranks, String problem, Optional<MeshEvent> cause) {
+      this(ranks, problem, cause, FailureKind.OTHER, true);
+    }
+  }
 
   public CastResult {
     missed = List.copyOf(missed);
@@ -37,7 +51,13 @@ public record CastResult(Ranks accepted, List<Missed> missed) {
       if (outcome.kind() == Outcome.Kind.ACCEPTED) {
         accepted.addAll(outcome.ranks());
       } else {
-        missed.add(new Missed(view.viewRanks(outcome.ranks()), outcome.describe(), outcome.end()));
+        missed.add(
+            new Missed(
+                view.viewRanks(outcome.ranks()),
+                outcome.describe(),
+                outcome.end(),
+                outcome.failure(),
+                outcome.mayHaveBeenProcessed()));
       }
     }
     return new CastResult(view.viewRanks(accepted.build()), missed);

@@ -5,6 +5,7 @@ import dev.vertxmesh.controller.MeshSpawnService;
 import dev.vertxmesh.controller.MeshSpawnService.SpawnedMesh;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.messaging.Outbox;
+import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Region;
 import dev.vertxmesh.protocol.Action;
@@ -171,6 +172,7 @@ final class MeshClient {
 
   private static MeshException clusterLost() {
     return new MeshException(
+        FailureKind.UNREACHABLE,
         "no host is left in the cluster; start one, then spawn again what depended on it");
   }
 
@@ -185,7 +187,9 @@ final class MeshClient {
     Runnable check =
         () -> {
           if (node.succeeded() && left.contains(node.result())) {
-            promise.tryFail(new MeshException(request.what() + ": its node left the cluster"));
+            promise.tryFail(
+                new MeshException(
+                    FailureKind.UNREACHABLE, request.what() + ": its node left the cluster"));
           }
         };
     node.onSuccess(known -> check.run());

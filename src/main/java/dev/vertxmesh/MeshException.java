@@ -1,32 +1,99 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
+import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.Outcome;
+import dev.vertxmesh.protocol.RequestOutcome;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 
 /**
  * A failed call to a mesh. The message names the operation, the reason and, where there is one, the
  * remedy. If ranks failed, {@link #events()} has their causes.
+ *
+ * <p>Decide on a retry by {@link #kind()} and {@link #mayHaveBeenProcessed()}: the wording of the
+ * message may change.
  */
 public final class MeshException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
 
   private final transient List<MeshEvent> events;
+  private final FailureKind kind;
+  private final int code;
+  private final boolean mayHaveBeenProcessed;
 
   MeshException(String message) {
-    this(message, (Throwable) null);
+    this(FailureKind.OTHER, message);
+  }
+
+  MeshException(FailureKind kind, String message) {
+    this(message, List.of(), kind, Outcome.NO_CODE, true);
   }
 
   MeshException(String message, Throwable cause) {
     super(message, cause);
     this.events =
         cause instanceof RequestRejectedException rejected ? rejected.failures() : List.of();
+    this.kind = events.isEmpty() ? kindOf(cause) : FailureKind.RANK_DOWN;
+    this.code = ErrorCode.of(cause).map(ErrorCode::code).orElse(Outcome.NO_CODE);
+    this.mayHaveBeenProcessed = true;
   }
 
-  MeshException(String message, List<MeshEvent> events) {
+  MeshException(
+      String message,
+      List<MeshEvent> events,
+      FailureKind kind,
+      int code,
+      boolean mayHaveBeenProcessed) {
     super(message);
     this.events = List.copyOf(events);
+    this.kind = kind;
+    this.code = code;
+    this.mayHaveBeenProcessed = mayHaveBeenProcessed;
+  }
+
+  private static FailureKind kindOf(Throwable cause) {
+    if (cause instanceof MeshException known) {
+      return known.kind;
+    }
+    if (cause instanceof TimeoutException || EventBusClient.isTimeout(cause)) {
+      return FailureKind.TIMEOUT;
+    }
+    if (EventBusClient.isNobodyThere(cause)) {
+      return FailureKind.UNREACHABLE;
+    }
+    if (RequestOutcome.of(cause).equals(Optional.of(RequestOutcome.NO_QUORUM))) {
+      return FailureKind.NO_QUORUM;
+    }
+    return ErrorCode.of(cause).filter(code -> code != ErrorCode.FAILED).isPresent()
+        ? FailureKind.REFUSED
+        : FailureKind.OTHER;
+  }
+
+  /** Returns the kind of failure. */
+  public FailureKind kind() {
+    return kind;
+  }
+
+  /**
+   * Returns the {@linkplain Answer#code code} of a failed message, or the error code of a command,
+   * such as 409 for a name that is taken; -1 if there is none.
+   */
+  public int code() {
+    return code;
+  }
+
+  /**
+   * Returns false only if it is certain that no actor has begun to process the message, and that
+   * none will. A retry is then safe. For a command, it is always true.
+   */
+  public boolean mayHaveBeenProcessed() {
+    return mayHaveBeenProcessed;
   }
 
   /**

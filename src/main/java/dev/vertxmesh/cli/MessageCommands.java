@@ -1,6 +1,7 @@
 package dev.vertxmesh.cli;
 
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.settings.UserText;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
@@ -80,10 +81,25 @@ final class MessageCommands {
       if (!json) {
         for (JsonObject row : rows) {
           String who = Target.named(row.getString("ranks"));
-          console.error(who + " did not " + what + ": " + row.getString("problem"));
+          console.error(who + " did not " + what + ": " + row.getString("problem") + details(row));
         }
       }
       return rows.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    /** A host of an earlier release reports only the problem. */
+    private static String details(JsonObject row) {
+      if (!row.containsKey("kind")) {
+        return "";
+      }
+      int code = row.getInteger("code", Outcome.NO_CODE);
+      return " (%s%s; %s)"
+          .formatted(
+              row.getString("kind"),
+              code == Outcome.NO_CODE ? "" : ", code " + code,
+              row.getBoolean("may-have-been-processed")
+                  ? "may have been processed"
+                  : "not processed");
     }
   }
 

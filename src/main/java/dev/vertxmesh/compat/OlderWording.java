@@ -1,15 +1,18 @@
 package dev.vertxmesh.compat;
 
 import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.FailureKind;
+import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.RequestOutcome;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads a typed field, or else the sentence in which the first four releases say the same. */
+/** Reads a typed field, or else the sentence in which earlier releases say the same. */
 public final class OlderWording {
 
   private static final Pattern CLOSED = Pattern.compile("proc \\S+ takes no actors: ");
+  private static final Pattern BUSY = Pattern.compile("ranks? \\S+ of \\S+ (?:is|are) busy: ");
   private static final Pattern INTERRUPTED =
       Pattern.compile("; (\\d{1,9}) requests? (?:was|were) interrupted$");
 
@@ -40,5 +43,26 @@ public final class OlderWording {
   /** Whether a replacement was given up, so that the old instance stays. */
   public static boolean isAbandoned(Cause cause) {
     return cause.abandoned().orElseGet(() -> cause.message().startsWith("it stays as it was: "));
+  }
+
+  /**
+   * Why a proc has refused a message. An actor can use the same words, so they never prove that the
+   * message was not processed.
+   */
+  public static FailureKind failure(Outcome refusal) {
+    if (refusal.failure() != FailureKind.OTHER) {
+      return refusal.failure();
+    }
+    if (refusal.returned()) {
+      return FailureKind.RANK_DOWN;
+    }
+    String text = refusal.problem();
+    if (refusal.code() != Outcome.NO_CODE) {
+      return BUSY.matcher(text).lookingAt() ? FailureKind.BUSY : FailureKind.REFUSED;
+    }
+    if (text.startsWith("did not reply within ")) {
+      return FailureKind.TIMEOUT;
+    }
+    return text.startsWith("does not consume ") ? FailureKind.NO_CONSUMER : FailureKind.OTHER;
   }
 }

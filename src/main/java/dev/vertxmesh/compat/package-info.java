@@ -20,6 +20,7 @@
  * 2-3       the list of a mesh's jars                       UnlistedJars
  * 1-4       get-traffic at a controller                     OlderTrafficHosts
  * 1-4       outcomes as fields                              OlderWording
+ * 1-5       the kind of a failed message                    OlderWording
  * </pre>
  */
 package dev.vertxmesh.compat;

@@ -19,6 +19,7 @@ import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.InternalNames;
+import dev.vertxmesh.protocol.RequestOutcome;
 import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.registry.ControllerStore.Fenced;
 import dev.vertxmesh.registry.Lineage;
@@ -124,7 +125,7 @@ final class Controller {
     }
     if (patience.isNegative()) {
       return Future.failedFuture(
-          ErrorCode.UNAVAILABLE.because(
+          RequestOutcome.noQuorum(
               "cannot spawn '%s': no quorum, %s".formatted(order.spec().mesh(), quorum.reason())));
     }
     return node.scheduler()

@@ -5,6 +5,7 @@ import dev.vertxmesh.CastResult;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Exit;
 import dev.vertxmesh.model.Exit.ExitEvidence;
+import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Kind;
 import dev.vertxmesh.model.MeshKind;
@@ -282,11 +283,21 @@ final class ClusterJson {
   private static JsonObject answer(int rank, Answer answer) {
     JsonObject json = new JsonObject().put("rank", rank);
     if (!answer.succeeded()) {
-      return json.put("problem", answer.problem());
+      return json.mergeIn(
+              failure(answer.problem(), answer.kind().orElseThrow(), answer.mayHaveBeenProcessed()))
+          .put("code", answer.code());
     }
     return answer.body() instanceof Buffer bytes
         ? json.put("body", new JsonObject().put("buffer", base64(bytes)))
         : json.put("body", answer.body());
+  }
+
+  private static JsonObject failure(
+      String problem, FailureKind kind, boolean mayHaveBeenProcessed) {
+    return new JsonObject()
+        .put("problem", problem)
+        .put("kind", UserText.of(kind))
+        .put("may-have-been-processed", mayHaveBeenProcessed);
   }
 
   private static String base64(Buffer bytes) {
@@ -300,7 +311,9 @@ final class ClusterJson {
             "missed",
             list(
                 result.missed(),
-                one -> JsonObject.of(RANKS, one.ranks().toString(), "problem", one.problem())));
+                one ->
+                    JsonObject.of(RANKS, one.ranks().toString())
+                        .mergeIn(failure(one.problem(), one.kind(), one.mayHaveBeenProcessed()))));
   }
 
   private static String seconds(Instant instant) {

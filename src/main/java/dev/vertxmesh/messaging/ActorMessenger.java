@@ -1,5 +1,6 @@
 package dev.vertxmesh.messaging;
 
+import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
@@ -141,7 +142,9 @@ public final class ActorMessenger {
   public void reset() {
     context.runOnContext(
         turn -> {
-          routes.forget(Outcome.failed("its mesh has ended").at(Ranks.range(0, Integer.MAX_VALUE)));
+          routes.forget(
+              Outcome.failed(FailureKind.RANK_DOWN, "its mesh has ended")
+                  .at(Ranks.range(0, Integer.MAX_VALUE)));
           subscribed = false;
         });
   }

@@ -1,5 +1,6 @@
 package dev.vertxmesh.messaging;
 
+import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.Batches.Results;
@@ -68,6 +69,7 @@ public final class Outbox implements Shareable {
   static Outcome busy(long limit) {
     return Outcome.refused(
         Ranks.none(),
+        FailureKind.BUSY,
         ErrorCode.UNAVAILABLE.code(),
         "the sender is busy: %s KiB of messages are pending; wait for them before sending more"
             .formatted(limit / 1024));

@@ -11,6 +11,9 @@ final class Part {
   private int returns;
   private String absentProc = "";
 
+  /** Whether a proc may have it. If not, whatever completes it was not delivered. */
+  private boolean sent;
+
   Part(Call call, Ranks ranks) {
     this.call = call;
     this.ranks = ranks;
@@ -28,10 +31,20 @@ final class Part {
     return ranks.isEmpty();
   }
 
+  void onSent() {
+    sent = true;
+  }
+
+  /** Notes that it has certainly not reached an actor, although it was sent. */
+  void onUndelivered() {
+    sent = false;
+  }
+
   /** Moves those of its ranks that are among {@code some} to a new part. */
   Part split(Ranks some) {
     Part part = new Part(call, remove(some));
     part.returns = returns;
+    part.sent = sent;
     part.absentProc = absentProc;
     return part;
   }
@@ -40,7 +53,8 @@ final class Part {
   void settle(Outcome outcome) {
     Ranks settled = remove(outcome.ranks());
     if (!settled.isEmpty()) {
-      call.add(settled.equals(outcome.ranks()) ? outcome : outcome.at(settled));
+      Outcome its = settled.equals(outcome.ranks()) ? outcome : outcome.at(settled);
+      call.add(sent ? its : its.notDelivered());
     }
   }
 

@@ -1,5 +1,7 @@
 package dev.vertxmesh.messaging;
 
+import dev.vertxmesh.compat.OlderWording;
+import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Action.Headers;
@@ -91,6 +93,9 @@ final class ProcLink {
   private long lastRequest;
   private long confirmed;
 
+  /** The ranks whose later messages may have taken another link. */
+  private Ranks bypassed = Ranks.none();
+
   /** When the proc last answered, or was sent something while it owed no answer. */
   private long activeAt = System.nanoTime();
 
@@ -149,7 +154,8 @@ final class ProcLink {
     } else if (reply.result().body() instanceof Boolean accepted && accepted) {
       state = State.OPEN;
     } else {
-      closeAfter(0, part -> listener.onReturned(part, problem("is stopping"), ""));
+      closeAfter(
+          0, part -> listener.onReturned(part, problem(FailureKind.RANK_DOWN, "is stopping"), ""));
     }
     flush();
     opened.tryComplete();
@@ -188,6 +194,7 @@ final class ProcLink {
 
   private void send(Part part) {
     Call call = part.call();
+    part.onSent();
     if (state == State.JSON || !(call.body() instanceof Payload body)) {
       writeBatch();
       sendAsJson(part);
@@ -252,6 +259,7 @@ final class ProcLink {
 
   void onResults(Results results) {
     activeAt = System.nanoTime();
+    long confirmedBefore = confirmed;
     confirmed = Math.max(confirmed, results.received());
     while (!unconfirmed.isEmpty() && unconfirmed.peek().last() <= confirmed) {
       windowUsed -= unconfirmed.remove().cost();
@@ -259,6 +267,9 @@ final class ProcLink {
     for (Result result : results.results()) {
       Part part = sent.get(result.request());
       if (part != null) {
+        if (result.outcome().returned() && result.request() <= confirmedBefore) {
+          failOvertaken(part, result.outcome());
+        }
         onOutcome(part, result.outcome());
         if (part.isEmpty()) {
           sent.remove(result.request());
@@ -270,30 +281,42 @@ final class ProcLink {
       closeAfter(
           confirmed,
           isClosed()
-              ? part -> listener.onReturned(part, problem("is unreachable"), "")
+              ? part ->
+                  listener.onReturned(part, problem(FailureKind.UNREACHABLE, "is unreachable"), "")
               : listener::route);
     }
     flush();
+  }
+
+  /** An ask that returns from an inbox cannot be sent again once later ones may have passed it. */
+  private void failOvertaken(Part part, Outcome returned) {
+    part.settle(returned.at(returned.ranks().intersect(bypassed)).notDelivered());
   }
 
   private void onJsonReply(Part part, AsyncResult<List<Outcome>> reply) {
     sentAsJson.remove(part);
     if (reply.succeeded()) {
       reply.result().forEach(outcome -> onOutcome(part, outcome));
-      part.settleAll(problem("sent no answer for this rank"));
+      part.settleAll(problem(FailureKind.OTHER, "sent no answer for this rank"));
     } else if (EventBusClient.isNobodyThere(reply.cause())) {
+      part.onUndelivered();
       onAbsent(part);
     } else if (EventBusClient.isTimeout(reply.cause())) {
       part.settleAll(timedOut());
     } else {
       part.settleAll(
-          Outcome.failed("proc " + proc + ": " + EventBusClient.describe(reply.cause())));
+          Outcome.failed(
+              FailureKind.OTHER, "proc " + proc + ": " + EventBusClient.describe(reply.cause())));
     }
   }
 
-  private void onOutcome(Part part, Outcome outcome) {
+  private void onOutcome(Part part, Outcome reported) {
+    Outcome outcome =
+        reported.succeeded() ? reported : reported.withFailure(OlderWording.failure(reported));
     if (outcome.returned()) {
-      listener.onReturned(part.split(outcome.ranks()), outcome, "");
+      Part returned = part.split(outcome.ranks());
+      returned.onUndelivered();
+      listener.onReturned(returned, outcome, "");
     } else {
       part.settle(outcome);
     }
@@ -303,12 +326,16 @@ final class ProcLink {
     if (EventBusClient.isNobodyThere(failure)) {
       onAbsent(part);
     } else {
-      listener.onReturned(part, problem("is unreachable: " + EventBusClient.describe(failure)), "");
+      listener.onReturned(
+          part,
+          problem(FailureKind.UNREACHABLE, "is unreachable: " + EventBusClient.describe(failure)),
+          "");
     }
   }
 
   private void onAbsent(Part part) {
-    Outcome absent = problem("is not there: no handler at " + Addresses.proc(proc));
+    Outcome absent =
+        problem(FailureKind.UNREACHABLE, "is not there: no handler at " + Addresses.proc(proc));
     if (part.absentAgain(proc)) {
       part.settleAll(absent);
     } else {
@@ -322,6 +349,7 @@ final class ProcLink {
     batch.clear();
     List<Part> left = sentAfter(last).collect(Collectors.toCollection(ArrayList::new));
     sent.keySet().removeIf(request -> request > last);
+    left.forEach(Part::onUndelivered);
     left.addAll(backlog.takeAll());
     left.forEach(receiver);
   }
@@ -356,12 +384,18 @@ final class ProcLink {
             .toList();
     if (uncertain.isEmpty() || System.nanoTime() - activeAt > HANDOVER_TIMEOUT) {
       uncertain.forEach(part -> part.settle(timedOut().at(ranks)));
+      bypass(ranks);
       return true;
     }
     if (state != State.JSON) {
       probe();
     }
     return false;
+  }
+
+  /** Notes that messages for {@code ranks} take another link from now on. */
+  void bypass(Ranks ranks) {
+    bypassed = bypassed.union(ranks);
   }
 
   // Time
@@ -407,10 +441,10 @@ final class ProcLink {
   }
 
   private Outcome timedOut() {
-    return problem("did not answer in time");
+    return problem(FailureKind.TIMEOUT, "did not answer in time");
   }
 
-  private Outcome problem(String predicate) {
-    return Outcome.failed("proc " + proc + " " + predicate);
+  private Outcome problem(FailureKind kind, String predicate) {
+    return Outcome.failed(kind, "proc " + proc + " " + predicate);
   }
 }

@@ -1,5 +1,6 @@
 package dev.vertxmesh.messaging;
 
+import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Next;
 import dev.vertxmesh.model.Ranks;
@@ -23,7 +24,7 @@ final class RankSearch {
 
   private static final Duration PATIENCE = Duration.ofSeconds(1);
   private static final Outcome NOT_BACK =
-      Outcome.failed("it is restarting, and did not run again in time");
+      Outcome.failed(FailureKind.RANK_DOWN, "it is restarting, and did not run again in time");
 
   /** Sends the messages for ranks that were found. */
   interface Listener {
@@ -43,6 +44,9 @@ final class RankSearch {
   private long latestCall;
   private long askedAt;
   private boolean paused;
+
+  /** The outcome of messages that expire while they wait. */
+  private Outcome expired = NOT_BACK;
 
   /** The questions under way: answered at once, and answered when ranks run. */
   private Future<?> check = Future.succeededFuture();
@@ -96,7 +100,7 @@ final class RankSearch {
 
   void tick(long now) {
     paused = false;
-    backlog.expire(now, NOT_BACK);
+    backlog.expire(now, expired);
     if (now - askedAt > PATIENCE.toNanos()) {
       askAgain();
     } else {
@@ -157,6 +161,11 @@ final class RankSearch {
 
   /** Applies an answer, which can only fail calls that were made before the question. */
   private boolean onAnswer(FoundRanks found, long calls) {
+    expired =
+        found
+            .noQuorum()
+            .map(why -> Outcome.failed(FailureKind.NO_QUORUM, "it cannot restart: " + why))
+            .orElse(NOT_BACK);
     Ranks before = ranks;
     Ranks unmentioned = ranks.minus(found.coming());
     for (FoundRanks.Running one : found.running()) {

@@ -1,5 +1,6 @@
 package dev.vertxmesh.messaging;
 
+import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Ranks;
@@ -71,6 +72,8 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
   private ProcLink linkTo(String proc) {
     ProcLink link = current.get(proc);
     if (link == null || link.isClosed()) {
+      Ranks ranks = notSearched(procs.get(proc));
+      links.forEach(earlier -> earlier.bypass(ranks));
       link = new ProcLink(outbox, mesh.name(), proc, this);
       current.put(proc, link);
       links.add(link);
@@ -97,11 +100,7 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
 
   /** Holds the messages for the ranks of {@code reason} until the controller has located them. */
   private void suspend(Outcome reason, String gone, boolean pause) {
-    Ranks ranks =
-        searches.stream()
-            .map(RankSearch::ranks)
-            .reduce(reason.ranks(), Ranks::minus)
-            .intersect(Ranks.range(0, mesh.size()));
+    Ranks ranks = notSearched(reason.ranks()).intersect(Ranks.range(0, mesh.size()));
     if (ranks.isEmpty()) {
       return;
     }
@@ -113,6 +112,10 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
     List<Part> unsent = new ArrayList<>();
     links.forEach(link -> link.backlog().update(part -> unsent.add(part.split(ranks))));
     unsent.forEach(this::route);
+  }
+
+  private Ranks notSearched(Ranks ranks) {
+    return searches.stream().map(RankSearch::ranks).reduce(ranks, Ranks::minus);
   }
 
   /** The event that says where its ranks went may have been lost with a controller. */
@@ -164,7 +167,7 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
   // Events
 
   void onEvent(MeshEvent event) {
-    // An actor that terminates on a live proc has answered by then, or its proc has for it.
+    // A live proc answers for an actor that has terminated, or its successor does.
     boolean procLost =
         event.isEnd() && !event.isMeshWide() && event.subject().kind() != Subject.Kind.ACTOR;
     if (procLost) {
@@ -193,7 +196,7 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
 
   private void onMoved(Ranks ranks, long incarnation) {
     suspend(
-        Outcome.failed("it has moved, and its controller is gone")
+        Outcome.failed(FailureKind.UNREACHABLE, "it has moved, and its controller is gone")
             .at(notNewerThan(incarnation - 1, ranks)),
         "",
         false);
@@ -205,7 +208,7 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
 
   /** What has not answered never will; the controller knows why. */
   private void onMeshEnded() {
-    Outcome ended = Outcome.failed("its mesh has ended");
+    Outcome ended = Outcome.failed(FailureKind.RANK_DOWN, "its mesh has ended");
     List<Part> open = inFlight();
     Ranks all = Ranks.range(0, mesh.size());
     locate(open.stream().map(Part::ranks).reduce(Ranks.none(), Ranks::union).intersect(all))
@@ -221,7 +224,8 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
   }
 
   private Outcome removed() {
-    return Outcome.failed("the mesh was scaled down, and no longer has this rank")
+    return Outcome.failed(
+            FailureKind.RANK_DOWN, "the mesh was scaled down, and no longer has this rank")
         .at(Ranks.range(mesh.size(), Integer.MAX_VALUE));
   }
 
@@ -236,7 +240,7 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
     Consumer<Part> fail =
         part -> {
           part.call().fail(cause);
-          part.settleAll(Outcome.failed(cause.toString()));
+          part.settleAll(Outcome.failed(FailureKind.UNREACHABLE, cause.toString()));
         };
     inFlight().forEach(fail);
     links.forEach(link -> link.backlog().update(fail));

@@ -1,6 +1,9 @@
 package dev.vertxmesh.protocol;
 
+import dev.vertxmesh.model.Cause.ExceptionInfo;
 import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.Shareable;
 import java.util.List;
@@ -33,5 +36,15 @@ public final class ActorFailures implements Shareable {
   public boolean report(String inbox, Throwable failure) {
     agents.forEach(agent -> agent.accept(inbox, failure));
     return !agents.isEmpty();
+  }
+
+  /** The reply to a message whose handler threw. Its type distinguishes it from a refusal. */
+  public static final class Thrown extends ReplyException {
+
+    private static final long serialVersionUID = 1L;
+
+    public Thrown(Throwable escaped) {
+      super(ReplyFailure.RECIPIENT_FAILURE, Outcome.NO_CODE, ExceptionInfo.of(escaped).toString());
+    }
   }
 }

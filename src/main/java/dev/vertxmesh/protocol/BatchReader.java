@@ -1,5 +1,6 @@
 package dev.vertxmesh.protocol;
 
+import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Batches.Request;
@@ -9,6 +10,7 @@ import dev.vertxmesh.protocol.Batches.Results;
 import dev.vertxmesh.protocol.Outcome.Kind;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +36,29 @@ final class BatchReader {
   }
 
   Results results() {
-    return new Results(int64(), int64(), flag(), list(() -> new Result(int64(), outcome())));
+    return new Results(int64(), int64(), flag(), resultList());
+  }
+
+  /** The batch of a proc of the first five releases ends before the details of its failures. */
+  private List<Result> resultList() {
+    List<Result> results = list(() -> new Result(int64(), outcome()));
+    if (position < in.length()) {
+      results.replaceAll(result -> result.outcome().succeeded() ? result : withDetails(result));
+    }
+    return results;
+  }
+
+  private Result withDetails(Result result) {
+    Outcome outcome = result.outcome().withFailure(failureKind());
+    return new Result(result.request(), flag() ? outcome.notDelivered() : outcome);
+  }
+
+  private FailureKind failureKind() {
+    String name = text();
+    return Arrays.stream(FailureKind.values())
+        .filter(kind -> kind.name().equals(name))
+        .findFirst()
+        .orElse(FailureKind.OTHER);
   }
 
   private Request request() {
@@ -49,7 +73,7 @@ final class BatchReader {
         switch (kind) {
           case REPLIED -> Outcome.replied(ranks, payload());
           case ENDED -> Outcome.ended(Json.readNews(MeshEvent.class, bytes())).at(ranks);
-          case REFUSED -> Outcome.refused(ranks, int32(), text());
+          case REFUSED -> Outcome.refused(ranks, FailureKind.OTHER, int32(), text());
           case ACCEPTED, NO_CONSUMER -> Outcome.of(kind, ranks);
         };
     return returned ? outcome.asReturned() : outcome;

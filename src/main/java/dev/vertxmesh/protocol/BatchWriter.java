@@ -22,6 +22,15 @@ record BatchWriter(Buffer out) {
     out.appendLong(batch.link()).appendLong(batch.received());
     flag(batch.closed());
     list(batch.results(), this::result);
+    batch.results().forEach(result -> failure(result.outcome()));
+  }
+
+  /** These details follow all results, where the first five releases do not read them. */
+  private void failure(Outcome outcome) {
+    if (!outcome.succeeded()) {
+      text(outcome.failure().name());
+      flag(outcome.reach() == Outcome.Reach.NOT_DELIVERED);
+    }
   }
 
   private void request(Request request) {
@@ -46,7 +55,8 @@ record BatchWriter(Buffer out) {
       case ENDED -> bytes(Json.toBuffer(outcome.end().orElseThrow()));
       case REFUSED -> {
         out.appendInt(outcome.code());
-        text(outcome.problem());
+        // The first five releases take a refusal without a text for a success.
+        text(outcome.describe());
       }
       case ACCEPTED, NO_CONSUMER -> {}
     }

@@ -77,8 +77,10 @@ public final class ControllerMessages {
    *
    * @param ended how ranks ended that do not run, and what comes next
    * @param coming the ranks that will run, in another life than now
+   * @param noQuorum why the controller cannot restart ranks now; absent if it can
    */
-  public record FoundRanks(List<Running> running, List<MeshEvent> ended, Ranks coming) {
+  public record FoundRanks(
+      List<Running> running, List<MeshEvent> ended, Ranks coming, Optional<String> noQuorum) {
 
     /** Ranks that an agent runs, in that incarnation. */
     public record Running(String agent, Ranks ranks, long incarnation) {}
@@ -87,6 +89,11 @@ public final class ControllerMessages {
       running = List.copyOf(Checks.orElse(running, List.of()));
       ended = List.copyOf(Checks.orElse(ended, List.of()));
       coming = Checks.orElse(coming, Ranks.none());
+    }
+
+    /** Creates an answer that reports no lack of quorum. */
+    public FoundRanks(List<Running> running, List<MeshEvent> ended, Ranks coming) {
+      this(running, ended, coming, Optional.empty());
     }
   }
 

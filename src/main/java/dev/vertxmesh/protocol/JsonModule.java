@@ -16,6 +16,7 @@ import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Checks;
 import dev.vertxmesh.model.Exit.ExitEvidence;
 import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.KeyMapping;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Subject;
@@ -262,6 +263,7 @@ final class JsonModule {
     constants(module, ExitEvidence.Memory.class, () -> ExitEvidence.Memory.NO_SIGN);
     constants(module, Subject.Kind.class, () -> Subject.Kind.CONTROLLER);
     constants(module, MeshEvent.Kind.class, () -> MeshEvent.Kind.OTHER);
+    constants(module, FailureKind.class, () -> FailureKind.OTHER);
     constants(module, MeshEvent.Next.class, () -> null);
     constants(module, Target.State.class, () -> Target.State.PENDING);
     constants(module, ControllerMessages.Form.class, null);

@@ -20,7 +20,12 @@ public final class JsonOutcomes {
         replies,
         refusals(outcomes),
         ends(outcomes),
-        ranks(outcomes.stream().filter(Outcome::returned)));
+        ranks(outcomes.stream().filter(JsonOutcomes::isMissed)));
+  }
+
+  /** Senders repeat what a rank has missed, which would be wrong for one that is merely busy. */
+  private static boolean isMissed(Outcome outcome) {
+    return outcome.kind() == Kind.ENDED ? !outcome.mayHaveBeenProcessed() : outcome.returned();
   }
 
   public static CastReply toCastReply(List<Outcome> outcomes) {
@@ -64,7 +69,14 @@ public final class JsonOutcomes {
 
   private static List<AskReply.Refused> refusals(List<Outcome> outcomes) {
     return only(Kind.REFUSED, outcomes)
-        .map(one -> new AskReply.Refused(one.ranks(), one.code(), one.problem()))
+        .map(
+            one ->
+                new AskReply.Refused(
+                    one.ranks(),
+                    one.code(),
+                    one.problem(),
+                    one.failure(),
+                    one.mayHaveBeenProcessed()))
         .toList();
   }
 

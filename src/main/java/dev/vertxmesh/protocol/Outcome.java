@@ -1,5 +1,7 @@
 package dev.vertxmesh.protocol;
 
+import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.ProcMessages.AskReply;
@@ -9,19 +11,20 @@ import java.util.Optional;
  * What became of a cast or an ask at some ranks.
  *
  * @param body of a reply: a {@link Payload}, or the value itself
+ * @param failure why the message failed; {@code OTHER} if that is unknown, or it did not fail
  * @param code of a refusal: the actor's failure code, an {@link ErrorCode}, or {@link #NO_CODE}
  * @param problem why the message was refused
  * @param end how the ranks terminated
- * @param returned whether no actor got the message, so that another incarnation may get it
  */
 public record Outcome(
     Kind kind,
     Ranks ranks,
     Object body,
+    FailureKind failure,
     int code,
     String problem,
     Optional<MeshEvent> end,
-    boolean returned) {
+    Reach reach) {
 
   public static final int NO_CODE = -1;
 
@@ -33,25 +36,45 @@ public record Outcome(
     ENDED
   }
 
+  /** How far a message got. */
+  public enum Reach {
+    /** An actor may have begun to process it, or may still do so. */
+    MAYBE_DELIVERED,
+    /** No actor has begun to process it, and none will. */
+    NOT_DELIVERED,
+    /** It was not delivered, and the sender may send it to the next instance of the rank. */
+    RETURNED
+  }
+
+  /** An outcome without details: {@link Kind#ACCEPTED} or {@link Kind#NO_CONSUMER}. */
   public static Outcome of(Kind kind, Ranks ranks) {
-    return new Outcome(kind, ranks, null, NO_CODE, "", Optional.empty(), false);
+    return kind == Kind.NO_CONSUMER
+        ? of(kind, ranks, null, FailureKind.NO_CONSUMER).notDelivered()
+        : of(kind, ranks, null, FailureKind.OTHER);
+  }
+
+  private static Outcome of(Kind kind, Ranks ranks, Object body, FailureKind failure) {
+    return new Outcome(
+        kind, ranks, body, failure, NO_CODE, "", Optional.empty(), Reach.MAYBE_DELIVERED);
   }
 
   public static Outcome replied(Ranks ranks, Object body) {
-    return new Outcome(Kind.REPLIED, ranks, body, NO_CODE, "", Optional.empty(), false);
+    return of(Kind.REPLIED, ranks, body, FailureKind.OTHER);
   }
 
-  public static Outcome refused(Ranks ranks, int code, String problem) {
-    return new Outcome(Kind.REFUSED, ranks, null, code, problem, Optional.empty(), false);
+  public static Outcome refused(Ranks ranks, FailureKind failure, int code, String problem) {
+    return new Outcome(
+        Kind.REFUSED, ranks, null, failure, code, problem, Optional.empty(), Reach.MAYBE_DELIVERED);
   }
 
   public static Outcome refused(AskReply.Refused refusal) {
-    return refused(refusal.ranks(), refusal.code(), refusal.message());
+    Outcome outcome = refused(refusal.ranks(), refusal.kind(), refusal.code(), refusal.message());
+    return refusal.mayHaveBeenProcessed() ? outcome : outcome.notDelivered();
   }
 
   /** A refusal without a code, for ranks that {@link #at} names later. */
-  public static Outcome failed(String problem) {
-    return refused(Ranks.none(), NO_CODE, problem);
+  public static Outcome failed(FailureKind failure, String problem) {
+    return refused(Ranks.none(), failure, NO_CODE, problem);
   }
 
   public static Outcome ended(MeshEvent end) {
@@ -60,21 +83,62 @@ public record Outcome(
 
   /** The termination of ranks, described with {@code prefix} before the event. */
   public static Outcome ended(String prefix, MeshEvent end) {
-    return new Outcome(Kind.ENDED, end.ranks(), null, NO_CODE, prefix, Optional.of(end), false);
+    FailureKind failure =
+        end.cause().learned() == DetectedBy.ESCAPE ? FailureKind.THREW : FailureKind.RANK_DOWN;
+    return new Outcome(
+        Kind.ENDED,
+        end.ranks(),
+        null,
+        failure,
+        NO_CODE,
+        prefix,
+        Optional.of(end),
+        Reach.MAYBE_DELIVERED);
   }
 
   public Outcome at(Ranks others) {
-    return new Outcome(kind, others, body, code, problem, end, returned);
+    return new Outcome(kind, others, body, failure, code, problem, end, reach);
   }
 
+  public Outcome withFailure(FailureKind other) {
+    return new Outcome(kind, ranks, body, other, code, problem, end, reach);
+  }
+
+  /** Returns a copy for a message that certainly reaches no actor, and is not sent again. */
+  public Outcome notDelivered() {
+    return undelivered(Reach.NOT_DELIVERED);
+  }
+
+  /** Returns a copy for a message that reached no actor, and that its sender may send again. */
   public Outcome asReturned() {
-    return new Outcome(kind, ranks, body, code, problem, end, true);
+    return undelivered(Reach.RETURNED);
   }
 
-  /** Why the message failed, as a sentence. */
+  /** To a message that it never received, an actor that threw is a rank that is down. */
+  private Outcome undelivered(Reach other) {
+    FailureKind why = failure == FailureKind.THREW ? FailureKind.RANK_DOWN : failure;
+    return new Outcome(kind, ranks, body, why, code, problem, end, other);
+  }
+
+  public boolean succeeded() {
+    return kind == Kind.ACCEPTED || kind == Kind.REPLIED;
+  }
+
+  public boolean returned() {
+    return reach == Reach.RETURNED;
+  }
+
+  public boolean mayHaveBeenProcessed() {
+    return reach == Reach.MAYBE_DELIVERED;
+  }
+
+  /** Why the message failed, as a sentence; empty only if it did not fail. */
   public String describe() {
     if (kind == Kind.NO_CONSUMER) {
       return "no consumer is registered at the address that config() names in \"mesh\"";
+    }
+    if (kind == Kind.REFUSED && problem.isEmpty()) {
+      return "the actor refused the message with code " + code;
     }
     return end.map(event -> problem + event).orElse(problem);
   }

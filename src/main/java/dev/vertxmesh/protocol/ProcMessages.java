@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.vertxmesh.model.Checks;
 import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Ranks;
@@ -98,28 +99,40 @@ public final class ProcMessages {
      *
      * @param code the failure code that the actor gave; -1 for none; that of {@link
      *     ErrorCode#CONFLICT} if they are stopping
+     * @param kind {@code OTHER} if absent, as in the first five releases
+     * @param mayHaveBeenProcessed true if absent
      */
-    public record Refused(Ranks ranks, int code, String message) {
+    public record Refused(
+        Ranks ranks, int code, String message, FailureKind kind, Boolean mayHaveBeenProcessed) {
 
       public Refused {
         ranks = Checks.someRanks(ranks);
         message = Checks.orElse(message, "");
+        kind = Checks.orElse(kind, FailureKind.OTHER);
+        mayHaveBeenProcessed = Checks.orElse(mayHaveBeenProcessed, true);
       }
 
       /** These ranks are stopping, and take no more messages. */
       public static Refused stopping(String mesh, Ranks ranks) {
-        return new Refused(ranks, ErrorCode.CONFLICT.code(), are(mesh, ranks) + "stopping");
+        return new Refused(
+            ranks,
+            ErrorCode.CONFLICT.code(),
+            are(mesh, ranks) + "stopping",
+            FailureKind.RANK_DOWN,
+            false);
       }
 
       /** As many messages wait for these ranks as may. */
       public static Refused busy(String mesh, Ranks ranks, int inbox) {
         String why = "busy: " + inbox + " messages are already queued";
-        return new Refused(ranks, ErrorCode.UNAVAILABLE.code(), are(mesh, ranks) + why);
+        return new Refused(
+            ranks, ErrorCode.UNAVAILABLE.code(), are(mesh, ranks) + why, FailureKind.BUSY, false);
       }
 
       public static Refused full(String mesh, Ranks ranks) {
         String why = "busy: its queued casts have reached the memory limit of its proc";
-        return new Refused(ranks, ErrorCode.UNAVAILABLE.code(), are(mesh, ranks) + why);
+        return new Refused(
+            ranks, ErrorCode.UNAVAILABLE.code(), are(mesh, ranks) + why, FailureKind.BUSY, false);
       }
 
       private static String are(String mesh, Ranks ranks) {

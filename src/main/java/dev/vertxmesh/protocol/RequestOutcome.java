@@ -10,7 +10,14 @@ public enum RequestOutcome {
   /** The update has failed, and all ranks have the earlier version again. */
   ROLLED_BACK,
   /** The proc is shutting down, and starts no more actors. */
-  PROC_CLOSED;
+  PROC_CLOSED,
+  /** The request needs a majority of the hosts, which does not answer. */
+  NO_QUORUM;
+
+  /** Rejects a request for lack of quorum. */
+  public static RequestRejectedException noQuorum(String message) {
+    return ErrorCode.UNAVAILABLE.because(message, Optional.of(NO_QUORUM));
+  }
 
   /** The outcome that {@code failure} or one of its causes carries. */
   public static Optional<RequestOutcome> of(Throwable failure) {

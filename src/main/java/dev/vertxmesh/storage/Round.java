@@ -2,6 +2,7 @@ package dev.vertxmesh.storage;
 
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.RequestOutcome;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.AsyncResult;
@@ -207,7 +208,7 @@ final class Round {
 
   private RuntimeException noMajority(Set<String> agreed) {
     if (!quorum.holds()) {
-      return ErrorCode.UNAVAILABLE.because(request.failure() + ": no quorum, " + quorum.reason());
+      return RequestOutcome.noQuorum(request.failure() + ": no quorum, " + quorum.reason());
     }
     boolean refused = answers.keySet().stream().anyMatch(node -> refusal(node).isPresent());
     String causes =

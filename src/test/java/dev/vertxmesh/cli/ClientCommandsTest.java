@@ -321,11 +321,13 @@ final class ClientCommandsTest {
         "meshes/scores/ask",
         """
         {"answers": [{"rank": 0, "body": {"a": 1}}, {"rank": 1, "body": {"a": 1}},
-                     {"rank": 2, "body": "text"}, {"rank": 3, "problem": "it ended"}]}
+                     {"rank": 2, "body": "text"}, {"rank": 3, "problem": "it ended",
+                      "kind": "rank-down", "code": 409, "may-have-been-processed": false}]}
         """);
     assertThat(api.run("ask", "scores/0-3", "{\"q\": 1}", "--timeout", "2s")).isEqualTo(1);
     assertThat(api.stdout()).isEqualTo("0-1  {\"a\":1}\n2  text\n");
-    assertThat(api.stderr()).isEqualTo("mesh: rank 3 did not answer: it ended\n");
+    assertThat(api.stderr())
+        .isEqualTo("mesh: rank 3 did not answer: it ended (rank-down, code 409; not processed)\n");
     assertThat(api.run("ask", "scores", "{\"q\": 1}", "--text")).isEqualTo(1);
     assertThat(api.requests)
         .containsExactly(

@@ -8,6 +8,7 @@ import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Exit;
 import dev.vertxmesh.model.Exit.ExitEvidence;
 import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.MeshKind;
@@ -487,14 +488,18 @@ final class FakeCluster extends Cluster {
   Future<List<Answer>> ask(String name, Ranks ranks, Object body, Duration timeout) {
     orders.add("ask %s/%s, %s, %s".formatted(name, ranks, body, timeout));
     Answer bytes = new Answer(Buffer.buffer("ok"), "", -1, Optional.empty());
-    Answer missing = new Answer(null, "it has ended", -1, Optional.empty());
+    Answer missing =
+        new Answer(
+            null, "it has ended", -1, Optional.empty(), Optional.of(FailureKind.RANK_DOWN), false);
     return Future.succeededFuture(List.of(bytes, missing).subList(0, ranks.size()));
   }
 
   @Override
   Future<CastResult> cast(String name, Ranks ranks, Object body) {
     orders.add("cast %s/%s, %s".formatted(name, ranks, body));
-    CastResult.Missed missed = new CastResult.Missed(Ranks.of(1), "it has ended", Optional.empty());
+    CastResult.Missed missed =
+        new CastResult.Missed(
+            Ranks.of(1), "it has ended", Optional.empty(), FailureKind.RANK_DOWN, false);
     return Future.succeededFuture(new CastResult(Ranks.of(0), List.of(missed)));
   }
 

@@ -3,16 +3,21 @@ package dev.vertxmesh.messaging;
 import static dev.vertxmesh.node.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.WaitStatus;
+import dev.vertxmesh.protocol.Batches;
+import dev.vertxmesh.protocol.Batches.Result;
+import dev.vertxmesh.protocol.Batches.Results;
 import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.Outcome;
+import dev.vertxmesh.protocol.ProcMessages.AskReply.Refused;
 import dev.vertxmesh.runtime.Contexts;
 import dev.vertxmesh.subscription.FakeController;
 import io.vertx.core.Future;
@@ -25,10 +30,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -46,6 +53,7 @@ class ActorMessengerTest extends MessagingFixture {
     final String name = newName();
     final AtomicInteger questionsToLose = new AtomicInteger();
     volatile FoundRanks.Running running = new FoundRanks.Running("", RANK, 0);
+    volatile Optional<String> noQuorum = Optional.empty();
     volatile Handler<MeshEvent> subscriber;
 
     /** Starts the next incarnation on a new proc, and returns the deployment of that proc. */
@@ -113,7 +121,13 @@ class ActorMessengerTest extends MessagingFixture {
     public Future<FoundRanks> find(FindRanks query, Duration timeout) {
       return questionsToLose.getAndDecrement() > 0
           ? Promise.<FoundRanks>promise().future()
-          : sender.timer(1).map(later -> new FoundRanks(List.of(running), List.of(), Ranks.none()));
+          : sender.timer(1).map(later -> found());
+    }
+
+    private FoundRanks found() {
+      return noQuorum.isPresent()
+          ? new FoundRanks(List.of(), List.of(), RANK, noQuorum)
+          : new FoundRanks(List.of(running), List.of(), Ranks.none());
     }
 
     @Override
@@ -220,6 +234,8 @@ class ActorMessengerTest extends MessagingFixture {
     await(Future.all(asks));
     assertThat(written).hasValue(1024);
     assertThat(asks).allMatch(ask -> ask.result().problem().endsWith("did not answer in time"));
+    assertThat(asks).allMatch(ask -> ask.result().failure() == FailureKind.TIMEOUT);
+    assertThat(asks).filteredOn(ask -> ask.result().mayHaveBeenProcessed()).hasSize(1024);
   }
 
   @Test
@@ -232,8 +248,75 @@ class ActorMessengerTest extends MessagingFixture {
         send(Buffer.buffer(new byte[100_000]), doing("nothing").setSendTimeout(1000));
     Outcome refused = await(send("", new DeliveryOptions()));
     assertThat(refused.code()).isEqualTo(503);
+    assertThat(refused.failure()).isEqualTo(FailureKind.BUSY);
+    assertThat(refused.mayHaveBeenProcessed()).isFalse();
     assertThat(refused.problem()).startsWith("the sender is busy");
     await(large);
     await(ask(2));
+  }
+
+  /** Plays a proc that confirms asks 1 to {@code count}; the result returns them from its inbox. */
+  private Runnable holdInInbox(int count, List<Future<Outcome>> asks) {
+    AtomicLong link = new AtomicLong();
+    AtomicInteger held = new AtomicInteger();
+    dropBatches(
+        batch -> {
+          link.compareAndSet(0, batch.link());
+          held.addAndGet(batch.requests().size());
+          return batch.link() == link.get();
+        });
+    asks.addAll(sendEach(1, count + 1, n -> send(n, new DeliveryOptions())));
+    Awaitility.await().until(() -> held.get() == count);
+    long last = count + 1L;
+    receive(new Results(link.get(), last, false, List.of()));
+    Outcome returned = Outcome.refused(Refused.stopping(rank.name, RANK)).asReturned();
+    List<Result> results =
+        LongStream.rangeClosed(2, last).mapToObj(request -> new Result(request, returned)).toList();
+    return () -> receive(new Results(link.get(), last, true, results));
+  }
+
+  private void receive(Results results) {
+    DeliveryOptions local =
+        new DeliveryOptions().setLocalOnly(true).setCodecName(Batches.RESULTS_CODEC);
+    await(sender.eventBus().request(Addresses.results(), results, local));
+  }
+
+  @Test
+  @DisplayName("asks that return from an inbox are sent again before later ones")
+  void returnedFromInbox() {
+    rank.startElsewhere();
+    List<Future<Outcome>> asks = new ArrayList<>();
+    holdInInbox(99, asks).run();
+    asks.addAll(sendEach(100, 200, this::ask));
+    await(Future.all(asks));
+    assertReceivedOnceInOrder(200);
+  }
+
+  @Test
+  @DisplayName("an ask that returns after a later one has reached the successor is not delivered")
+  void overtaken() {
+    rank.startElsewhere();
+    List<Future<Outcome>> asks = new ArrayList<>();
+    Runnable giveBack = holdInInbox(1, asks);
+    rank.announceMove();
+    await(ask(2));
+    giveBack.run();
+    assertThat(await(asks.get(0)).reach()).isEqualTo(Outcome.Reach.NOT_DELIVERED);
+    assertThat(RECEIVED).containsExactly(0, 2);
+  }
+
+  @Test
+  @DisplayName("an ask that expires while the controller has no quorum says so")
+  void noQuorum() {
+    rank.noQuorum = Optional.of("no quorum: 2 of 3 hosts are unreachable");
+    rank.announceMove();
+    Future<Outcome> patient = ask(1);
+    Awaitility.await().until(() -> rank.questionsToLose.get() < -1);
+    Outcome expired = await(send(2, new DeliveryOptions().setSendTimeout(100)));
+    assertThat(expired.failure()).isEqualTo(FailureKind.NO_QUORUM);
+    assertThat(expired.mayHaveBeenProcessed()).isFalse();
+    rank.noQuorum = Optional.empty();
+    await(patient);
+    assertReceivedOnceInOrder(2);
   }
 }

@@ -71,6 +71,10 @@ public abstract class MessagingFixture {
         case "nothing" -> {}
         case "throw" -> throw new IllegalStateException("told to");
         case "fail" -> message.fail(42, "no");
+        case "fail-empty" -> message.fail(404, "");
+        case "fail-null" -> message.fail(503, null);
+        case "forward" -> vertx.eventBus().request("nobody", "").onFailure(message::reply);
+        case "unregister" -> inbox.unregister().onSuccess(message::reply);
         case "headers" -> message.reply(message.headers().getAll("action").toString());
         case "rank" -> message.reply(MeshContext.of(context).rank());
         case "pause" -> {

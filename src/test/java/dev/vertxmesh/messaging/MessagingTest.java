@@ -7,8 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.ActorSpec;
 import dev.vertxmesh.Answer;
+import dev.vertxmesh.CastResult.Missed;
 import dev.vertxmesh.Mesh;
+import dev.vertxmesh.MeshException;
 import dev.vertxmesh.ProcMesh;
+import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.KeyMapping;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
@@ -17,6 +20,7 @@ import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.GetStates;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.runtime.Contexts;
+import dev.vertxmesh.settings.EscapeAction;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -36,10 +40,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Casts and asks through the public API. */
 @Tag("slow")
@@ -287,5 +294,63 @@ class MessagingTest extends MessagingFixture {
     assertThat(RECEIVED).isEmpty();
     receiver.eventBus().publish("resume", null);
     assertReceivedOnceInOrder(3000);
+  }
+
+  private static void assertFails(
+      Future<?> call, FailureKind kind, int code, boolean mayHaveBeenProcessed) {
+    await(call.otherwiseEmpty());
+    assertThat(call.cause())
+        .asInstanceOf(InstanceOfAssertFactories.throwable(MeshException.class))
+        .returns(kind, MeshException::kind)
+        .returns(code, MeshException::code)
+        .returns(mayHaveBeenProcessed, MeshException::mayHaveBeenProcessed)
+        .message()
+        .isNotEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "fail, FAIL, REFUSED, 42",
+    "fail-empty, FAIL, REFUSED, 404",
+    "fail-null, FAIL, REFUSED, 503",
+    "forward, FAIL, REFUSED, -1",
+    "throw, FAIL, THREW, -1",
+    "throw, REPORT, THREW, -1",
+    "rank, FAIL, CODEC, -1"
+  })
+  @DisplayName("an ask that fails after an actor has begun it may have been processed")
+  void processed(String what, EscapeAction onEscape, FailureKind kind, int code) {
+    ActorMesh actors = spawn(2, spec -> spec.onEscape(onEscape));
+    assertFails(actors.ask(0, "", String.class, doing(what)), kind, code, true);
+  }
+
+  @Test
+  @DisplayName("a message to a rank that is busy, has no consumer or is down was not processed")
+  void notProcessed() {
+    ActorMesh actors = spawn(3, spec -> spec.inbox(1));
+    Future<Object> open = actors.ask(0, 0, Object.class, doing("nothing"));
+    assertReceivedOnceInOrder(1);
+    assertFails(actors.ask(0, 1), FailureKind.BUSY, 503, false);
+    await(actors.ask(1, "", Object.class, doing("unregister")));
+    assertFails(actors.ask(1, 2), FailureKind.NO_CONSUMER, -1, false);
+    assertFails(actors.ask(2, "", Object.class, doing("throw")), FailureKind.THREW, -1, true);
+    assertFails(actors.ask(2, 3), FailureKind.RANK_DOWN, -1, false);
+    assertThat(await(actors.cast(4)).missed())
+        .noneMatch(Missed::mayHaveBeenProcessed)
+        .extracting(Missed::kind)
+        .containsExactlyInAnyOrder(
+            FailureKind.BUSY, FailureKind.NO_CONSUMER, FailureKind.RANK_DOWN);
+
+    await(actors.kill(Ranks.of(0), "too slow", Duration.ofSeconds(30)));
+    assertFails(open, FailureKind.RANK_DOWN, -1, true);
+    assertReceivedOnceInOrder(1);
+  }
+
+  @Test
+  @DisplayName("a rejected command has its error code")
+  void rejectedCommand() {
+    String proc = newName();
+    deployProc(proc);
+    assertFails(mesh.procs(spawn(1).name(), proc), FailureKind.REFUSED, 409, true);
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Kind;
 import dev.vertxmesh.model.RankReport;
@@ -205,7 +206,7 @@ class FailureTest {
     restart(Map.of("mesh.on-escape", "report"));
     bench.running(ProcBench.spawn(Obedient.class, 1));
     assertThat(ask(1, word).refused())
-        .containsExactly(new AskReply.Refused(Ranks.of(1), -1, exception));
+        .containsExactly(new AskReply.Refused(Ranks.of(1), -1, exception, FailureKind.THREW, true));
     assertThat(ask(1, "hello").replies()).hasSize(1);
     assertThat(bench.state(1)).isEqualTo(ResourceState.of(Status.RUNNING, 1, 2));
   }

@@ -3,6 +3,7 @@ package dev.vertxmesh.proc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.MeshContext;
+import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
@@ -57,7 +58,8 @@ class GracefulStopTest {
     assertThat(bench.state(2).status()).isEqualTo(Status.STOPPING);
 
     AskReply.Refused refusal =
-        new AskReply.Refused(Ranks.of(2), 409, "rank 2 of scores is stopping");
+        new AskReply.Refused(
+            Ranks.of(2), 409, "rank 2 of scores is stopping", FailureKind.RANK_DOWN, false);
     assertThat(ask(Ranks.of(2), "more", LONG).refused()).containsExactly(refusal);
     CastReply cast = cast(Ranks.range(2, 4), "more");
     assertThat(cast.refused()).containsExactly(refusal);

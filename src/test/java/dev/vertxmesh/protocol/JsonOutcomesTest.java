@@ -2,6 +2,7 @@ package dev.vertxmesh.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.ProcMessages.AskReply;
@@ -25,7 +26,7 @@ class JsonOutcomesTest {
     List<Outcome> outcomes =
         List.of(
             Outcome.replied(Ranks.of(0), "yes"),
-            Outcome.refused(Ranks.of(1), 409, "the actor's own"),
+            Outcome.refused(Ranks.of(1), FailureKind.REFUSED, 409, "the actor's own"),
             STOPPING,
             ended(3),
             ended(4).asReturned());

@@ -6,6 +6,7 @@ import dev.vertxmesh.model.Cause.ExceptionInfo;
 import dev.vertxmesh.model.Exit;
 import dev.vertxmesh.model.Exit.ExitEvidence;
 import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Next;
 import dev.vertxmesh.model.MeshEvent.Subject;
@@ -556,7 +557,8 @@ public final class MessageExamples {
   private static AskReply askReply() {
     return new AskReply(
         List.of(new Reply(Ranks.of(0), Map.of("score", 0.5), Optional.empty())),
-        List.of(new Refused(Ranks.of(1), -1, "no reply within 10000 ms")),
+        List.of(
+            new Refused(Ranks.of(1), -1, "no reply within 10000 ms", FailureKind.TIMEOUT, true)),
         List.of(crash()),
         Ranks.none());
   }

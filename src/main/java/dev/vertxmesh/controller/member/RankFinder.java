@@ -121,7 +121,7 @@ public final class RankFinder {
     List<MeshEvent> ended = over.isEmpty() ? List.of() : log.ends(over);
     return running.isEmpty() && ended.isEmpty()
         ? Optional.empty()
-        : Optional.of(new FoundRanks(running, ended, coming));
+        : Optional.of(new FoundRanks(running, ended, coming, mesh.noQuorum()));
   }
 
   private Ranks coming(Ranks ranks) {
@@ -133,7 +133,7 @@ public final class RankFinder {
   }
 
   private FoundRanks endsOf(Ranks ranks) {
-    return new FoundRanks(List.of(), log.ends(terminated(ranks)), coming(ranks));
+    return new FoundRanks(List.of(), log.ends(terminated(ranks)), coming(ranks), mesh.noQuorum());
   }
 
   /** Whoever waits is to ask another host. */

@@ -2,12 +2,14 @@ package dev.vertxmesh.proc.delivery;
 
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.ActorAddress;
+import dev.vertxmesh.protocol.ActorFailures;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.Outcome;
@@ -24,6 +26,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -174,7 +177,9 @@ public final class ActorRouter {
       delivery.add(
           actor.starting()
               ? starting(actor)
-              : Outcome.failed(undecodable.getMessage()).at(actor.rank()));
+              : Outcome.failed(FailureKind.CODEC, undecodable.getMessage())
+                  .at(actor.rank())
+                  .notDelivered());
     }
   }
 
@@ -214,25 +219,34 @@ public final class ActorRouter {
     try {
       return Outcome.replied(actor.rank(), ask.bodyOf(reply));
     } catch (RuntimeException unfit) {
-      return Outcome.failed(EventBusClient.describe(unfit)).at(actor.rank());
+      return Outcome.failed(FailureKind.CODEC, EventBusClient.describe(unfit)).at(actor.rank());
     }
   }
 
   private static Outcome refusal(Actor actor, Delivery ask, Throwable failure) {
-    if (EventBusClient.isNobodyThere(failure)) {
-      return actor.starting() ? starting(actor) : Outcome.failed(NO_CONSUMER).at(actor.rank());
+    String text = Objects.requireNonNullElse(failure.getMessage(), "");
+    // An actor may reply with the failure of a request of its own, which names another address.
+    if (EventBusClient.isNobodyThere(failure) && text.endsWith(actor.address())) {
+      return actor.starting()
+          ? starting(actor)
+          : Outcome.failed(FailureKind.NO_CONSUMER, NO_CONSUMER).at(actor.rank()).notDelivered();
     }
     if (EventBusClient.isTimeout(failure)) {
-      return Outcome.failed("did not reply within " + ask.options().getSendTimeout() + " ms")
+      return Outcome.failed(
+              FailureKind.TIMEOUT, "did not reply within " + ask.options().getSendTimeout() + " ms")
           .at(actor.rank());
     }
+    FailureKind kind =
+        failure instanceof ActorFailures.Thrown ? FailureKind.THREW : FailureKind.REFUSED;
     return failure instanceof ReplyException reply
-        ? Outcome.refused(actor.rank(), reply.failureCode(), String.valueOf(reply.getMessage()))
-        : Outcome.failed(failure.toString()).at(actor.rank());
+        ? Outcome.refused(actor.rank(), kind, reply.failureCode(), text)
+        : Outcome.failed(FailureKind.OTHER, failure.toString()).at(actor.rank());
   }
 
   private static Outcome starting(Actor actor) {
-    return Outcome.refused(actor.rank(), ErrorCode.CONFLICT.code(), "is starting").asReturned();
+    return Outcome.refused(
+            actor.rank(), FailureKind.RANK_DOWN, ErrorCode.CONFLICT.code(), "is starting")
+        .asReturned();
   }
 
   /** Fails the open asks of these ranks in the next turn, so that the report leaves first. */

@@ -1,8 +1,8 @@
 package dev.vertxmesh.proc.intercept;
 
-import dev.vertxmesh.model.Cause.ExceptionInfo;
 import dev.vertxmesh.platform.Consumers;
 import dev.vertxmesh.protocol.ActorAddress;
+import dev.vertxmesh.protocol.ActorFailures;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.serving.Call;
 import io.vertx.core.Future;
@@ -21,8 +21,6 @@ import java.util.function.Function;
 
 /** An actor's event-bus consumer: records its messages and reports what its handler throws. */
 final class TrackedConsumer {
-
-  private static final int NO_FAILURE_CODE = -1;
 
   /** Called by reflection because the arguments of a proxy have lost their generic types. */
   private static final Method HANDLER =
@@ -144,7 +142,7 @@ final class TrackedConsumer {
     } catch (Throwable escaped) {
       onThrown.handle(escaped);
       ContextInternal.current().reportException(escaped);
-      message.fail(NO_FAILURE_CODE, ExceptionInfo.of(escaped).toString());
+      message.reply(new ActorFailures.Thrown(escaped));
       return Future.failedFuture(escaped);
     }
   }

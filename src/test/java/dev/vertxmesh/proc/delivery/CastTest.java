@@ -3,6 +3,7 @@ package dev.vertxmesh.proc.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
@@ -66,7 +67,9 @@ class CastTest {
                 Ranks.range(2, 4),
                 -1,
                 "does not consume what it is sent: its verticle needs"
-                    + " vertx.eventBus().consumer(config().getString(\"mesh\"), message -> ...)"));
+                    + " vertx.eventBus().consumer(config().getString(\"mesh\"), message -> ...)",
+                FailureKind.NO_CONSUMER,
+                false));
   }
 
   @Test
@@ -101,13 +104,16 @@ class CastTest {
   void refused() {
     bench.running(ProcBench.spawn(Obedient.class, 2));
     assertThat(ask(Ranks.of(2), "refuse").refused())
-        .containsExactly(new AskReply.Refused(Ranks.of(2), 77, "I would rather not"));
+        .containsExactly(
+            new AskReply.Refused(Ranks.of(2), 77, "I would rather not", FailureKind.REFUSED, true));
     assertThat(ask(Ranks.of(2), "odd").refused().get(0).message())
         .startsWith("it replied a java.lang.Character");
     AskReply silent =
         bench.deliver(Action.ASK, Ranks.of(2, 3), "silent", AskReply.class, Duration.ofMillis(50));
     assertThat(silent.refused())
-        .containsExactly(new AskReply.Refused(Ranks.range(2, 4), -1, "did not reply within 50 ms"));
+        .containsExactly(
+            new AskReply.Refused(
+                Ranks.range(2, 4), -1, "did not reply within 50 ms", FailureKind.TIMEOUT, true));
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.vertxmesh.proc.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.proc.Blocking;
 import dev.vertxmesh.proc.ProcBench;
@@ -30,7 +31,9 @@ class InboxesTest {
       new Refused(
           FIRST,
           ErrorCode.UNAVAILABLE.code(),
-          "rank 2 of scores is busy: 3 messages are already queued");
+          "rank 2 of scores is busy: 3 messages are already queued",
+          FailureKind.BUSY,
+          false);
 
   private final ProcBench bench = ProcBench.foreign();
 
