@@ -33,8 +33,8 @@ import java.util.function.Supplier;
  * failed permanently: a cast reports them as missed, and an ask answers for them at once, with the
  * cause.
  *
- * <p>A rank receives each message at most once, and those of one sender in order, also while it
- * migrates.
+ * <p>A rank receives each message at most once, and the messages of one sender in order, even while
+ * it migrates.
  */
 public final class ActorMesh extends MeshHandle<ActorMesh> {
 
@@ -68,7 +68,7 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
   /**
    * As {@link #cast(Object)}, to some ranks of this view.
    *
-   * @return failed also if there are none, or the view has no such ranks
+   * @return a future that also fails if {@code ranks} is empty, or the view has no such ranks
    */
   public Future<CastResult> cast(Ranks ranks, Object body) {
     return cast(ranks, body, options(CAST_TIMEOUT));
@@ -82,7 +82,7 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
   /**
    * As {@link #cast(Object)}, to one rank of this view.
    *
-   * @return failed also if its inbox did not accept the message
+   * @return a future that also fails if the rank's inbox did not accept the message
    */
   public Future<Void> cast(int rank, Object body) {
     return cast(rank, body, options(CAST_TIMEOUT));
@@ -122,8 +122,8 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
   /**
    * As {@link #ask(Object, Duration)}, of some ranks of this view.
    *
-   * @return an answer for each of {@code ranks}, in their order; failed also if there are none, or
-   *     the view has no such ranks
+   * @return an answer for each of {@code ranks}, in their order; it also fails if {@code ranks} is
+   *     empty, or the view has no such ranks
    */
   public Future<ValueMesh<Answer>> ask(Ranks ranks, Object body, Duration timeout) {
     return within(timeout, options -> ask(ranks, body, options));

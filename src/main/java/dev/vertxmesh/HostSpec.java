@@ -26,7 +26,7 @@ public final class HostSpec extends MeshSpec<HostSpec> {
    */
   public static HostSpec count(int count) {
     if (count < 1) {
-      throw new IllegalArgumentException("asked for " + count + " hosts; the least is 1");
+      throw new IllegalArgumentException("asked for " + count + " hosts; the minimum is 1");
     }
     return new HostSpec(generatedName(), List.of(), count);
   }

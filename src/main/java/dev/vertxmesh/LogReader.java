@@ -165,7 +165,7 @@ public final class LogReader {
     }
   }
 
-  /** Reads from the host of the proc; if the registry does not name it any more, asks each host. */
+  /** Reads from the proc's host, or asks every host if the registry no longer lists the proc. */
   private Future<LogPart> read(ReadLog request) {
     if (host.isPresent()) {
       return read(host.get(), request);
@@ -183,7 +183,7 @@ public final class LogReader {
                 throw new MeshException(
                     "no host has the log of proc '"
                         + proc
-                        + "', because no host started it: it is where the output of its JVM goes");
+                        + "', because no host started it: see the output of its JVM");
               }
               return read(found.get().host(), request);
             });
@@ -256,7 +256,7 @@ public final class LogReader {
       context.runOnContext(now -> vertx.cancelTimer(timer));
     }
 
-    /** Reads on, and passes to the handler those of the new lines that are {@code wanted}. */
+    /** Reads the next part, and passes the {@code wanted} lines to the handler. */
     void read(UnaryOperator<List<String>> wanted) {
       context.runOnContext(
           now ->
@@ -266,7 +266,7 @@ public final class LogReader {
                   .onSuccess(part -> context.runOnContext(here -> take(part, wanted))));
     }
 
-    /** A host that was frozen, or waits for one that is, answers later. */
+    /** Retries after a timeout: the host may have been frozen, or waiting for a frozen one. */
     private void readAgain(Throwable failure, UnaryOperator<List<String>> wanted) {
       if (!EventBusClient.isTimeout(failure.getCause())) {
         ended.tryFail(failure);
@@ -301,7 +301,7 @@ public final class LogReader {
     }
   }
 
-  /** Puts the lines of a text together that comes in parts. */
+  /** Splits text that arrives in chunks into lines. */
   static final class LineSplitter {
 
     private final StringBuilder rest = new StringBuilder();
@@ -319,7 +319,7 @@ public final class LogReader {
       return lines;
     }
 
-    /** The line that was begun and will not be completed, if there is one. */
+    /** Returns the last line, if it is incomplete. */
     List<String> end() {
       List<String> last = rest.isEmpty() ? List.of() : List.of(line(rest));
       rest.setLength(0);

@@ -58,7 +58,7 @@ public final class Mesh implements Shareable {
   private static final Duration THREADS_TIMEOUT = Duration.ofSeconds(8);
   private static final Duration DRILL_TIMEOUT = Duration.ofSeconds(10);
 
-  /** How much longer than a stop, TERM and KILL the answer of a host may take. */
+  /** How long to wait for a host's reply beyond the stop, SIGTERM and SIGKILL timeouts. */
   private static final Duration DRAIN_GRACE = Duration.ofSeconds(20);
 
   private final MeshClient client;
@@ -187,7 +187,8 @@ public final class Mesh implements Shareable {
 
   /**
    * As {@link #singleton(ActorSpec)}, on a proc with a class path or JVM options of its own. Both
-   * restart always. If the actor does not start, a proc that this call started is stopped again.
+   * are always restarted. If the actor does not start, a proc that this call started is stopped
+   * again.
    */
   public Future<ActorMesh> singleton(ActorSpec actor, ProcSpec proc) {
     return client.call(
@@ -363,7 +364,7 @@ public final class Mesh implements Shareable {
 
   private static MeshException noSuchMesh(String name, List<MeshRecord> all) {
     String names = all.stream().map(MeshRecord::name).collect(Collectors.joining(", "));
-    String others = names.isEmpty() ? "there is none at all" : "there are: " + names;
+    String others = names.isEmpty() ? "the cluster has no meshes" : "there are: " + names;
     return new MeshException("no mesh is called '" + name + "'; " + others);
   }
 
@@ -383,7 +384,7 @@ public final class Mesh implements Shareable {
   }
 
   /**
-   * Returns a reader for the log of a proc, also if its mesh is gone. A missing log is reported
+   * Returns a reader for the log of a proc, even if its mesh is gone. A missing log is reported
    * when it is read.
    *
    * @param procId the id, as in lists and events

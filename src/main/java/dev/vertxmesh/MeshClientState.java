@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 
 /**
  * What all handles of one mesh share on this node: where its ranks run, and the messenger that
- * sends to them. Safe from any thread.
+ * sends to them. Thread-safe.
  */
 final class MeshClientState implements Destination {
 
@@ -36,7 +36,7 @@ final class MeshClientState implements Destination {
   private volatile MeshRecord record;
   private volatile Region whole;
 
-  /** The hosts or procs by rank, each with equally many; restarts replace them. */
+  /** The hosts or procs in rank order, all with the same number of ranks. Restarts replace them. */
   private volatile List<String> members;
 
   /** Created by the first message. */
@@ -84,14 +84,14 @@ final class MeshClientState implements Destination {
     return other.epoch() == record.epoch();
   }
 
-  /** Its ranks are as {@code found}, a later record of it, says. */
+  /** Updates the ranks from {@code found}, a newer record of the mesh. */
   synchronized void update(MeshRecord found) {
     record = found;
     members = found.members();
     whole = Region.of(found.extent());
   }
 
-  /** Fewer ranks count at once; the messenger reads where more are. */
+  /** Applies a scale-down at once. After a scale-up, the messenger looks up the new ranks. */
   private synchronized void onResized(MeshEvent event) {
     int ranks = event.ranks().size();
     Extent extent = whole.extent();
@@ -116,9 +116,7 @@ final class MeshClientState implements Destination {
     return client.registry().meshes().get(name()).onSuccess(found -> found.ifPresent(this::take));
   }
 
-  /**
-   * Takes a later record: of this mesh, or of one that was spawned again with another controller.
-   */
+  /** Applies a newer record of this mesh, or of a respawned one with another controller. */
   synchronized void take(MeshRecord found) {
     boolean successor = !isStill(found);
     update(found);
@@ -140,13 +138,13 @@ final class MeshClientState implements Destination {
     return region.isWhole(size());
   }
 
-  /** The hosts or procs that run some of {@code ranks}, in order, each with those. */
+  /** Groups {@code ranks} by the host or proc that runs them, in rank order. */
   @Override
   public Map<String, Ranks> agentsOf(Ranks ranks) {
     return agentsOf(ranks, members, Math.max(1, record.perMember()));
   }
 
-  /** As {@link #agentsOf(Ranks)}: each member runs {@code perMember} ranks that are neighbours. */
+  /** As {@link #agentsOf(Ranks)}: each member runs {@code perMember} consecutive ranks. */
   static Map<String, Ranks> agentsOf(Ranks ranks, List<String> members, int perMember) {
     Map<String, Ranks> agents = new LinkedHashMap<>();
     for (Ranks.Run run : ranks.runs()) {
@@ -172,7 +170,7 @@ final class MeshClientState implements Destination {
     return messenger;
   }
 
-  /** Completes once the messages so far have left, or after a short time. */
+  /** Completes once earlier messages have been sent, or after a short timeout. */
   Future<?> flushed() {
     return messenger == null ? Future.succeededFuture() : messenger.flushed();
   }
@@ -207,7 +205,7 @@ final class MeshClientState implements Destination {
 
   // Events
 
-  /** Subscribes a handler, on the present context. */
+  /** Subscribes a handler, on the current context. */
   Future<Subscription> subscribe(Region region, Handler<MeshEvent> handler) {
     Ranks ranks = isWhole(region) ? Ranks.none() : region.baseRanks();
     return client.hub().subscribe(name(), ranks, watchdogTimeout(), handler);

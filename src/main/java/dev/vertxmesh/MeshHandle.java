@@ -31,21 +31,21 @@ import java.util.Optional;
  *
  * <p>A handle is a name and a <em>view</em>: the whole mesh or a slice. It is cheap and
  * thread-safe, and need not be closed. Futures complete on the caller's context, and fail with a
- * {@link MeshException}, also while no host is left in the cluster.
+ * {@link MeshException}, for example while no host is left in the cluster.
  */
 public abstract sealed class MeshHandle<M extends MeshHandle<M>>
     permits HostMesh, ProcMesh, ActorMesh {
 
   private static final Duration STATE_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final Duration LONGEST_RESTART = Duration.ofMinutes(2);
+  private static final Duration RESTART_TIMEOUT = Duration.ofMinutes(2);
 
-  private static final Duration LONGEST_ROLL = Duration.ofDays(1);
+  private static final Duration ROLL_TIMEOUT = Duration.ofDays(1);
 
-  /** How much longer than a stop its answer may take. */
+  /** How long to wait for the reply to a stop beyond its deadline. */
   private static final Duration STOP_GRACE = Duration.ofSeconds(5);
 
-  /** What a stop may take at most if it has no deadline: the controller adds up the same. */
+  /** The timeouts whose sum limits a stop without a deadline. The controller uses the same sum. */
   private static final List<Setting<Duration>> STOP_TIMEOUTS =
       List.of(
           MeshSettings.CLEANUP_TIMEOUT,
@@ -162,7 +162,7 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
             });
   }
 
-  /** The state of the whole mesh, also when this is a slice. */
+  /** The state of the whole mesh, even if this is a slice. */
   public Future<MeshState> state() {
     return request(Action.GET_STATE, new MeshQuery(name()), STATE_TIMEOUT);
   }
@@ -219,7 +219,7 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
    * stop, but not for hosts.
    *
    * @param deadline how long to wait for confirmation
-   * @return the state of the whole mesh, as {@link #stop(String, Duration)}; failed also if there
+   * @return the state of the whole mesh, as {@link #stop(String, Duration)}; it also fails if there
    *     is no rank to kill, or the view has no such ranks
    */
   public Future<MeshState> kill(Ranks ranks, String reason, Duration deadline) {
@@ -243,8 +243,8 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
    * policy's limit. A mesh that has terminated is spawned again with the same specification.
    *
    * @param deadline how long to wait until they run
-   * @return the state of the whole mesh; failed also if the mesh did not start its ranks, such as a
-   *     mesh of hosts
+   * @return the state of the whole mesh; it also fails for a mesh that does not start its own
+   *     ranks, such as a mesh of hosts
    */
   public Future<MeshState> restart(Ranks ranks, String reason, Duration deadline) {
     return restart(ranks, reason, Optional.of(deadline));
@@ -283,8 +283,8 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
             () ->
                 request(
                     Action.ROLL,
-                    change.request(name(), LONGEST_ROLL),
-                    LONGEST_ROLL.plus(STOP_GRACE)));
+                    change.request(name(), ROLL_TIMEOUT),
+                    ROLL_TIMEOUT.plus(STOP_GRACE)));
   }
 
   /**
@@ -320,7 +320,7 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
 
   /** A service has timeouts of its own. */
   private Optional<Duration> defaultDeadline() {
-    return isOfService() ? Optional.empty() : Optional.of(LONGEST_RESTART);
+    return isOfService() ? Optional.empty() : Optional.of(RESTART_TIMEOUT);
   }
 
   private boolean isOfService() {
@@ -359,7 +359,7 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
   private void requireProcs() {
     if (kind() == MeshKind.HOSTS) {
       throw new IllegalArgumentException(
-          "mesh '" + name() + "' is a mesh of hosts, which have no logs: name one of procs");
+          "mesh '" + name() + "' is a mesh of hosts, which have no logs: name a mesh of procs");
     }
   }
 
@@ -403,7 +403,7 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
         : failure;
   }
 
-  /** Ranks of this view as the mesh counts them. */
+  /** Converts ranks of this view to ranks of the whole mesh. */
   Ranks baseRanks(Ranks ranks) {
     if (!Ranks.range(0, ranks()).containsAll(ranks)) {
       throw new IllegalArgumentException(
@@ -412,10 +412,10 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
     return region().baseRanks(ranks);
   }
 
-  /** As {@link #baseRanks}, and there must be one. */
+  /** As {@link #baseRanks}, but rejects an empty set. */
   Ranks requireBaseRanks(Ranks ranks) {
     if (ranks.isEmpty()) {
-      throw new IllegalArgumentException("mesh '" + name() + "': no rank is named");
+      throw new IllegalArgumentException("mesh '" + name() + "': no ranks were given");
     }
     return baseRanks(ranks);
   }

@@ -32,7 +32,7 @@ public final class MeshOptions {
     return new JsonObject(new TreeMap<String, Object>(settings));
   }
 
-  /** These over what the process was started with. */
+  /** Applies these options on top of the environment and the system properties. */
   Settings resolve() {
     return Settings.ofVerticle(settings);
   }

@@ -58,9 +58,9 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
   abstract S self();
 
   /**
-   * Sets how long ranks run without a message from their controller; zero for ever. The default is
-   * {@code mesh.orphan-timeout}. With a short lease, a pause of this JVM stops healthy ranks; with
-   * a long one, orphans live that long.
+   * Sets how long ranks run without a message from their controller; zero means no limit. The
+   * default is {@code mesh.orphan-timeout}. With a short lease, a pause of this JVM stops healthy
+   * ranks; with a long one, orphans live that long.
    */
   public S lease(Duration duration) {
     lease = Optional.of(duration);
@@ -102,9 +102,9 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
 
   /**
    * Makes the mesh independent of this JVM: its controller runs on a host and fails over to
-   * another, and the mesh runs until it is stopped. The mesh below must be resident too, or this
-   * one stops with it. A resident mesh has no owner: subscribe to it instead of using {@link
-   * #onFailure}.
+   * another, and the mesh runs until it is stopped. The mesh that it runs on must be resident too,
+   * or this one stops with it. A resident mesh has no owner: subscribe to it instead of using
+   * {@link #onFailure}.
    */
   public S resident() {
     resident = true;
@@ -114,7 +114,7 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
   /**
    * Makes the mesh {@linkplain #resident resident}, and stores it on the hosts' disks. After a
    * restart of all hosts it comes back with its latest version and size, unless it was stopped. The
-   * mesh below must be persistent as well.
+   * mesh that it runs on must be persistent as well.
    */
   public S persistent() {
     persistent = true;
@@ -139,7 +139,7 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
     }
     if (Stream.of(lease, poll).flatMap(Optional::stream).anyMatch(Duration::isNegative)) {
       throw new IllegalArgumentException(
-          "mesh '" + name + "': a lease or a time between polls is below zero");
+          "mesh '" + name + "': the lease and the poll interval must not be negative");
     }
     return new SpawnMesh(
         InternalNames.requireMesh(name),

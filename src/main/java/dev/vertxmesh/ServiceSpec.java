@@ -212,7 +212,7 @@ public final class ServiceSpec {
     return set(OptionTable.BEFORE_UPDATE_TIMEOUT, time);
   }
 
-  /** Returns all options and variables that are not set to their defaults, as mesh.yaml does. */
+  /** Resets every option and variable that this specification does not set, as mesh.yaml does. */
   public ServiceSpec replace() {
     replace = true;
     return this;

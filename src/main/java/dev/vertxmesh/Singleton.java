@@ -31,7 +31,7 @@ record Singleton(MeshClient client, ActorSpec actor, ProcSpec proc) {
     return listed.compose(before -> spawnOrFindProc().compose(state -> spawnOn(state, before)));
   }
 
-  /** A host of an earlier release refuses fast failover, and then the lease has to do. */
+  /** Falls back to the lease if a host of an earlier release refuses fast failover. */
   private Future<MeshClientState> spawnOrFindProc() {
     return client
         .spawnOrFind(proc, Optional.empty())

@@ -157,7 +157,8 @@ final class SingletonKeeper {
 
   private Future<Void> waitForItsCluster() {
     LOG.warn(
-        "singleton {} is not created again: the hosts have formed a new cluster, and the old one may be running out of reach. If it is down, restart this application",
+        "singleton {} is not created again: the hosts have formed a new cluster, and the"
+            + " old one may be unreachable but still running. If it is down, restart this application",
         handle.name());
     return Future.succeededFuture();
   }

@@ -70,7 +70,7 @@ class ActorMeshTest extends MeshFixture {
     assertThat(first.taken()).contains("cast scores 1 hello");
     assertThat(second.taken()).contains("cast scores 2 hello");
     assertThatThrownBy(() -> await(actors.ask(Ranks.none(), "?", LONG)))
-        .hasMessageContaining("no rank is named");
+        .hasMessageContaining("no ranks were given");
     assertThatThrownBy(() -> await(slice.cast(Ranks.of(2), "?")))
         .hasMessageContaining("has the ranks 0-1 in this view, not 2");
   }

@@ -99,7 +99,7 @@ class MeshTest extends MeshFixture {
         .isEqualTo(new HostStopped(2, 1, 1));
     assertFails(
         mesh.drain("gamma", "repairs", Duration.ofSeconds(1)),
-        "host 'gamma' was not drained: it is not there");
+        "host 'gamma' was not drained: nothing is registered at its address");
     await(host.close());
   }
 
@@ -191,7 +191,7 @@ class MeshTest extends MeshFixture {
     Duration negative = Duration.ofSeconds(-1);
     assertThatThrownBy(() -> await(mesh.spawn(1, ProcSpec.named("workers").lease(negative))))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("below zero");
+        .hasMessageContaining("must not be negative");
     assertThat(spawner.requests()).isEmpty();
   }
 

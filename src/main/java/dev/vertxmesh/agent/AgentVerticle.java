@@ -13,7 +13,7 @@ public abstract class AgentVerticle implements Deployable {
 
   protected Vertx vertx;
 
-  /** Where all its work is done, once it is deployed. */
+  /** The context on which the verticle does all its work; set at deployment. */
   protected Context context;
 
   protected abstract Future<?> start();

@@ -146,7 +146,7 @@ public record Program(
               .formatted(
                   name,
                   main.map(jar -> "does not contain " + jar)
-                      .orElse("does not have exactly one executable jar at its top"),
+                      .orElse("does not have exactly one executable jar at its top level"),
                   suggest(executable, home)));
     }
     return ofJar(home.relativize(chosen.get(0)).toString(), chosen.get(0), Optional.of(home));

@@ -7,25 +7,25 @@ import io.vertx.core.spi.cluster.NodeInfo;
 import java.util.Map;
 import java.util.Optional;
 
-/** Between a proc and its host, which speaks to the cluster for it. */
+/** The messages between a proc and its host, which represents it in the cluster. */
 final class AttachMessages {
 
   private AttachMessages() {}
 
   enum Want {
-    /** To be a node of the cluster; answered with {@link Joined}. */
+    /** Joins the cluster as an attached node; answered with {@link Joined}. */
     JOIN,
-    /** To be known as listening at the place that is given. */
+    /** Publishes where the proc's event bus listens. */
     LISTEN,
-    /** Where the node of that name listens; answered with {@link Place}. */
+    /** Looks up where the named node listens; answered with {@link Place}. */
     LOCATE,
-    /** To be known as a consumer of the address of that name. */
+    /** Registers a consumer of the named address. */
     REGISTER,
-    /** To be known as that no more. */
+    /** Unregisters a consumer of the named address. */
     UNREGISTER,
     /**
-     * Who consumes from the address of that name; answered with {@link Consumers}. The first change
-     * after that is told, unless nobody does.
+     * Looks up the consumers of the named address; answered with {@link Consumers}. If there are
+     * any, the proc is notified of the next change.
      */
     LOOK_UP,
     /** Acquires the clustered lock of that name; the sequence is the timeout in milliseconds. */
@@ -37,10 +37,10 @@ final class AttachMessages {
   /**
    * Proc → host.
    *
-   * @param call by which the answer is known; above 0
+   * @param call the correlation id; above 0
    * @param name an address, or the id of a node
-   * @param sequence tells consumers of one node and address apart; of an address that is looked up,
-   *     how many consumers the proc has there for itself alone
+   * @param sequence distinguishes the consumers of one node and address; in a lookup, the number of
+   *     the proc's local consumers of that address
    */
   record Request(long call, Want want, String name, long sequence, Optional<Place> place) {
 
@@ -74,7 +74,7 @@ final class AttachMessages {
   /**
    * What all members must have in common, or Hazelcast refuses the one that joins.
    *
-   * @param joiner the type of Hazelcast's way to find members
+   * @param joiner Hazelcast's joiner type
    * @param partitions how many, if that is configured
    * @param groups the type of the partition groups, if there are any
    */
@@ -100,6 +100,6 @@ final class AttachMessages {
    */
   record News(Optional<String> address, Optional<Change> change) {}
 
-  /** A change of the membership, and who is there after it. */
+  /** A membership change, with the resulting view. */
   record Change(String kind, String node, boolean data, int dataMembersLeft, View view) {}
 }

@@ -57,9 +57,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The nodes that are attached to this member of the cluster: its procs. It enters where they
- * listen, and what they consume, where vertx-hazelcast looks for both. Their ids are the id of this
- * node, a slash and a number. Safe from any thread.
+ * The nodes that are attached to this cluster member: its procs. It publishes their event-bus
+ * endpoints and consumers in the maps of vertx-hazelcast. Their ids are the id of this node, a
+ * slash and a number. Thread-safe.
  */
 public final class AttachedNodes {
 
@@ -68,7 +68,7 @@ public final class AttachedNodes {
 
   private static final Logger LOG = LoggerFactory.getLogger(AttachedNodes.class);
 
-  /** No id is given twice, also if the host agent of this JVM is deployed again. */
+  /** Ids are never reused, even if the host agent of this JVM is redeployed. */
   private static final AtomicLong ATTACHED = new AtomicLong();
 
   /** All attached nodes of this JVM: one Vertx may have several hosts. */
@@ -93,15 +93,15 @@ public final class AttachedNodes {
 
     void hear(String request);
 
-    /** Enters the proc that the node is, and keeps it known. */
+    /** Writes this node's proc record to the registry, and restores it if it is lost. */
     Future<Void> enter(ProcRecord proc);
 
-    /** The node is gone: removes all that it had. Repeating it does nothing. */
+    /** Removes all registrations of a node that is gone. Idempotent. */
     void end();
   }
 
   /**
-   * Speaks for nobody yet.
+   * Creates an instance without attached nodes.
    *
    * @throws IllegalStateException when the Vertx is not clustered by Hazelcast
    */
@@ -118,7 +118,12 @@ public final class AttachedNodes {
     this.listener =
         vertx
             .executeBlocking(() -> consumers.addEntryListener(new LookUps(), false), false)
-            .onFailure(failure -> LOG.warn("procs may send to consumers that are gone", failure));
+            .onFailure(
+                failure ->
+                    LOG.warn(
+                        "cannot watch the cluster's consumers, so procs may send to ones that no"
+                            + " longer exist",
+                        failure));
     this.watch = registry.membership().watch(this::onChange);
     this.calls = vertx.eventBus().consumer(Addresses.registry(manager.getNodeId()), this::serve);
   }
@@ -131,9 +136,7 @@ public final class AttachedNodes {
     }
   }
 
-  /**
-   * Speaks for one more node, the proc of that id, which hears by {@code tell}; from any thread.
-   */
+  /** Attaches the proc with that id; {@code tell} sends messages to it. Thread-safe. */
   public Attachment attach(String id, Consumer<String> tell) {
     Session session = new Session(id, tell);
     LIVING.add(session.node);
@@ -152,8 +155,8 @@ public final class AttachedNodes {
   }
 
   /**
-   * Removes what is left of nodes that are gone: a host that died when no other ran, or a merge,
-   * leaves some. Then enters procs again that the registry has lost, and gives how many.
+   * Removes the stale entries that a merge, or the crash of the only host, leaves behind. Then
+   * registers the procs that the registry has lost, and returns their number.
    */
   public Future<Integer> reconcile() {
     return sweeper
@@ -195,10 +198,10 @@ public final class AttachedNodes {
 
   private void onChange(MembershipChange change) {
     View view = registry.membership().view();
-    Change told =
+    Change forwarded =
         new Change(
             change.kind().name(), change.node(), change.data(), change.dataMembersLeft(), view);
-    News news = new News(Optional.empty(), Optional.of(told));
+    News news = new News(Optional.empty(), Optional.of(forwarded));
     sessions.values().forEach(session -> session.tell(news));
     if (change.kind() == Kind.MERGED) {
       sessions.values().forEach(Session::onMerged);
@@ -207,13 +210,15 @@ public final class AttachedNodes {
       sessions.values().forEach(Session::lookUpAgain);
       sweeper
           .executeBlocking(this::sweep, true)
-          .onFailure(failure -> LOG.warn("what other hosts left behind stays for now", failure));
+          .onFailure(
+              failure ->
+                  LOG.warn("cannot remove the stale registrations of other hosts yet", failure));
     }
   }
 
   /**
-   * Enters again where the attached nodes listen, and removes what belongs to attached nodes that
-   * no member speaks for. vertx-hazelcast itself publishes registrations again.
+   * Republishes the endpoints of the attached nodes, and removes the entries of nodes that are no
+   * longer attached to any member. vertx-hazelcast republishes consumers itself.
    */
   private Void sweep() {
     sessions.values().forEach(Session::restore);
@@ -244,7 +249,9 @@ public final class AttachedNodes {
         : !registry.membership().isPresent(node);
   }
 
-  /** Nodes remember who consumes from an address until they are told that this has changed. */
+  /**
+   * Notifies attached nodes when the consumers of an address change, because they cache lookups.
+   */
   private final class LookUps extends EntryAdapter<String, HazelcastRegistrationInfo> {
     @Override
     public void onEntryEvent(EntryEvent<String, HazelcastRegistrationInfo> event) {
@@ -261,7 +268,7 @@ public final class AttachedNodes {
     private final ContextInternal context = vertx.createEventLoopContext();
     private final ProcLocks locks = new ProcLocks(engine, context);
 
-    /** The addresses whose consumers the node remembers, and the call by which it asked. */
+    /** The addresses whose consumers the node has cached, each with the id of its lookup. */
     private final Map<String, Long> lookedUp = new ConcurrentHashMap<>();
 
     private final Set<Registered> registered = new LinkedHashSet<>();
@@ -286,7 +293,7 @@ public final class AttachedNodes {
         Request request = Json.readNews(Request.class, text);
         context.runOnContext(turn -> take(request));
       } catch (RequestRejectedException unreadable) {
-        LOG.warn("node {} asks for what cannot be read: {}", node, unreadable.getMessage());
+        LOG.warn("node {} sent an unreadable request: {}", node, unreadable.getMessage());
       }
     }
 
@@ -296,7 +303,7 @@ public final class AttachedNodes {
 
     private void take(Request request) {
       if (!sessions.containsKey(node)) {
-        answer(request, Future.failedFuture("this host does not speak for the node any more"));
+        answer(request, Future.failedFuture("the node is no longer attached to this host"));
         return;
       }
       switch (request.want()) {
@@ -338,7 +345,10 @@ public final class AttachedNodes {
       return new Registered(request.name(), new RegistrationInfo(node, request.sequence(), false));
     }
 
-    /** Else an actor could answer for its host, or take the orders of other procs. */
+    /**
+     * Refuses reserved addresses: an actor must not answer for its host, or receive the commands of
+     * other procs.
+     */
     private Future<Void> register(Registered one) {
       if (Addresses.isForOthers(id, one.address())) {
         String refusal = "proc " + id + " may not listen at " + one.address();
@@ -406,14 +416,14 @@ public final class AttachedNodes {
       return registry.enter(entered).compose(done -> removeIfEnded());
     }
 
-    /** A record that is written while the node ends, or afterwards, would otherwise stay. */
+    /** A record that is written while the node detaches, or afterwards, would otherwise stay. */
     private Future<Void> removeIfEnded() {
       return sessions.containsKey(node) || proc.isEmpty()
           ? Future.succeededFuture()
           : registry.procs().remove(proc.get()).mapEmpty();
     }
 
-    /** Registrations first: an address without a node is taken for one that does not answer. */
+    /** Removes the consumers first: an address whose node is missing would look unresponsive. */
     @Override
     public void end() {
       LIVING.remove(node);
@@ -430,7 +440,9 @@ public final class AttachedNodes {
                           proc.map(registry.procs()::remove)
                               .orElseGet(() -> Future.succeededFuture(false)))
                   .onFailure(
-                      failure -> LOG.warn("what node {} had is removed later", node, failure)));
+                      failure ->
+                          LOG.warn(
+                              "cannot remove the registrations of node {} yet", node, failure)));
     }
   }
 }

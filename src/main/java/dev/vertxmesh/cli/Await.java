@@ -166,8 +166,7 @@ final class Await {
       Consumer<String> remarks) {
     for (int seconds = 1; !endsWithinSecond(future); seconds++) {
       if (seconds >= limit.get().toSeconds()) {
-        throw new CliException(
-            ExitCode.UNAVAILABLE, what + " takes longer than " + seconds + " s: gave up.");
+        throw new CliException(ExitCode.UNAVAILABLE, what + " timed out after " + seconds + " s.");
       }
       if (seconds == 1 || seconds % SECONDS_BETWEEN_REMARKS == 0) {
         remarks.accept(what + " …" + (seconds == 1 ? "" : " " + seconds + " s"));

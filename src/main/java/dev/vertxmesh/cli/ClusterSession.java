@@ -111,7 +111,9 @@ final class ClusterSession {
               + cluster.map(name -> "of cluster '" + name + "' ").orElse("")
               + "answers on this machine: looked in "
               + ApiSocket.directory()
-              + ", and where other processes of this user listen. `mesh up` starts one. To ask one of another user, container or machine, add its URL: --api http://127.0.0.1:7080.");
+              + ", and where other processes of this user listen. `mesh up` starts one. To reach"
+              + " a host of another user, container or machine, add its URL: --api"
+              + " http://127.0.0.1:7080.");
     }
     List<Path> clusters =
         sockets.stream().map(socket -> socket.getParent().getFileName()).distinct().toList();
@@ -197,7 +199,7 @@ final class ClusterSession {
               + ".");
     }
     if (token.isEmpty()) {
-      throw CliException.usage(source + " is empty: it must have the token.");
+      throw CliException.usage(source + " is empty: it must contain the token.");
     }
     return token;
   }
@@ -208,7 +210,7 @@ final class ClusterSession {
     long lines = token.lines().count();
     if (lines > 1) {
       throw CliException.usage(
-          source + " has " + lines + " lines: it must have the token alone. Nothing was sent.");
+          source + " has " + lines + " lines: it must contain only the token. Nothing was sent.");
     }
     return token;
   }
@@ -354,7 +356,7 @@ final class ClusterSession {
       return "its certificate is not trusted. Give the host's api.pem as --certificate, as MESH_API_CERTIFICATE or in mesh.yaml.";
     }
     if (broken instanceof UnknownHostException) {
-      return "its name is unknown.";
+      return "its host name cannot be resolved.";
     }
     boolean unanswered = address.startsWith("http:") && CLOSED.equals(broken.getMessage());
     return broken.getMessage()

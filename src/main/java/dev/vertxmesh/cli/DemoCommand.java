@@ -146,7 +146,9 @@ final class DemoCommand extends MeshCommand.NodeCommand {
     Ranks others = Ranks.range(0, actors.ranks()).minus(dead);
     long asked = System.nanoTime();
     ValueMesh<Answer> answers = await.get("asking the others", actors.ask(others, "tally"));
-    require(answers.ranksOf(Answer::succeeded).size() == others.size(), "others did not answer");
+    require(
+        answers.ranksOf(Answer::succeeded).size() == others.size(),
+        "the other ranks did not answer");
     console.line("An ask of ranks " + others + " took " + millisSince(asked) + " ms.");
     console.line("An ask of ranks " + dead + " waits until they run again ...");
     ValueMesh<Answer> late =

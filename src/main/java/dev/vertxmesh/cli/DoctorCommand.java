@@ -94,11 +94,11 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
   private static String members(Settings settings) {
     List<String> silent = UnresponsivePorts.of(settings);
     if (silent.isEmpty()) {
-      return "no other program listens where members are looked for";
+      return "no other program listens on the ports used for member discovery";
     }
     throw new IllegalStateException(
-        ("not a member, and holds up each start: %s. Stop that program, or set %s to"
-                + " addresses with ports.")
+        ("not a cluster member, and delays every start: %s. Stop that program, or set"
+                + " %s to addresses with ports.")
             .formatted(String.join(", ", silent), MeshSettings.CLUSTER_MEMBERS));
   }
 

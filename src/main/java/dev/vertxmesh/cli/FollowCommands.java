@@ -170,7 +170,7 @@ final class FollowCommands {
         names = "--previous",
         description = {
           "Prints the replicas that exited last, and those that crashed last.",
-          "Without any, and for a mesh: the older copy of a rotated log."
+          "If there are none, or for a mesh, prints the older copy of a rotated log."
         })
     private boolean previous;
 
@@ -178,7 +178,8 @@ final class FollowCommands {
         names = "--since",
         paramLabel = "<duration>",
         description =
-            "Prints only lines of that time before now, with every replica that has exited in it.")
+            "Prints only lines newer than this duration, including those of replicas that"
+                + " have exited.")
     private Duration since;
 
     @Option(

@@ -34,7 +34,7 @@ final class Json {
     if (CODEC.fromString(text, Object.class) instanceof JsonObject object) {
       return object;
     }
-    throw new DecodeException("it is another value");
+    throw new DecodeException("it is another type of JSON value");
   }
 
   static String encode(Object value, boolean pretty) {
@@ -77,7 +77,8 @@ final class Json {
       if (!text.isBlank() && decode(text) instanceof JsonObject object) {
         return object;
       }
-      throw new DecodeException(text.isBlank() ? "it is empty" : "it is another value");
+      throw new DecodeException(
+          text.isBlank() ? "it is empty" : "it is another type of JSON value");
     } catch (DecodeException malformed) {
       throw CliException.usage("--conf is not a JSON object: " + malformed.getMessage());
     }

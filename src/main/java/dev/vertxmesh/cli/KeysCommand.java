@@ -111,11 +111,13 @@ final class KeysCommand extends MeshCommand {
       KeyFile.make(made);
     } catch (FileAlreadyExistsException exists) {
       throw new CliException(
-          ExitCode.CONFLICT, made + " exists: nodes that use it would lose their cluster.", exists);
+          ExitCode.CONFLICT,
+          made + " exists: nodes that use it could no longer join their cluster.",
+          exists);
     }
     console.line("Made " + made);
     console.remark(
-        "Copy it to each machine, as ~/.config/mesh/keys.p12 or where mesh.cluster.keys says.");
+        "Copy it to each machine, as ~/.config/mesh/keys.p12 or at the path in mesh.cluster.keys.");
     return ExitCode.OK;
   }
 }

@@ -142,7 +142,7 @@ final class ListCommands {
         arity = "0..2",
         hideParamSyntax = true,
         description =
-            "An unreachable host that is dead, or the id of a cluster whose hosts all are.")
+            "An unreachable host that is dead, or the id of a cluster whose hosts are all dead.")
     private final List<String> words = new ArrayList<>();
 
     @Override
@@ -163,11 +163,13 @@ final class ListCommands {
                     Json.joined(silent, ", "),
                     cluster.getBoolean("majority")
                         ? "have quorum, and take over their meshes"
-                        : "have no quorum, and cannot fail over or restart anything. Start those, or run `mesh hosts forget NAME` for each that is certainly down"));
+                        : "have no quorum, and cannot fail over or restart anything."
+                            + " Start the unreachable hosts, or run `mesh hosts forget NAME`"
+                            + " for each that is certainly down"));
       }
       for (Object id : cluster.getJsonArray("other-clusters", new JsonArray())) {
         console.remark(
-            "Some meshes do not fail over: they belong to another cluster, which may be running out of reach. If all its hosts are down, run `mesh hosts forget %s`."
+            "Some meshes do not fail over: they belong to another cluster, which may be unreachable but still running. If all its hosts are down, run `mesh hosts forget %s`."
                 .formatted(id));
       }
       return code;
@@ -189,9 +191,9 @@ final class ListCommands {
       JsonObject reason = new JsonObject().put("reason", "by the mesh command");
       session().post("forgetting " + words.get(1), FORGET_LIMIT, path, reason);
       console.remark(
-          ("Forgot %s. Hosts that were forgotten and start again together, out of reach of these,"
-                  + " can form a second quorum and run every rank twice. Move their state"
-                  + " directories away before you start them.")
+          ("Forgot %s. If forgotten hosts restart together and cannot reach this"
+                  + " cluster, they can form a second quorum and run every rank twice. Move"
+                  + " their state directories away before you start them.")
               .formatted(words.get(1)));
     }
   }

@@ -77,7 +77,7 @@ abstract class OptionFlags {
     boolean isKept = option.scope() != Scope.DEPLOYMENT;
     List<String> sentences = new ArrayList<>(List.of(option.help()));
     if (option.type().json() == List.class || option.type().syntax() == Syntax.FILES) {
-      sentences.add("Repeat it for each.");
+      sentences.add("Can be repeated.");
     }
     defaultText(option)
         .ifPresent(text -> sentences.add((isKept ? "Initially " : "Default: ") + text + "."));

@@ -98,7 +98,9 @@ final class OwnHost implements AutoCloseable {
     ending = true;
     try {
       command.await.finish(
-          "stopping the procs of this host", node::stopLimit, node.stop("its command exits"));
+          "stopping the procs of this host",
+          node::stopLimit,
+          node.stop("the command that started it is exiting"));
     } finally {
       delete(directory);
     }
@@ -108,7 +110,7 @@ final class OwnHost implements AutoCloseable {
     try {
       return Files.createTempDirectory("mesh-");
     } catch (IOException failure) {
-      throw new UncheckedIOException("There is no place for logs", failure);
+      throw new UncheckedIOException("Cannot create a directory for logs", failure);
     }
   }
 

@@ -140,7 +140,7 @@ final class RollCommand extends ClientCommand {
     String kind = mesh.getString("kind");
     if (!mesh.containsKey("service") && !kind.equals("procs")) {
       String on = mesh.getString("on", "");
-      String advice = on.isEmpty() ? "" : ": roll " + on + ", and they move along";
+      String advice = on.isEmpty() ? "" : ": roll " + on + ", and its actors migrate with it";
       throw CliException.usage(
           "%s consists of %s, and a jar is for procs%s.".formatted(name, kind, advice));
     }

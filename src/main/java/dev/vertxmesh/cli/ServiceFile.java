@@ -167,7 +167,7 @@ final class ServiceFile {
           text.matches("[1-9]\\d{0,5}")
               ? "the file has version %s, and this mesh command reads version %s: remove the line if it comes from a Compose file, or else upgrade the command"
                   .formatted(text, VERSION)
-              : "'version' is that of the file's format: write %s, or remove it"
+              : "'version' is the version of the file format: write %s, or remove it"
                   .formatted(VERSION));
     }
   }
@@ -373,7 +373,7 @@ final class ServiceFile {
                 return scalar.text();
               }
               throw item.problem(
-                  "'%s' takes a list of texts: put an item with ': ' or ' #' in quotes"
+                  "'%s' takes a list of strings: put an item with ': ' or ' #' in quotes"
                       .formatted(entry.key().text()));
             })
         .toList();
@@ -439,7 +439,8 @@ final class ServiceFile {
   /** An export that has failed leaves an empty file, which would remove all its variables. */
   private static Map<String, String> envFile(String text) {
     if (text.isBlank()) {
-      throw new IllegalArgumentException("it is empty; if that is meant, write a # comment in it");
+      throw new IllegalArgumentException(
+          "it is empty; if that is intended, write a # comment in it");
     }
     return EnvFile.parse(text);
   }
@@ -450,7 +451,7 @@ final class ServiceFile {
     for (Entry variable : declared(entry)) {
       Text name = variable.key();
       if (!(variable.value() instanceof Text value)) {
-        throw name.problem("the value of a variable is a text: put it in quotes");
+        throw name.problem("the value of a variable must be a string: put it in quotes");
       }
       check(
           new Entry(new Text(name.line(), "env", true), value),
@@ -474,7 +475,8 @@ final class ServiceFile {
     if (variable.value().isNull() && shell.apply(name).orElse("").isEmpty()) {
       return Optional.of(
           where
-              + " is empty, because this shell has no value for it: set it there, or write \"\" if that is meant");
+              + " is empty, because this shell has no value for it: set it there, or write \"\""
+              + " if that is intended");
     }
     if (variable.value() instanceof Text value
         && value.text().matches("(?s).*\\$\\{[A-Z_][A-Z\\d_]*[}:].*|\\$[A-Z_]+")) {

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
     },
     footer = {"  ${COMMAND-FULL-NAME}", "  ${COMMAND-FULL-NAME} --once"})
 final class TopCommand extends ClientCommand {
-  private static final String WHAT = "looking at the cluster";
+  private static final String WHAT = "reading the cluster state";
   private static final int MAX_MESHES = 100;
   private static final int MAX_EVENTS = 50;
 

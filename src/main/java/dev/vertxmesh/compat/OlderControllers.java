@@ -102,7 +102,7 @@ final class OlderControllers {
     }
     if (!left.isEmpty()) {
       Subject subject = new Subject(Subject.Kind.CONTROLLER, "controller of " + state.mesh());
-      Cause cause = Cause.of(Cause.DetectedBy.POLL, "they have ended");
+      Cause cause = Cause.of(Cause.DetectedBy.POLL, "they have terminated");
       MeshEvent stop = MeshEvent.ended(subject, Status.STOPPED, cause, Instant.now());
       ends.add(new MeshEvent(state.mesh(), left, stop));
     }

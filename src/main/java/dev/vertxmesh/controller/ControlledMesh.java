@@ -68,9 +68,9 @@ import org.slf4j.event.Level;
 final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
 
   private static final Logger LOG = LoggerFactory.getLogger(MeshController.class);
-  private static final int MOST_SAVED_EVENTS = 100;
+  private static final int MAX_SAVED_EVENTS = 100;
 
-  /** After a crash, so many notices may not have been saved. */
+  /** The maximum number of notices that a crashed controller may not have saved. */
   private static final long UNSAVED_NOTICES = 1_000;
 
   private final ControllerContext scope;
@@ -94,9 +94,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
   private final Promise<Void> ended = Promise.promise();
   private long stopTimer = Scheduler.NO_TIMER;
 
-  /**
-   * Nothing is watched yet. {@code onSuperseded} gets the reason if a later controller holds it.
-   */
+  /** Does not start monitoring. {@code onSuperseded} is called if a newer controller takes over. */
   ControlledMesh(
       ControllerContext scope,
       MeshRegistration registration,
@@ -157,7 +155,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
         new SavedMesh.State(
             revision, plan, members.shape().save(), members.gate().baselines(), mesh.isExhausted()),
         List.copyOf(publisher.subscribers().all()),
-        publisher.log().save(MOST_SAVED_EVENTS, scope.now()));
+        publisher.log().save(MAX_SAVED_EVENTS, scope.now()));
   }
 
   MeshView view() {
@@ -383,7 +381,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
     }
   }
 
-  /** Waits longer if this node is late itself. */
+  /** Limits the wait for a stop. The deadline is extended while this node is itself stalled. */
   private void giveUpAfter(Duration deadline) {
     stopTimer =
         scope.after(
@@ -456,14 +454,14 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
     finder.close();
   }
 
-  /** Another host takes over: whoever waits is to ask there. */
+  /** Hands the mesh over to another host, and redirects waiting callers there. */
   void leave() {
     mesh.handOver();
     loop.waiters().failAll(mesh.referral());
     finder.refer(mesh.referral());
   }
 
-  /** Its controller stops, whether the mesh has ended or not. */
+  /** Called when the controller stops, whether or not the mesh has terminated. */
   void close() {
     mesh.enter(Phase.ENDED);
     ended.tryComplete();

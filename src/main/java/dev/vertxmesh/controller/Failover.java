@@ -156,7 +156,7 @@ final class Failover {
       node.scheduler().cancel(retryTimer);
       retryTimer = node.scheduler().after(health.limits().hold(), this::sweep);
     }
-    // After a freeze or a merge of this node, others seem to have left that have not.
+    // After a freeze or a merge of this node, live nodes can appear to have left.
     return Future.join(
         lost.stream()
             .filter(mesh -> !isForeign(mesh))
@@ -165,7 +165,9 @@ final class Failover {
             .toList());
   }
 
-  /** The records of a cluster that runs out of reach can arrive with an application or a host. */
+  /**
+   * An application or a host can bring in the records of an unreachable cluster that still runs.
+   */
   private boolean isForeign(MeshRecord mesh) {
     if (!mesh.isForeignTo(node.quorum().clusterIds())) {
       foreign.remove(mesh.name());
@@ -173,7 +175,9 @@ final class Failover {
     }
     if (foreign.add(mesh.name())) {
       LOG.warn(
-          "cannot fail over mesh {}: it belongs to another cluster, which may be running out of reach. If all hosts of that one are down, run `mesh hosts forget {}`",
+          "cannot fail over mesh {}: it belongs to another cluster, which may be"
+              + " unreachable but still running. If all hosts of that cluster are down, run"
+              + " `mesh hosts forget {}`",
           mesh.name(),
           mesh.clusterId().orElseThrow());
     }

@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
-/** Passes the commands of users on, and answers them with the state of the mesh. */
+/** Forwards user commands, and replies with the state of the mesh. */
 record MeshRequests(
     CurrentMesh mesh,
     MeshStatus status,
@@ -45,7 +45,7 @@ record MeshRequests(
         .on(Action.KILL, StopMesh.class, request -> onStop(request, true));
   }
 
-  /** Adds what the two meshes of a service are asked under their own names. */
+  /** Registers the actions that the two meshes of a service serve under their own names. */
   void serveService(Endpoint endpoint) {
     if (mesh.scope().isService()) {
       endpoint
@@ -97,7 +97,7 @@ record MeshRequests(
         () -> confirmed(commands.stop(request, kill)));
   }
 
-  /** A command to the actors of a service is one to the service. */
+  /** Forwards a command for the actors of a service to the service itself. */
   private Future<MeshState> command(
       boolean stops,
       BiFunction<Services, Service, Future<MeshState>> verb,
@@ -141,7 +141,7 @@ record MeshRequests(
         () -> restart(request));
   }
 
-  /** A mesh that has ended is spawned again. */
+  /** A mesh that has terminated is spawned again. */
   private Future<MeshState> restart(RestartRanks request) {
     ControllerContext scope = mesh.scope();
     mesh.requireNotHandedOver();

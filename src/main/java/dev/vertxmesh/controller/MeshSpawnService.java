@@ -54,7 +54,9 @@ public final class MeshSpawnService extends VerticleBase {
     this(Optional.of(settings), "");
   }
 
-  /** Of a host of that name, which also takes over the controllers of others. */
+  /**
+   * Creates the spawn service of the named host, which also takes over the controllers of others.
+   */
   public MeshSpawnService(Settings settings, String host) {
     this(Optional.of(settings), host);
   }
@@ -65,12 +67,12 @@ public final class MeshSpawnService extends VerticleBase {
   }
 
   /**
-   * Spawns a mesh, and controls it from this JVM until either ends.
+   * Spawns a mesh, and controls it from this JVM until the mesh stops or the JVM exits.
    *
    * @return the mesh, once every rank runs. Failed, with nothing of it left, if a rank does not
-   *     come up, the name is taken, or a member is missing: a {@link
+   *     start, the name is taken, or a member is missing: a {@link
    *     dev.vertxmesh.protocol.ErrorCode.RequestRejectedException} has the causes
-   * @param owner gets what an owner is notified of
+   * @param owner receives the owner's notifications
    */
   public static Future<SpawnedMesh> spawn(
       Vertx vertx, SpawnMesh spec, Settings settings, Optional<Handler<MeshEvent>> owner) {
@@ -82,7 +84,7 @@ public final class MeshSpawnService extends VerticleBase {
                     .compose(free -> Controller.spawn(node, spec, settings, owner)));
   }
 
-  /** A standalone service has its name, although no mesh is called so. */
+  /** A standalone service reserves its name, although no mesh has that name. */
   private static Future<?> requireNoService(ControllerHost node, SpawnMesh spec) {
     return node.registry()
         .meshes()

@@ -41,8 +41,10 @@ record MeshStatus(
     RankEvents events,
     Poller poller) {
 
-  /** In the state of a mesh; all are in the pages of its events. */
-  private static final int MOST_ENDS = 100;
+  /**
+   * The maximum number of terminations in the state of a mesh. The event pages list all of them.
+   */
+  private static final int MAX_ENDS = 100;
 
   MeshState state() {
     ControllerContext scope = mesh.scope();
@@ -66,7 +68,7 @@ record MeshStatus(
         events.forced(),
         publisher.subscribers().count(),
         poller.stalls(),
-        log.latestEnds(MOST_ENDS, scope.now()),
+        log.latestEnds(MAX_ENDS, scope.now()),
         log.forgotten(),
         poller.lease(),
         Optional.of(mesh.policy().restart())
@@ -132,7 +134,7 @@ record MeshStatus(
                                 Optional.of(one.failure()).filter(why -> one.update() == 0))));
   }
 
-  /** The instances that are to stop, on hosts that are lost or have missed the end of the mesh. */
+  /** The instances that are to stop, on hosts that are lost or have missed the stop of the mesh. */
   private List<MeshState.Unconfirmed> unconfirmed() {
     Map<String, Ranks> byHost = new TreeMap<>();
     for (Placed placed : mesh.assignments().instances()) {
@@ -194,7 +196,7 @@ record MeshStatus(
         : "replaced";
   }
 
-  /** How far the rolling update is; empty if it is complete. */
+  /** The progress of the rolling update; empty if it is complete. */
   private Optional<MeshState.Roll> roll() {
     Rollout rollout = mesh.rollout();
     if (rollout.state() == Rollout.State.COMPLETE) {

@@ -89,7 +89,7 @@ final class AccessCheck {
                 request.response().putHeader("WWW-Authenticate", "Basic realm=\"mesh\"");
                 request.fail(
                     Kind.UNAUTHORIZED.because(
-                        "only the user who runs this host reads without the token of "
+                        "only the user who runs this host may read without the token in "
                             + AdminSettings.TOKEN));
               }
             });
@@ -116,7 +116,7 @@ final class AccessCheck {
     requirePrivate(request.request());
     if (!settings.get(AdminSettings.WRITES)) {
       throw Kind.FORBIDDEN.because(
-          "nothing may be changed here: set %s = true and %s on this host, or use the mesh command"
+          "this API is read-only: set %s = true and %s on this host, or use the mesh command"
               .formatted(AdminSettings.WRITES, AdminSettings.TOKEN));
     }
     if (!starts(BEARER, request.request().getHeader(HttpHeaders.AUTHORIZATION))

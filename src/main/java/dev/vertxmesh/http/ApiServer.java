@@ -371,7 +371,7 @@ public class ApiServer extends VerticleBase {
   private static void dropBase(RoutingContext request, String base) {
     String path = request.normalizedPath();
     if (path.equals(base)) {
-      request.redirect(base + "/").onFailure(gone -> LOG.debug("not redirected", gone));
+      request.redirect(base + "/").onFailure(gone -> LOG.debug("cannot send a redirect", gone));
     } else {
       reroute(request, path.substring(base.length()));
     }

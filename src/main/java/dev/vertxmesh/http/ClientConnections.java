@@ -98,13 +98,13 @@ final class ClientConnections {
       if (client.isServed() || client.goesOn()) {
         client.since = now;
       } else if (now - client.since > limit.toNanos()) {
-        LOG.debug("{} sent no whole request for {}", each.getKey().remoteAddress(), limit);
+        LOG.debug("{} sent no complete request within {}", each.getKey().remoteAddress(), limit);
         close(each.getKey());
       }
     }
   }
 
   private static void close(HttpConnection connection) {
-    connection.close().onFailure(gone -> LOG.debug("not closed", gone));
+    connection.close().onFailure(gone -> LOG.debug("cannot close a connection", gone));
   }
 }

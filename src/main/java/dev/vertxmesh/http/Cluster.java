@@ -236,8 +236,11 @@ class Cluster {
    */
   Runnable relayTraffic() {
     Endpoint relay = traffic.relay(Registry.of(vertx).membership().localNode());
-    relay.open().onFailure(failure -> LOG.debug("others cannot ask for traffic", failure));
-    return () -> relay.close().onFailure(failure -> LOG.debug("not unregistered", failure));
+    relay.open().onFailure(failure -> LOG.debug("cannot register the traffic relay", failure));
+    return () ->
+        relay
+            .close()
+            .onFailure(failure -> LOG.debug("cannot unregister the traffic relay", failure));
   }
 
   /** Asks the controller of the mesh {@code procs}. */
@@ -323,7 +326,7 @@ class Cluster {
     }
     if (found.kind() == MeshKind.HOSTS) {
       throw new IllegalArgumentException(
-          "mesh %s consists of hosts, which have no logs: name one of procs or actors"
+          "mesh %s consists of hosts, which have no logs: name a mesh of procs or actors"
               .formatted(found.name()));
     }
     return rank.isPresent() ? List.of(found.logs(rank.getAsInt())) : found.logs();
@@ -528,7 +531,7 @@ class Cluster {
                 Future.failedFuture(
                     Releases.isTooNew(failure)
                         ? ErrorCode.CONFLICT.because(
-                            "host %s is of a release that cannot reload: restart it instead"
+                            "host %s runs a release that cannot reload: restart it instead"
                                 .formatted(host.name()))
                         : failure));
   }

@@ -194,7 +194,7 @@ final class ClusterPoller {
     private final Set<String> told = new LinkedHashSet<>();
     private MeshRecord mesh;
     private Optional<JsonObject> last = Optional.empty();
-    private Future<Followed> followed = Future.failedFuture("not yet");
+    private Future<Followed> followed = Future.failedFuture("not subscribed yet");
     private boolean asking;
     private boolean askAgain;
     private boolean over;

@@ -36,7 +36,7 @@ final class JsonResponses {
 
   static HttpProblem limitReached(int max, String what) {
     return Kind.SERVICE_UNAVAILABLE.because(
-        "there are %s %s already, as many as are allowed: try again in a moment"
+        "there are %s %s already, which is the maximum: try again in a moment"
             .formatted(max, what));
   }
 
@@ -86,7 +86,7 @@ final class JsonResponses {
       return;
     }
     if (request.response().headWritten()) {
-      request.response().reset().onFailure(gone -> LOG.debug("not reset", gone));
+      request.response().reset().onFailure(gone -> LOG.debug("cannot reset a response", gone));
       return;
     }
     if (problem.kind() == Kind.SERVICE_UNAVAILABLE) {
@@ -138,7 +138,7 @@ final class JsonResponses {
           .setStatusCode(status)
           .putHeader(HttpHeaders.CONTENT_TYPE, JSON)
           .end(body.toBuffer())
-          .onFailure(gone -> LOG.debug("{} went away", request.request().remoteAddress()));
+          .onFailure(gone -> LOG.debug("{} has disconnected", request.request().remoteAddress()));
     }
   }
 }

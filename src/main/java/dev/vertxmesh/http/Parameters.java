@@ -57,7 +57,7 @@ final class Parameters {
     for (String name : given) {
       if (!List.of(known).contains(name)) {
         String choices = known.length == 0 ? "nothing" : String.join(", ", known);
-        throw bad(name, "is not known here, which takes " + choices);
+        throw bad(name, "is not known here; this route accepts " + choices);
       }
     }
   }
@@ -67,7 +67,7 @@ final class Parameters {
     if (request.body().isEmpty()) {
       return new JsonObject();
     }
-    String reason = "it is another value";
+    String reason = "it is another type of JSON value";
     try {
       if (UserJson.decode(request.body().buffer().getBytes()) instanceof JsonObject body) {
         return body;

@@ -125,7 +125,11 @@ final class SseResponse {
       LOG.info("{}: the client is disconnected: it reads too slowly", request.request().path());
       end();
       // This drops what is queued.
-      request.request().connection().close().onFailure(gone -> LOG.debug("not closed", gone));
+      request
+          .request()
+          .connection()
+          .close()
+          .onFailure(gone -> LOG.debug("cannot close an event stream's connection", gone));
       return;
     }
     if (!response.headWritten()) {
@@ -146,7 +150,7 @@ final class SseResponse {
 
   void end() {
     if (isOpen()) {
-      response.end().onFailure(gone -> LOG.debug("an event stream was not ended", gone));
+      response.end().onFailure(gone -> LOG.debug("cannot end an event stream", gone));
     }
   }
 

@@ -89,7 +89,7 @@ record WriteRoutes(
     Instant modified = Parameters.ofQuery(request, "modified").instant("modified");
     String length = http.getHeader(HttpHeaders.CONTENT_LENGTH);
     if (length == null) {
-      throw Kind.BAD_REQUEST.because("the request does not say its length: add Content-Length");
+      throw Kind.BAD_REQUEST.because("the request does not declare its length: add Content-Length");
     }
     return jars.add(
         request.pathParam("file"),
@@ -143,7 +143,8 @@ record WriteRoutes(
   private Future<JsonObject> spawn(RoutingContext request) {
     SpawnMesh order = Json.read(SpawnMesh.class, Parameters.body(request));
     if (order.owner().isPresent()) {
-      throw Kind.BAD_REQUEST.because("'owner' is not for HTTP: the mesh runs until it is stopped");
+      throw Kind.BAD_REQUEST.because(
+          "'owner' is not supported over HTTP: the mesh runs until it is stopped");
     }
     request.put(ORDER, "spawn of mesh " + order.mesh());
     return cluster.spawn(order, SPAWN_TIMEOUT).map(WriteRoutes::shape);
@@ -419,7 +420,7 @@ record WriteRoutes(
             mesh -> {
               if (mesh.kind() != MeshKind.ACTORS) {
                 throw Kind.BAD_REQUEST.because(
-                    "mesh %s consists of %s: only actors take messages"
+                    "mesh %s consists of %s: only actors receive messages"
                         .formatted(mesh.name(), UserText.of(mesh.kind())));
               }
               return key.map(text -> Ranks.of(mesh.rankOf(text, mesh.extent().ranks())))

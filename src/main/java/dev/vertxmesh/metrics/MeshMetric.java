@@ -27,8 +27,8 @@ record MeshMetric(
   static final MeshMetric RANKS_DESIRED =
       gauge(
           "vertx.mesh.ranks.desired",
-          "How many ranks of a mesh are to run: all but those that were asked to stop or have done"
-              + " their work. A `resident` mesh has no owner.",
+          "How many ranks of a mesh should be running: all except those that were stopped"
+              + " or have completed. A `resident` mesh has no owner.",
           "Compare it with those running.",
           Label.MESH,
           Label.RESIDENT);
@@ -50,7 +50,7 @@ record MeshMetric(
   static final MeshMetric FAILURES =
       counter(
           "vertx.mesh.failures",
-          "How many ranks have failed, by how that was detected.",
+          "How many ranks have failed, by detection method.",
           "process-exit: memory or a crash; ping: blocking code; lease: an unreachable controller.",
           Label.MESH,
           Label.CAUSE);
@@ -58,15 +58,16 @@ record MeshMetric(
   static final MeshMetric ESCAPES =
       counter(
           "vertx.mesh.escapes",
-          "How many exceptions escaped from ranks and did not end them (`on-escape` = report); equal"
-              + " ones of a rank within a second count once.",
+          "How many uncaught exceptions did not fail their rank (`on-escape` = report);"
+              + " identical ones from a rank within a second count once.",
           "`mesh logs` has their stacks.",
           Label.MESH);
 
   static final MeshMetric RESTARTS =
       timer(
           "vertx.mesh.restarts",
-          "Time from the end of ranks until they ran again; its count is that of the restarts.",
+          "Time from the termination of ranks until they ran again; its count is the"
+              + " number of restarts.",
           "Starts fail or take long.");
 
   static final MeshMetric NOTICE_LATENCY =
@@ -105,8 +106,8 @@ record MeshMetric(
   static final MeshMetric STALLS =
       counter(
           "vertx.mesh.controller.stalls",
-          "How many rounds of polls began late by a whole interval.",
-          "As for lateness; leases may lapse next.",
+          "How many polling rounds started at least one interval late.",
+          "The controller's event loop is blocked, or its JVM pauses; leases may expire next.",
           Label.MESH);
 
   static final MeshMetric LEASE_AGE =
@@ -132,7 +133,7 @@ record MeshMetric(
   static final MeshMetric PROCS =
       gauge(
           "vertx.mesh.host.procs",
-          "How many procs this host has, with those that ended recently.",
+          "How many procs this host has, including those that exited recently.",
           "`mesh logs` has the output of failed ones.",
           Label.HOST,
           Label.STATUS);
@@ -140,7 +141,7 @@ record MeshMetric(
   static final MeshMetric PROCS_MOST =
       gauge(
           "vertx.mesh.host.procs.most",
-          "How many procs this host takes (`mesh.host.max-procs`).",
+          "How many procs this host can run (`mesh.host.max-procs`).",
           "The procs may exceed the memory.",
           Label.HOST);
 
@@ -164,7 +165,7 @@ record MeshMetric(
   static final MeshMetric WAITING =
       gauge(
           "vertx.mesh.proc.waiting",
-          "How many messages wait in a proc that no handler has begun.",
+          "How many messages are queued for the actors of a proc.",
           "`mesh describe` names the slow actors.",
           OF_PROC);
 
@@ -172,7 +173,7 @@ record MeshMetric(
       counter(
           "vertx.mesh.proc.refused",
           "How many casts and asks a proc has refused because their actors were busy.",
-          "As for those that wait.",
+          "`mesh describe` names the slow actors.",
           OF_PROC);
 
   static final MeshMetric REPLICA_REQUESTS =
@@ -192,15 +193,16 @@ record MeshMetric(
   static final MeshMetric REPLICA_UNREAD =
       counter(
           "vertx.mesh.replica.unread",
-          "How often clients have sent it something that is not measured, because it cannot be read.",
+          "How often a standalone replica has received traffic that the agent cannot read,"
+              + " and so does not measure.",
           "Its requests and failures leave that traffic out: use the application's own metrics.",
           OF_PROC);
 
   static final MeshMetric LEFTOVERS =
       counter(
           "vertx.mesh.host.leftovers.ended",
-          "How many procs of an earlier run this host ended at its start.",
-          "It was killed while procs were frozen.",
+          "How many procs of an earlier run this host terminated at startup.",
+          "The host was killed while procs were frozen.",
           Label.HOST);
 
   enum Type {

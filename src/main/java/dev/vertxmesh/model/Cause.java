@@ -59,7 +59,7 @@ public record Cause(
     abandoned = abandoned == null ? Optional.empty() : abandoned;
   }
 
-  /** Creates a cause that has interrupted and abandoned nothing. */
+  /** Creates a cause without interrupted requests or an abandoned replacement. */
   public Cause(
       DetectedBy learned,
       String message,
@@ -159,14 +159,14 @@ public record Cause(
         learned, message, thrown, exit, output, Optional.of(found), trace, interrupted, abandoned);
   }
 
-  /** Returns a copy for a stop that has interrupted so many requests; its message says so too. */
+  /** Returns a copy that records, also in its message, how many requests a stop interrupted. */
   public Cause interrupting(int requests) {
-    String said = message + "; " + Vocabulary.interrupted(requests);
+    String extended = message + "; " + Vocabulary.interrupted(requests);
     return requests == 0
         ? this
         : new Cause(
             learned,
-            said,
+            extended,
             thrown,
             exit,
             output,
@@ -216,9 +216,9 @@ public record Cause(
   public record ExceptionInfo(
       String type, String message, List<String> stack, List<ExceptionInfo> causes) {
 
-    private static final int MOST_CAUSES = 8;
-    private static final int MOST_FRAMES = 32;
-    private static final int MOST_CHARACTERS = 4096;
+    private static final int MAX_CAUSES = 8;
+    private static final int MAX_FRAMES = 32;
+    private static final int MAX_CHARACTERS = 4096;
     private static final List<String> LOOP =
         List.of(
             "io.vertx.core.", "io.netty.", "java.", "dev.vertxmesh.proc.intercept.SupervisedVertx");
@@ -233,7 +233,7 @@ public record Cause(
     public static ExceptionInfo of(Throwable throwable) {
       List<ExceptionInfo> causes = new ArrayList<>();
       Throwable cause = GuardedThrowables.call(throwable, Throwable::getCause, broken -> null);
-      while (cause != null && causes.size() < MOST_CAUSES) {
+      while (cause != null && causes.size() < MAX_CAUSES) {
         causes.add(alone(cause, List.of()));
         cause = GuardedThrowables.call(cause, Throwable::getCause, broken -> null);
       }
@@ -261,14 +261,14 @@ public record Cause(
               .toList();
       List<String> frames =
           stack.stream()
-              .limit(Math.min(MOST_FRAMES, withoutLoop(stack)))
+              .limit(Math.min(MAX_FRAMES, withoutLoop(stack)))
               .map(StackTraceElement::toString)
               .toList();
       return new ExceptionInfo(
           throwable.getClass().getName(), messageOf(throwable), frames, causes);
     }
 
-    /** How many frames there are without those at the end that call every handler. */
+    /** The length of the stack without the event loop's frames at its bottom. */
     private static int withoutLoop(List<StackTraceElement> stack) {
       for (int length = stack.size(); length > 0; length--) {
         String type = stack.get(length - 1).getClassName();
@@ -283,9 +283,9 @@ public record Cause(
       String message =
           GuardedThrowables.call(
               throwable, Throwable::getMessage, broken -> "(its getMessage " + broken + ")");
-      return message == null || message.length() <= MOST_CHARACTERS
+      return message == null || message.length() <= MAX_CHARACTERS
           ? Objects.requireNonNullElse(message, "")
-          : message.substring(0, MOST_CHARACTERS);
+          : message.substring(0, MAX_CHARACTERS);
     }
 
     /**

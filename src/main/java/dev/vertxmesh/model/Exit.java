@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * How an operating-system process exited. A code above 128 means signal {@code code - 128}, also if
+ * How an operating-system process exited. A code above 128 means signal {@code code - 128}, even if
  * a JVM ran its shutdown hooks after SIGTERM.
  *
  * @param code the exit value as the parent saw it, 0 to 255
@@ -35,7 +35,7 @@ public record Exit(int code) {
   public Exit {
     if (code < 0 || code > 255) {
       throw new IllegalArgumentException(
-          "Exit code " + code + " is not one of a process: give a value from 0 to 255");
+          "Exit code " + code + " is out of range: give a value from 0 to 255");
     }
   }
 

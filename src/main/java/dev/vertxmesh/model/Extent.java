@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  *     Integer#MAX_VALUE}
  */
 public record Extent(List<String> labels, List<Integer> sizes) {
-  private static final int MOST_DIMENSIONS = 16;
+  private static final int MAX_DIMENSIONS = 16;
   private static final Pattern LABEL = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{0,63}");
   private static final Pattern TERM = Pattern.compile("([^=]*?)\\s*=\\s*(\\d+)");
   private static final Extent UNITY = new Extent(List.of(), List.of());
@@ -33,10 +33,10 @@ public record Extent(List<String> labels, List<Integer> sizes) {
           "an extent needs one size for each label, but labels are %s and sizes are %s"
               .formatted(labels, sizes));
     }
-    if (labels.size() > MOST_DIMENSIONS) {
+    if (labels.size() > MAX_DIMENSIONS) {
       throw new IllegalArgumentException(
           "an extent has at most %s dimensions, but %s were given: %s"
-              .formatted(MOST_DIMENSIONS, labels.size(), labels));
+              .formatted(MAX_DIMENSIONS, labels.size(), labels));
     }
     checkLabels(labels);
     checkSizes(labels, sizes);
@@ -73,16 +73,16 @@ public record Extent(List<String> labels, List<Integer> sizes) {
   }
 
   /**
-   * This extent's dimensions, then the other's.
+   * Returns this extent's dimensions followed by those of {@code inner}.
    *
-   * @throws IllegalArgumentException if they share labels, naming those, or the result would break
-   *     a rule
+   * @throws IllegalArgumentException if they share a label, or the result has too many dimensions
+   *     or ranks
    */
   public Extent concat(Extent inner) {
     List<String> shared = labels.stream().filter(inner.labels::contains).toList();
     if (!shared.isEmpty()) {
       throw new IllegalArgumentException(
-          "cannot join '%s' and '%s': both have %s; rename in one of them"
+          "cannot join '%s' and '%s': both have %s; rename the dimension in one of them"
               .formatted(this, inner, String.join(", ", shared)));
     }
     return new Extent(
@@ -196,7 +196,7 @@ public record Extent(List<String> labels, List<Integer> sizes) {
     return dimension;
   }
 
-  /** For each dimension, how many ranks lie between neighbours in it. */
+  /** For each dimension, the distance in ranks between two adjacent indices. */
   List<Integer> strides() {
     Integer[] strides = new Integer[sizes.size()];
     int stride = 1;
@@ -225,7 +225,7 @@ public record Extent(List<String> labels, List<Integer> sizes) {
       }
       if (!seen.add(label)) {
         throw new IllegalArgumentException(
-            "label '%s' is there twice in %s: each dimension needs a label of its own"
+            "label '%s' occurs twice in %s: each dimension needs a label of its own"
                 .formatted(label, labels));
       }
     }
@@ -243,7 +243,7 @@ public record Extent(List<String> labels, List<Integer> sizes) {
       ranks *= size;
       if (ranks > Integer.MAX_VALUE) {
         throw new IllegalArgumentException(
-            "labels %s with sizes %s have too many ranks: the most is %s"
+            "labels %s with sizes %s have too many ranks: the maximum is %s"
                 .formatted(labels, sizes, Integer.MAX_VALUE));
       }
     }

@@ -18,7 +18,7 @@ final class GuardedThrowables {
   /** How long a method of an exception may take. */
   private static final long TIMEOUT_MILLIS = 2000;
 
-  /** Calls methods that others have written, and which may never return. */
+  /** Runs application code that may never return. */
   private static final Executor THREADS =
       Executors.newCachedThreadPool(
           task -> {
@@ -27,7 +27,7 @@ final class GuardedThrowables {
             return thread;
           });
 
-  /** Whether the methods of an exception are those of the JDK: they return. */
+  /** Whether an exception class inherits these methods from the JDK, so they are safe to call. */
   private static final ClassValue<Boolean> PLAIN =
       new ClassValue<>() {
         @Override
@@ -37,15 +37,15 @@ final class GuardedThrowables {
         }
       };
 
-  /** The types of exceptions of which a method did not return: none is called again. */
-  private static final Set<String> ENDLESS = ConcurrentHashMap.newKeySet();
+  /** The exception types with a method that has hung. Their methods are not called again. */
+  private static final Set<String> HANGING_TYPES = ConcurrentHashMap.newKeySet();
 
   private GuardedThrowables() {}
 
   /**
-   * What a method of an exception returns.
+   * Calls a method of an exception.
    *
-   * @param otherwise the answer if it "threw X" or "did not return"
+   * @param otherwise supplies the result if the method throws or hangs, given a description of that
    */
   static <T> T call(
       Throwable throwable, Function<Throwable, T> method, Function<String, T> otherwise) {
@@ -61,7 +61,7 @@ final class GuardedThrowables {
     if (PLAIN.get(throwable.getClass())) {
       return call.get();
     }
-    if (ENDLESS.contains(type)) {
+    if (HANGING_TYPES.contains(type)) {
       return otherwise.apply("does not return");
     }
     try {
@@ -70,7 +70,7 @@ final class GuardedThrowables {
     } catch (InterruptedException hurried) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException endless) {
-      ENDLESS.add(type);
+      HANGING_TYPES.add(type);
     }
     return otherwise.apply("does not return");
   }

@@ -1,6 +1,6 @@
 package dev.vertxmesh.model;
 
-/** Keeps texts from elsewhere on one line, and as they look. */
+/** Makes untrusted text safe to print on one log line. */
 public final class LogText {
 
   private static final String NAMED = "\n\r\t";
@@ -29,14 +29,17 @@ public final class LogText {
     return line.toString();
   }
 
-  /** At most so many characters of {@code text}, and how many more there were. */
-  public static String cut(String text, int most) {
-    return text.length() <= most
+  /** Truncates {@code text}, and appends the number of omitted characters. */
+  public static String cut(String text, int maxLength) {
+    return text.length() <= maxLength
         ? text
-        : text.substring(0, most) + " ... and " + (text.length() - most) + " characters more";
+        : text.substring(0, maxLength)
+            + " ... and "
+            + (text.length() - maxLength)
+            + " characters more";
   }
 
-  /** Whether a terminal or a reader of logs may take {@code character} for more than a letter. */
+  /** Whether a terminal or a log viewer may treat {@code character} as a control character. */
   public static boolean breaks(int character) {
     int type = Character.getType(character);
     return Character.isISOControl(character)

@@ -5,8 +5,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * An event of ranks of a mesh. A proc or a host reports it without mesh and ranks, which the
- * controller adds.
+ * An event that concerns some ranks of a mesh. A proc or a host reports it without mesh and ranks,
+ * which the controller adds.
  *
  * @param mesh the name of the mesh; empty in the report of a proc or a host
  * @param ranks the ranks concerned; none means the whole mesh
@@ -134,8 +134,8 @@ public record MeshEvent(
   }
 
   /** Returns a copy for the given incarnation. */
-  public MeshEvent ofIncarnation(long life) {
-    return new MeshEvent(mesh, ranks, kind, subject, status, cause, time, life, next);
+  public MeshEvent ofIncarnation(long number) {
+    return new MeshEvent(mesh, ranks, kind, subject, status, cause, time, number, next);
   }
 
   /** Returns a copy with the given {@code next}. */

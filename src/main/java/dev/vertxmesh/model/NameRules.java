@@ -19,8 +19,8 @@ public final class NameRules {
    * Returns {@code name} if it is 1 to 100 letters, digits, dots, underscores and hyphens and
    * begins with a letter or digit.
    *
-   * @param what what is named, for the error: "mesh name"
-   * @throws IllegalArgumentException otherwise, saying what was given
+   * @param what describes the name in the error message, such as "mesh name"
+   * @throws IllegalArgumentException if the name is invalid
    */
   public static String require(String what, String name) {
     if (name == null || name.isEmpty()) {

@@ -2,7 +2,7 @@ package dev.vertxmesh.model;
 
 import java.util.Locale;
 
-/** How far a mesh is in its lifecycle. */
+/** The lifecycle phase of a mesh. */
 public enum Phase {
   STARTING,
   RUNNING,

@@ -41,7 +41,7 @@ public record ProbeUrl(Optional<String> authority, Optional<Integer> port, Strin
     return port.isEmpty() || port.get() == serverPort;
   }
 
-  /** What a replica lacks if it has no server that may be asked. */
+  /** Describes the missing server, for the error when a replica has none to probe. */
   public String missingServer() {
     return "no HTTP server" + port.map(number -> " on port " + number).orElse("");
   }

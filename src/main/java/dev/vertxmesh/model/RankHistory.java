@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What has happened to the ranks of a mesh since they ran last: how they ended, and whether they
- * are restarted. Of a rank that does not come up it has the last attempt alone.
+ * The events of each rank since it last ran: how it terminated, and whether it is being restarted.
+ * For a rank that keeps failing to start, only the last attempt is kept.
  */
 public final class RankHistory {
 
@@ -60,7 +60,7 @@ public final class RankHistory {
     }
   }
 
-  /** These ranks run again. */
+  /** Drops the events of ranks that are running again. */
   public void forget(Ranks running) {
     restarting = restarting.minus(running);
     List.copyOf(events.keySet()).forEach(event -> forget(event, running));

@@ -19,7 +19,7 @@ public record RankReport(Ranks ranks, ResourceState state) {
     }
   }
 
-  /** The same report, in which a requested stop is a part of a migration. */
+  /** Returns a copy in which a requested stop is marked as part of a migration. */
   public RankReport moving() {
     Optional<MeshEvent> event =
         state
@@ -33,7 +33,7 @@ public record RankReport(Ranks ranks, ResourceState state) {
         ranks, new ResourceState(state.status(), state.incarnation(), state.generation(), event));
   }
 
-  /** The same states in as few reports as possible. */
+  /** Merges equal states into as few reports as possible. */
   public static List<RankReport> together(Stream<RankReport> reports) {
     Map<ResourceState, Ranks> shared = new LinkedHashMap<>();
     reports.forEach(report -> shared.merge(report.state, report.ranks, Ranks::union));
@@ -47,12 +47,14 @@ public record RankReport(Ranks ranks, ResourceState state) {
    *
    * @param incarnation 1 at first, and higher after each restart
    * @param generation counts the changes of the incarnation, from 1
-   * @param event what ended it, once it has
+   * @param event the event that terminated it, if any
    */
   public record ResourceState(
       Status status, long incarnation, long generation, Optional<MeshEvent> event) {
 
-    /** The generation of an end that was observed from outside: it sorts after all others. */
+    /**
+     * The generation of a termination that was observed from outside. It sorts after all others.
+     */
     public static final long LAST_GENERATION = Integer.MAX_VALUE;
 
     public ResourceState {

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
- * A {@link Cell} for each rank, in chunks of 1,024. A chunk whose ranks are all alike is one cell;
- * in any other each rank has a reference, and ranks that changed together share their cell.
+ * A {@link Cell} for each rank, in chunks of 1,024. A uniform chunk is stored as one cell. Any
+ * other chunk has a reference per rank, and ranks that changed together share their cell.
  */
 public final class RankTable {
 
@@ -17,7 +17,7 @@ public final class RankTable {
   /** How many ranks a chunk has. */
   static final int CHUNK = 1024;
 
-  /** Of each chunk one cell, or one for each rank. */
+  /** Each chunk holds either a single cell, or one cell per rank. */
   private final Cell[][] chunks;
 
   private final int size;
@@ -57,9 +57,9 @@ public final class RankTable {
   }
 
   /**
-   * Replaces the cell of each of {@code ranks} by what {@code change} makes of it.
+   * Replaces the cell of each of {@code ranks} with the result of {@code change}.
    *
-   * @return the ranks whose status or incarnation is another now
+   * @return the ranks whose status or incarnation has changed
    * @throws IllegalArgumentException if one of the ranks is not in the table; nothing is changed
    */
   public Ranks update(Ranks ranks, UnaryOperator<Cell> change) {

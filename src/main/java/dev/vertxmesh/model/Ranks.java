@@ -18,15 +18,15 @@ import java.util.stream.IntStream;
  * neighbouring ranks shares all other runs with the original.
  */
 public final class Ranks {
-  private static final int MOST_NAMED = 20;
-  private static final int MOST_LEAF_BOUNDS = 128;
+  private static final int MAX_NAMED = 20;
+  private static final int MAX_LEAF_BOUNDS = 128;
 
-  /** One half of a tree may have so many times the runs of the other. */
-  private static final int MOST_IMBALANCE = 3;
+  /** The maximum ratio between the run counts of the two halves of a tree. */
+  private static final int MAX_IMBALANCE = 3;
 
   private static final Ranks NONE = new Ranks();
 
-  /** Start and end of each run in turn, strictly ascending; of a tree only the outermost two. */
+  /** The start and end of each run, strictly ascending. A tree stores only its outermost bounds. */
   private final int[] bounds;
 
   /** The lower and the upper half of a tree, with a gap between them; empty for a leaf. */
@@ -54,7 +54,7 @@ public final class Ranks {
   }
 
   private static Ranks ofBounds(int[] all, int from, int to) {
-    if (to - from <= MOST_LEAF_BOUNDS) {
+    if (to - from <= MAX_LEAF_BOUNDS) {
       return from == to ? NONE : new Ranks(Arrays.copyOfRange(all, from, to));
     }
     int middle = from + (to - from) / 4 * 2;
@@ -73,7 +73,7 @@ public final class Ranks {
       checkRange(start, end);
       if (start == end) {
         throw new IllegalArgumentException(
-            "a run from %s to %s is empty: its end is exclusive, so the least is %s"
+            "a run from %s to %s is empty: its end is exclusive, so the minimum is %s"
                 .formatted(start, end, start + 1L));
       }
     }
@@ -155,7 +155,7 @@ public final class Ranks {
     return other.spans(this) ? NONE : combine(other, (here, there) -> here && !there);
   }
 
-  /** Each rank moved up by a number, or down by a negative one. */
+  /** Returns these ranks with {@code by}, which may be negative, added to each. */
   public Ranks shift(int by) {
     if (isEmpty() || by == 0) {
       return this;
@@ -206,7 +206,8 @@ public final class Ranks {
    */
   public int first() {
     if (isEmpty()) {
-      throw new NoSuchElementException("there is no first of no ranks: ask isEmpty() before");
+      throw new NoSuchElementException(
+          "an empty set of ranks has no first rank: check isEmpty() first");
     }
     return bounds[0];
   }
@@ -244,11 +245,11 @@ public final class Ranks {
    * Formats the ranks for a message: {@code rank 3} or {@code ranks 0-3,8}, abbreviated if long.
    */
   public String named() {
-    if (runs().size() <= MOST_NAMED) {
+    if (runs().size() <= MAX_NAMED) {
       return (size() == 1 ? "rank " : "ranks ") + this;
     }
     StringJoiner first = new StringJoiner(",", size() + " ranks (", ", …)");
-    runs().stream().limit(MOST_NAMED).forEach(run -> first.add(run.toString()));
+    runs().stream().limit(MAX_NAMED).forEach(run -> first.add(run.toString()));
     return first.toString();
   }
 
@@ -312,7 +313,7 @@ public final class Ranks {
     }
   }
 
-  /** Whether a rank belongs to a combination of two sets, told whether it is in each. */
+  /** A set operation: whether a rank is in the result, given whether it is in each operand. */
   @FunctionalInterface
   private interface Membership {
     boolean test(boolean here, boolean there);
@@ -347,7 +348,7 @@ public final class Ranks {
     }
     int fewer = Math.min(lower.boundCount, upper.boundCount);
     int more = Math.max(lower.boundCount, upper.boundCount);
-    return lower.end() < upper.first() && more / MOST_IMBALANCE <= fewer
+    return lower.end() < upper.first() && more / MAX_IMBALANCE <= fewer
         ? new Ranks(lower, upper)
         : merge(lower.allBounds(), upper.allBounds(), (here, there) -> here || there);
   }
@@ -396,7 +397,7 @@ public final class Ranks {
     return boundCount == 2 && !other.isEmpty() && first() <= other.first() && other.end() <= end();
   }
 
-  /** After an odd number of bounds one is inside a run. */
+  /** A position is inside a run if an odd number of bounds precedes it. */
   private static boolean isOdd(int boundsPassed) {
     return (boundsPassed & 1) == 1;
   }
@@ -437,7 +438,7 @@ public final class Ranks {
       }
     }
 
-    /** What to say of a term that has another form. */
+    /** Creates the error for a malformed term. */
     static IllegalArgumentException unreadable(String term, String text, String expected) {
       return new IllegalArgumentException(
           "cannot read '%s' in '%s': expected %s".formatted(term, text, expected));
@@ -454,7 +455,7 @@ public final class Ranks {
         return Integer.parseInt(digits);
       } catch (NumberFormatException tooLarge) {
         throw new IllegalArgumentException(
-            "%s is too large: the most is %s".formatted(digits, Integer.MAX_VALUE), tooLarge);
+            "%s is too large: the maximum is %s".formatted(digits, Integer.MAX_VALUE), tooLarge);
       }
     }
   }

@@ -15,8 +15,8 @@ import java.util.stream.IntStream;
  *
  * @param extent the shape of the slice
  * @param offset the base rank of view rank 0
- * @param strides for each dimension, how many base ranks lie between neighbours in it; each is
- *     larger than the span of all dimensions inside it
+ * @param strides for each dimension, the distance in base ranks between two adjacent indices; each
+ *     is larger than the span of all dimensions inside it
  */
 public record Region(Extent extent, int offset, List<Integer> strides) {
   private static final Pattern FORM = Pattern.compile("(?:(\\d+)\\+)?([^+]*)");
@@ -33,7 +33,7 @@ public record Region(Extent extent, int offset, List<Integer> strides) {
     }
     if (offset < 0) {
       throw new IllegalArgumentException(
-          "a region cannot start at base rank %s: the least is 0".formatted(offset));
+          "a region cannot start at base rank %s: the minimum is 0".formatted(offset));
     }
     checkStrides(extent, offset, strides);
   }
@@ -83,7 +83,7 @@ public record Region(Extent extent, int offset, List<Integer> strides) {
     return extent.ranks();
   }
 
-  /** The members at one index of a dimension, which stays, with size 1. */
+  /** Returns the slice at one index of a dimension, which remains with size 1. */
   public Region at(String label, int index) {
     if (index < 0 || index >= extent.size(label)) {
       throw new IllegalArgumentException(
@@ -108,7 +108,7 @@ public record Region(Extent extent, int offset, List<Integer> strides) {
     return new Region(new Extent(labels(), sizes), start, strides);
   }
 
-  /** The rank in the mesh of a rank in the slice. */
+  /** Converts a rank of the slice to a rank of the mesh. */
   public int baseRank(int viewRank) {
     extent.checkRank(viewRank);
     int baseRank = offset;
@@ -121,7 +121,7 @@ public record Region(Extent extent, int offset, List<Integer> strides) {
     return baseRank;
   }
 
-  /** The rank in the slice of a rank in the mesh, or empty if the slice leaves it out. */
+  /** Converts a rank of the mesh to a rank of the slice; empty if it is outside the slice. */
   public OptionalInt viewRank(int baseRank) {
     if (baseRank < offset) {
       return OptionalInt.empty();
@@ -140,12 +140,12 @@ public record Region(Extent extent, int offset, List<Integer> strides) {
     return rest == 0 ? OptionalInt.of(viewRank) : OptionalInt.empty();
   }
 
-  /** The ranks of the mesh that the slice takes. */
+  /** The ranks of the mesh that the slice covers. */
   public Ranks baseRanks() {
     return baseRanks(Ranks.range(0, ranks()));
   }
 
-  /** The ranks in the mesh of some ranks in the slice. */
+  /** Converts ranks of the slice to ranks of the mesh. */
   public Ranks baseRanks(Ranks viewRanks) {
     int block = ranksInOneRun();
     Ranks.Builder baseRanks = Ranks.builder();
@@ -162,9 +162,7 @@ public record Region(Extent extent, int offset, List<Integer> strides) {
     return baseRanks.build();
   }
 
-  /**
-   * The ranks in the slice of some ranks in the mesh; those that the slice leaves out are dropped.
-   */
+  /** Converts ranks of the mesh to ranks of the slice, and drops those outside the slice. */
   public Ranks viewRanks(Ranks baseRanks) {
     if (ranksInOneRun() == ranks()) {
       return baseRanks.intersect(Ranks.range(offset, offset + ranks())).shift(-offset);
@@ -177,12 +175,12 @@ public record Region(Extent extent, int offset, List<Integer> strides) {
     return viewRanks.build();
   }
 
-  /** Whether each member of this slice is also one of the other, a slice of the same mesh. */
+  /** Whether {@code other}, a slice of the same mesh, contains every rank of this slice. */
   public boolean isWithin(Region other) {
     return other.baseRanks().containsAll(baseRanks());
   }
 
-  /** Whether this slice takes every rank of a mesh that has so many. */
+  /** Whether this slice covers every rank of a mesh of the given size. */
   public boolean isWhole(int ranksOfMesh) {
     return ranks() == ranksOfMesh && offset == 0 && baseRank(ranks() - 1) == ranksOfMesh - 1;
   }
@@ -201,7 +199,7 @@ public record Region(Extent extent, int offset, List<Integer> strides) {
         .collect(Collectors.joining(",", offset == 0 ? "" : offset + "+", ""));
   }
 
-  /** How many ranks follow each other without a gap, from each multiple of this number on. */
+  /** The length of the blocks of view ranks that map to consecutive base ranks. */
   private int ranksInOneRun() {
     int block = 1;
     for (int dimension = strides.size() - 1;
@@ -224,7 +222,7 @@ public record Region(Extent extent, int offset, List<Integer> strides) {
       span += (extent.sizes().get(dimension) - 1L) * stride;
       if (offset + span >= Integer.MAX_VALUE) {
         throw new IllegalArgumentException(
-            "offset %s and strides %s of '%s' lead beyond the last base rank there can be, %s"
+            "offset %s and strides %s of '%s' exceed the highest possible base rank, %s"
                 .formatted(offset, strides, extent, Integer.MAX_VALUE - 1));
       }
     }

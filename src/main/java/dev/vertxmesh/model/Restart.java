@@ -24,7 +24,7 @@ import java.util.Objects;
  */
 public record Restart(When when, int most, Duration window, Scope scope) {
 
-  private static final int MOST = 5;
+  private static final int DEFAULT_LIMIT = 5;
   private static final Duration WINDOW = Duration.ofMinutes(1);
 
   public enum When {
@@ -50,26 +50,26 @@ public record Restart(When when, int most, Duration window, Scope scope) {
       throw new IllegalArgumentException("at least 1 restart must be allowed, not " + most);
     }
     if (window.toMillis() < 1) {
-      throw new IllegalArgumentException("restarts are counted within 1 ms or more");
+      throw new IllegalArgumentException("the restart window must be at least 1 ms");
     }
     if (window.compareTo(DurationText.LONGEST) > 0) {
-      throw new IllegalArgumentException("restarts are counted within a year or less");
+      throw new IllegalArgumentException("the restart window must be at most a year");
     }
   }
 
   /** Failures are reported, and nothing is restarted: the default. */
   public static Restart never() {
-    return new Restart(When.NEVER, MOST, WINDOW, Scope.ONE);
+    return new Restart(When.NEVER, DEFAULT_LIMIT, WINDOW, Scope.ONE);
   }
 
-  /** Restarts ranks that failed, also with their proc or host: at most 5 times in a minute. */
+  /** Restarts a rank if it, its proc or its host fails, at most 5 times in a minute. */
   public static Restart onFailure() {
-    return new Restart(When.ON_FAILURE, MOST, WINDOW, Scope.ONE);
+    return new Restart(When.ON_FAILURE, DEFAULT_LIMIT, WINDOW, Scope.ONE);
   }
 
   /** As {@link #onFailure()}, and also restarts ranks that stopped by themselves. */
   public static Restart always() {
-    return new Restart(When.ALWAYS, MOST, WINDOW, Scope.ONE);
+    return new Restart(When.ALWAYS, DEFAULT_LIMIT, WINDOW, Scope.ONE);
   }
 
   /** Returns a copy with another limit. */
@@ -133,7 +133,8 @@ public record Restart(When when, int most, Duration window, Scope scope) {
     return new IllegalArgumentException(
         "'"
             + text
-            + "' is not never, on-failure or always, with a limit as 5/1m or forever, and 'all'");
+            + "' is not a restart policy: use never, on-failure or always, optionally with a"
+            + " limit (such as 5/1m, or forever) and 'all'");
   }
 
   @Override

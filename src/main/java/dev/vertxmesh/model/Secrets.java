@@ -23,13 +23,13 @@ public final class Secrets {
 
   public static final Secrets NONE = new Builder("").build();
 
-  private static final int SHORTEST_CREDENTIAL = 3;
-  private static final int SHORTEST_VALUE = 8;
+  private static final int MIN_CREDENTIAL_LENGTH = 3;
+  private static final int MIN_VALUE_LENGTH = 8;
 
   /** A text of this length may have been truncated within a secret. */
-  private static final int SHORTEST_TRUNCATED = 100;
+  private static final int MIN_TRUNCATED_LENGTH = 100;
 
-  private static final int SHORTEST_REMAINDER = 4;
+  private static final int MIN_REMAINDER_LENGTH = 4;
 
   private static final Pattern CREDENTIAL_NAME =
       Pattern.compile(
@@ -59,10 +59,10 @@ public final class Secrets {
 
   private record Secret(String text, String source, boolean credential) {
 
-    /** A word or a short text is only a secret where it is no part of a longer word. */
+    /** A word or a short text only counts as a secret where it is not part of a longer word. */
     boolean isAt(String all, int start) {
       boolean unmistakable =
-          credential && text.length() >= SHORTEST_VALUE && !ORDINARY.matcher(text).matches();
+          credential && text.length() >= MIN_VALUE_LENGTH && !ORDINARY.matcher(text).matches();
       return unmistakable || !(joins(all, start) || joins(all, start + text.length()));
     }
 
@@ -120,9 +120,9 @@ public final class Secrets {
         spans.add(new Span(at, at + value.length(), secret.source));
       }
     }
-    if (text.length() >= SHORTEST_TRUNCATED) {
+    if (text.length() >= MIN_TRUNCATED_LENGTH) {
       int first = Math.max(0, text.length() - value.length() + 1);
-      for (int at = first; at <= text.length() - SHORTEST_REMAINDER; at++) {
+      for (int at = first; at <= text.length() - MIN_REMAINDER_LENGTH; at++) {
         if (text.regionMatches(at, value, 0, text.length() - at) && secret.isAt(text, at)) {
           spans.add(new Span(at, text.length(), secret.source));
           return;
@@ -151,7 +151,8 @@ public final class Secrets {
     public Builder value(String name, String value) {
       credentialsIn(name, value);
       lines(value).stream()
-          .filter(line -> line.length() >= SHORTEST_VALUE || SHORT_PASSWORD.matcher(line).matches())
+          .filter(
+              line -> line.length() >= MIN_VALUE_LENGTH || SHORT_PASSWORD.matcher(line).matches())
           .filter(line -> !ORDINARY.matcher(line).matches() && !mesh.contains(line))
           .forEach(line -> secrets.putIfAbsent(line, new Secret(line, name, false)));
       return this;
@@ -199,7 +200,7 @@ public final class Secrets {
           && (!QUANTITY.matcher(value).matches() || CREDENTIAL_OF_DIGITS.matcher(name).find());
     }
 
-    /** Words in camel case, with a number at their end, do not. */
+    /** Camel-case words with a trailing number do not count as random. */
     private static boolean looksRandom(String token) {
       return token.replaceFirst("\\d{1,4}$", "").chars().anyMatch(Character::isDigit)
           || CASE_CHANGE.matcher(token).results().count() * 4 > token.length();
@@ -209,7 +210,7 @@ public final class Secrets {
     private void credential(String source, String text) {
       for (String form :
           List.of(text, decoded(text), URLEncoder.encode(text, StandardCharsets.UTF_8))) {
-        if (text.length() >= SHORTEST_CREDENTIAL && form.length() >= SHORTEST_CREDENTIAL) {
+        if (text.length() >= MIN_CREDENTIAL_LENGTH && form.length() >= MIN_CREDENTIAL_LENGTH) {
           secrets.merge(
               form, new Secret(form, source, true), (old, next) -> old.credential ? old : next);
         }

@@ -3,8 +3,8 @@ package dev.vertxmesh.model;
 import dev.vertxmesh.model.MeshEvent.Subject;
 
 /**
- * The terms in which a message speaks. Its source chooses them, because a finished message may
- * quote an application and must not be reworded.
+ * The terminology of a message. The code that creates a message chooses it, because a finished
+ * message may quote an application and must not be reworded.
  */
 public enum Vocabulary {
   /** Ranks, procs and actors. */
@@ -46,7 +46,7 @@ public enum Vocabulary {
     return requests == 1 ? "1 request was interrupted" : requests + " requests were interrupted";
   }
 
-  /** The end of a failure that the log of {@code proc} explains. */
+  /** The suffix of an error message that points to the log of {@code proc}. */
   public static String seeLog(String proc) {
     return SEE_LOG + proc + "`";
   }

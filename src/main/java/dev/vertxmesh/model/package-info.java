@@ -1,6 +1,6 @@
 /**
- * What happens to the members of a mesh, as immutable values that need the JDK only. An
- * <em>incarnation</em> is a life of a rank, a <em>generation</em> a change in it; states are
- * ordered by both.
+ * Immutable values that describe meshes, their ranks and their events. They depend only on the JDK.
+ * An <em>incarnation</em> identifies one instance of a rank, and a <em>generation</em> counts the
+ * state changes of that instance; states are ordered by both.
  */
 package dev.vertxmesh.model;

@@ -34,12 +34,12 @@ public final class ClusterOptions {
   /** Creates options for a data member with the bundled loopback configuration. */
   public ClusterOptions() {}
 
-  /** A host: holds data, and listens where the settings say. */
+  /** Options for a host, which holds data and listens on the configured address. */
   static ClusterOptions host(Settings settings) {
     return of(settings).port(settings.get(MeshSettings.CLUSTER_PORT));
   }
 
-  /** A host that listens on any port, and joins these members alone. */
+  /** Options for a host that listens on any free port, and joins only these members. */
   static ClusterOptions host(Settings settings, List<String> members) {
     return of(settings)
         .ephemeralPort()
@@ -48,7 +48,7 @@ public final class ClusterOptions {
         .joinDeadline(settings.get(MeshSettings.HOST_SPAWN_READY_TIMEOUT));
   }
 
-  /** A proc, which becomes a member for clustered data alone; it holds none itself. */
+  /** Options for a proc, which joins as a lite member only to access clustered data. */
   static ClusterOptions proc(Settings settings, List<String> members) {
     return client(settings)
         .members(members)

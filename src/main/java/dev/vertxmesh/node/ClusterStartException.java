@@ -14,7 +14,7 @@ import java.util.concurrent.TimeoutException;
 /** This node could not join its cluster; the message says why and what to check. */
 public final class ClusterStartException extends RuntimeException {
   private static final long serialVersionUID = 1L;
-  private static final int LONGEST_LIST = 3;
+  private static final int MAX_LIST_LENGTH = 3;
 
   private static final String LONGER =
       "give a longer join deadline (" + MeshSettings.CLUSTER_JOIN_TIMEOUT + ")";
@@ -82,8 +82,8 @@ public final class ClusterStartException extends RuntimeException {
   static ClusterStartException otherKeys(Config config, Object peer) {
     return new ClusterStartException(
         Reason.OTHER,
-        ("Cannot %s: %s has other keys than this node. Give all nodes the same keys (%s), and start"
-                + " them again.")
+        ("Cannot %s: %s has different keys from this node. Give all nodes the same keys"
+                + " (%s), and start them again.")
             .formatted(what(config), peer, MeshSettings.CLUSTER_KEYS),
         null);
   }
@@ -99,15 +99,15 @@ public final class ClusterStartException extends RuntimeException {
   }
 
   private static ClusterStartException tooLate(Config config, Duration deadline) {
-    List<String> silent = UnresponsivePorts.among(config);
+    List<String> unresponsive = UnresponsivePorts.among(config);
     String slowest = SlowNames.slowest(config);
     String advice;
-    if (!silent.isEmpty()) {
+    if (!unresponsive.isEmpty()) {
       advice =
-          (": what listens at %s does not answer as a member does, and every join waits for it."
-                  + " Stop it (`ss -ltnp` names it), or name members with their ports, so that it is not"
-                  + " asked.")
-              .formatted(silent);
+          (": the program that listens at %s does not answer as a cluster member, and"
+                  + " every join waits for it. Stop it (`ss -ltnp` names it), or name members"
+                  + " with their ports, so that it is not contacted.")
+              .formatted(unresponsive);
     } else if (!slowest.isEmpty()) {
       advice = ": " + slowest + ". Name members by address, or " + LONGER + ".";
     } else {
@@ -148,7 +148,7 @@ public final class ClusterStartException extends RuntimeException {
       List<String> members = join.getTcpIpConfig().getMembers();
       through =
           "members "
-              + (members.size() <= LONGEST_LIST
+              + (members.size() <= MAX_LIST_LENGTH
                   ? members.toString()
                   : "[" + members.get(0) + " … " + members.get(members.size() - 1) + "]");
     } else if (join.getKubernetesConfig().isEnabled()) {

@@ -56,10 +56,10 @@ public final class ClusteredVertx {
 
   private static final int LEAVE_SECONDS = 10;
 
-  /** How often idle connections of the event bus are tried, and how long an answer may take. */
+  /** How often idle connections of the event bus are pinged, and how long an answer may take. */
   private static final int PING_MILLISECONDS = 5000;
 
-  /** Where a member remembers the file of its keys. */
+  /** The key under which a member stores the path of its key file. */
   static final String KEYS = MeshSettings.CLUSTER_KEYS.name();
 
   private ClusteredVertx() {}
@@ -74,7 +74,7 @@ public final class ClusteredVertx {
     return start(options, Optional.empty());
   }
 
-  /** As {@link #start(ClusterOptions)}; the node counts what it does in {@code metrics}. */
+  /** As {@link #start(ClusterOptions)}; the node records its metrics in {@code metrics}. */
   static Future<Vertx> start(ClusterOptions options, Optional<MeshMetrics> metrics) {
     Config config;
     Optional<KeyFile> keys;
@@ -108,7 +108,7 @@ public final class ClusteredVertx {
                 .onSuccess(vertx -> handOver(vertx, joined))
                 .onFailure(
                     cause -> {
-                      // Without Vert.x Hazelcast would go on as a member.
+                      // If Vert.x fails to start, Hazelcast would remain a cluster member.
                       Runnable end = member.getLifecycleService()::terminate;
                       inBackground(Executors.callable(end))
                           .onComplete(ended -> joined.tryFail(cause));
@@ -132,11 +132,11 @@ public final class ClusteredVertx {
     try {
       InetAddress.getByName(name);
     } catch (UnknownHostException unknown) {
-      LOG.debug("the DNS does not know {}", name);
+      LOG.debug("cannot resolve the host name {}", name);
     }
   }
 
-  /** Does work that blocks, also where there is no Vertx. */
+  /** Runs blocking work in the background, without needing a Vertx. */
   static <T> Future<T> inBackground(Callable<T> work) {
     Promise<T> done = Promise.promise();
     ForkJoinPool.commonPool()
@@ -167,15 +167,17 @@ public final class ClusteredVertx {
     Path usual = KeyFile.usual();
     if (!Files.exists(usual)) {
       throw new IllegalArgumentException(
-          ("Other machines can reach this node, and it has no keys. Make a file of keys by"
-                  + " `mesh keys`, and copy it to each machine, as %s or where %s says. On an isolated"
-                  + " network, %s = true turns this check off.")
+          ("Other machines can reach this node, and it has no keys. Create a key file"
+                  + " with `mesh keys`, and copy it to each machine, as %s or at the path in %s."
+                  + " On an isolated network, %s = true turns this check off.")
               .formatted(usual, MeshSettings.CLUSTER_KEYS, MeshSettings.CLUSTER_INSECURE));
     }
     return Optional.of(KeyFile.read(usual));
   }
 
-  /** Makes a node of the cluster that is no member of it, and counts what waits for actors. */
+  /**
+   * Creates a node that is attached to a cluster member, and measures the queue depth of actors.
+   */
   static Future<Vertx> attach(
       ClusterOptions options, ClusterManager manager, Optional<ProcMetrics> metrics) {
     return build(
@@ -207,7 +209,7 @@ public final class ClusteredVertx {
     return leave(vertx, limit, Duration.ofSeconds(LEAVE_SECONDS));
   }
 
-  static Future<Void> leave(Vertx vertx, Duration limit, Duration patience) {
+  static Future<Void> leave(Vertx vertx, Duration limit, Duration timeout) {
     HazelcastInstance instance = Registry.hazelcast(vertx);
     Promise<Void> left = Promise.promise();
     List<Future<Void>> ends = vertx.deploymentIDs().stream().map(vertx::undeploy).toList();
@@ -216,12 +218,14 @@ public final class ClusteredVertx {
         .onComplete(
             ended -> {
               vertx.close().onSuccess(left::tryComplete).onFailure(left::tryFail);
-              after(patience, () -> cutOff(instance, left));
+              after(timeout, () -> cutOff(instance, left));
             });
     return left.future();
   }
 
-  /** Completes first: ending Hazelcast waits for a shutdown that is under way. */
+  /**
+   * Completes {@code left} first, because terminating Hazelcast waits for a shutdown in progress.
+   */
   private static void cutOff(HazelcastInstance instance, Promise<Void> left) {
     if (left.tryComplete()) {
       LOG.warn(
@@ -239,7 +243,7 @@ public final class ClusteredVertx {
     return Registry.of(vertx).membership().dataAddresses();
   }
 
-  /** The settings for the procs of this node, which speak with it by the keys that it uses. */
+  /** The settings for the procs of this node, which must use the same keys to connect to it. */
   static Settings withKeys(Vertx vertx, Settings settings) {
     String used = (String) Registry.hazelcast(vertx).getUserContext().getOrDefault(KEYS, "");
     return used.equals(settings.get(MeshSettings.CLUSTER_KEYS))
@@ -293,7 +297,7 @@ public final class ClusteredVertx {
     return vertx;
   }
 
-  /** A host that others can reach does not begin a cluster of its own beside one of other keys. */
+  /** Keeps a reachable host from forming its own cluster beside one that has different keys. */
   private static Future<Void> requireSameKeys(HazelcastInstance member, Config config) {
     Object others = member.getUserContext().get(SecureHazelcast.OTHER_KEYS);
     boolean isAlone = member.getCluster().getMembers().size() == 1;
@@ -313,13 +317,13 @@ public final class ClusteredVertx {
   private static void handOver(Vertx vertx, Promise<Vertx> joined) {
     if (!joined.tryComplete(vertx)) {
       LOG.warn("Joined the cluster after the deadline: leaving it again");
-      leave(vertx, Duration.ZERO).onFailure(cause -> LOG.warn("Leaving failed", cause));
+      leave(vertx, Duration.ZERO).onFailure(cause -> LOG.warn("Cannot leave the cluster", cause));
     }
   }
 
   /**
    * Leaves the cluster by shutting Hazelcast down first. The cluster manager of Vert.x first
-   * removes each listener at every member, which can take minutes if one of them ends at the same
+   * removes each listener at every member, which can take minutes if one of them exits at the same
    * moment; members remove the listeners of one that leaves anyway.
    */
   static final class GracefulClusterManager extends HazelcastClusterManager {
@@ -337,7 +341,9 @@ public final class ClusteredVertx {
       this.handsOver = handsOver;
     }
 
-    /** Where the event bus listens: a given member is not asked for it otherwise. */
+    /**
+     * The event bus's address. Vert.x does not take it from an externally created member by itself.
+     */
     @Override
     public String clusterHost() {
       String given = System.getProperty("hazelcast.local.localAddress");
@@ -377,7 +383,7 @@ public final class ClusteredVertx {
       NodeLookups.provideNodeInfo(vertx, found.future(), promise);
     }
 
-    /** The nodes that stay clean up. */
+    /** Skips the clean-up while this node is leaving: the remaining nodes do it. */
     @Override
     public synchronized void memberRemoved(MembershipEvent event) {
       if (!leaving) {

@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The usual transport of Vert.x, whose event bus takes loopback connections from processes of this
- * user alone. The event bus is the first server of a clustered Vertx; its other servers stay open
- * to all, and those of actors are managed by {@link Listeners}.
+ * The default Vert.x transport, except that the event bus accepts loopback connections only from
+ * processes of this user. The event bus is the first server of a clustered Vertx; its other servers
+ * stay open to all, and those of actors are managed by {@link Listeners}.
  */
 final class EventBusTransport implements Transport {
 
@@ -34,7 +34,7 @@ final class EventBusTransport implements Transport {
     this.ownUserOnly = ownUserOnly;
   }
 
-  /** As the usual transport; a server is configured before it listens. */
+  /** Delegates to the default transport, and configures each server before it listens. */
   private Object call(Method method, Object[] arguments) throws ReflectiveOperationException {
     if (method.getName().equals("configure")
         && arguments[arguments.length - 1] instanceof ServerBootstrap server) {
@@ -51,8 +51,7 @@ final class EventBusTransport implements Transport {
   }
 
   /**
-   * Hears of each connection before anything is read from it, on the thread that accepts those of
-   * all servers.
+   * Checks each connection before anything is read, on the acceptor thread that all servers share.
    */
   private static final class OwnUserOnly extends ChannelInboundHandlerAdapter {
     @Override
@@ -77,7 +76,7 @@ final class EventBusTransport implements Transport {
       }
       if (!isOwn) {
         LOG.warn(
-            "The event bus refuses {}: no process of this user is there",
+            "The event bus refuses {}: the peer is not a process of this user",
             connection.remoteAddress());
       }
       connection.unsafe().closeForcibly();
@@ -85,8 +84,8 @@ final class EventBusTransport implements Transport {
   }
 
   /**
-   * Closes the connection of a web page in a browser of this user: the event bus would take the
-   * name of an HTTP method for the length of a message, and collect 512 MB or more.
+   * Closes connections from a web page in this user's browser. The event bus would read the HTTP
+   * method as a message length, and buffer 512 MB or more.
    */
   private static final class BrowserFilter extends ChannelInboundHandlerAdapter {
     @Override

@@ -27,10 +27,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/**
- * Applies options to the configuration of a cluster; and finds unsafe defaults in that of a running
- * one.
- */
+/** Applies options to a Hazelcast configuration, and finds unsafe defaults in a running cluster. */
 final class HazelcastConfigs {
 
   static final String DEFAULT_RESOURCE = "cluster-config/loopback.xml";
@@ -39,16 +36,16 @@ final class HazelcastConfigs {
 
   private static final Pattern LOOPBACK = Pattern.compile("127\\.[0-9.*-]+|(0:){7}1|::1|localhost");
 
-  /** How long CoreDNS and then Java repeat an answer, and what the next search takes. */
-  private static final Duration DNS_MEMORY = Duration.ofSeconds(40);
+  /** How long CoreDNS and then Java cache an answer, plus the duration of the next search. */
+  private static final Duration DNS_CACHE_TIME = Duration.ofSeconds(40);
 
-  /** Applications may have clusters that look for each other after minutes only. */
-  private static final Duration LONGEST_SEARCH = Duration.ofSeconds(50);
+  /** Caps the search time, because an application may configure a merge delay of minutes. */
+  private static final Duration MAX_SEARCH_TIME = Duration.ofSeconds(50);
 
   /** Allows for one lost packet. */
   private static final int CONNECT_TIMEOUT_SECONDS = 2;
 
-  private static final int FEWEST_MISSED_HEARTBEATS = 5;
+  private static final int MIN_MISSED_HEARTBEATS = 5;
 
   private HazelcastConfigs() {}
 
@@ -107,14 +104,14 @@ final class HazelcastConfigs {
     HazelcastProperties properties = new HazelcastProperties(config);
     long interval = properties.getSeconds(ClusterProperty.HEARTBEAT_INTERVAL_SECONDS);
     long seconds =
-        Math.max(quorumTimeout.plusMillis(999).toSeconds(), FEWEST_MISSED_HEARTBEATS * interval);
+        Math.max(quorumTimeout.plusMillis(999).toSeconds(), MIN_MISSED_HEARTBEATS * interval);
     if (seconds < properties.getSeconds(ClusterProperty.MAX_NO_HEARTBEAT_SECONDS)) {
       config.setProperty(
           ClusterProperty.MAX_NO_HEARTBEAT_SECONDS.getName(), String.valueOf(seconds));
     }
   }
 
-  /** What a configuration with an endpoint for members alone listens on; empty for others. */
+  /** The member endpoint of an advanced network configuration; empty for a plain configuration. */
   private static Optional<ServerSocketEndpointConfig> membersEndpoint(Config config) {
     AdvancedNetworkConfig advanced = config.getAdvancedNetworkConfig();
     return advanced.isEnabled()
@@ -125,8 +122,8 @@ final class HazelcastConfigs {
   }
 
   /**
-   * Makes the plain network configuration, which Hazelcast then ignores, say the same as the
-   * endpoint: options and errors need to know one form only. Interfaces and ways to join are
+   * Copies the member endpoint to the plain network configuration, which Hazelcast then ignores, so
+   * that options and errors handle only one form. The interfaces and the join configuration are
    * shared.
    */
   private static void describe(ServerSocketEndpointConfig members, Config config) {
@@ -151,8 +148,8 @@ final class HazelcastConfigs {
   }
 
   /**
-   * How long a member that is alone may not have found others that started when it did: until it
-   * looks for them again, and until a DNS that names them has forgotten that it did not.
+   * How long a lone member may need to find others that started at the same time: until its next
+   * search, and until cached DNS answers that lack them have expired.
    */
   static Duration search(Config config) {
     if (isLocal(config)) {
@@ -163,8 +160,8 @@ final class HazelcastConfigs {
             new HazelcastProperties(config)
                 .getSeconds(ClusterProperty.MERGE_FIRST_RUN_DELAY_SECONDS));
     boolean isNamed = joinOf(config).getKubernetesConfig().isEnabled();
-    Duration search = isNamed ? again.plus(DNS_MEMORY) : again;
-    return search.compareTo(LONGEST_SEARCH) < 0 ? search : LONGEST_SEARCH;
+    Duration search = isNamed ? again.plus(DNS_CACHE_TIME) : again;
+    return search.compareTo(MAX_SEARCH_TIME) < 0 ? search : MAX_SEARCH_TIME;
   }
 
   private static JoinConfig joinOf(Config config) {
@@ -172,7 +169,7 @@ final class HazelcastConfigs {
     return advanced.isEnabled() ? advanced.getJoin() : config.getNetworkConfig().getJoin();
   }
 
-  /** A node without data can't begin a cluster of its own: it has time to reach a host. */
+  /** A lite member cannot form its own cluster, so it can wait longer for a host. */
   private static void awaitBusyHosts(TcpIpConfig tcp, Duration deadline) {
     int half = (int) deadline.dividedBy(2).toSeconds();
     tcp.setConnectionTimeoutSeconds(Math.max(half, tcp.getConnectionTimeoutSeconds()));
@@ -187,8 +184,8 @@ final class HazelcastConfigs {
   }
 
   /**
-   * The address that an interface is named by: {@code [::1]} and {@code localhost} are such names
-   * too. Hazelcast's wildcards stay.
+   * Resolves an interface name, such as {@code [::1]} or {@code localhost}, to an address.
+   * Hazelcast's wildcards are kept.
    */
   static String address(String name) {
     String plain = name.replaceAll("^\\[|]$", "");
@@ -225,8 +222,8 @@ final class HazelcastConfigs {
   }
 
   /**
-   * Where a member may be, as {@code host:port}. Hazelcast counts up from a node's own port where a
-   * member has none; the file's port is meant.
+   * Expands a member to its possible {@code host:port} addresses. Without a port, Hazelcast would
+   * count up from this node's own port, instead of the one in the file.
    */
   static Stream<String> withPorts(String member, Config config) {
     boolean bareIpv6 = member.indexOf(':') != member.lastIndexOf(':') && !member.contains("]");
@@ -239,7 +236,7 @@ final class HazelcastConfigs {
     return IntStream.range(first, first + count).mapToObj(port -> host + ":" + port);
   }
 
-  /** A time that should not be longer, and what it costs if it is. */
+  /** The recommended maximum of a Hazelcast timing, and the consequence of exceeding it. */
   private record Timing(HazelcastProperty property, int longestSeconds, String cost) {}
 
   private static final List<Timing> TIMINGS =
@@ -249,17 +246,17 @@ final class HazelcastConfigs {
           new Timing(
               ClusterProperty.CONNECT_ALL_WAIT_SECONDS,
               0,
-              "A node that joins two others or more waits for 1 s, and up to %s s"),
+              "A node that joins two or more others waits for 1 s, and up to %s s"),
           new Timing(
               ClusterProperty.MEMBER_LIST_PUBLISH_INTERVAL_SECONDS,
               10,
-              "A node that joins as another comes or goes may wait for %s s"),
+              "A node that joins while another joins or leaves may wait for %s s"),
           new Timing(
               ClusterProperty.MAX_NO_HEARTBEAT_SECONDS,
               30,
               "A frozen node is noticed only after %s s"));
 
-  /** Said of a cluster on several machines that has no keys. */
+  /** The warning for a cluster on several machines that has no keys. */
   static final String OPEN =
       "Other machines can reach this node, and it has no keys: whoever reaches its ports can read"
           + " everything in the cluster, and run programs on all of its machines.";
@@ -289,7 +286,7 @@ final class HazelcastConfigs {
           "The cluster name is Hazelcast's default, \"dev\": any other Hazelcast nearby may join.");
     }
     if (usesMulticast(joinOf(config))) {
-      warnings.add("Members are found by multicast: strangers on this network may join.");
+      warnings.add("Members are found by multicast: any node on this network may join.");
     }
     if (properties.getBoolean(ClusterProperty.PHONE_HOME_ENABLED)) {
       warnings.add("Hazelcast phones home (hazelcast.phone.home.enabled).");
@@ -313,7 +310,7 @@ final class HazelcastConfigs {
     return warnings;
   }
 
-  /** Found by auto-detection, multicast is what Hazelcast falls back to. */
+  /** Auto-detection counts too, because Hazelcast falls back to multicast. */
   private static boolean usesMulticast(JoinConfig join) {
     boolean chosen =
         join.getTcpIpConfig().isEnabled()

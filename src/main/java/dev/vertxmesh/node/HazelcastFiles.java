@@ -22,11 +22,11 @@ import java.util.stream.Collectors;
 import org.w3c.dom.Document;
 import org.xml.sax.SAXParseException;
 
-/** Reads the files in which people describe a cluster, and says what is wrong with one. */
+/** Reads Hazelcast configuration files, and explains their errors. */
 final class HazelcastFiles {
 
-  private static final int MOST_BYTES = 16 << 20;
-  private static final int LONGEST_PROBLEM = 400;
+  private static final int MAX_BYTES = 16 << 20;
+  private static final int MAX_PROBLEM_LENGTH = 400;
   private static final char NO_BREAK_SPACE = '\u00a0';
 
   private static final Pattern CHARSET =
@@ -37,17 +37,17 @@ final class HazelcastFiles {
   private static final Pattern OF_CLIENT =
       Pattern.compile("(?m)^hazelcast-client|<hazelcast-client");
 
-  /** What the parser of YAML says of a line. */
+  /** Matches an error of the YAML parser, and its line number. */
   private static final Pattern YAML_PROBLEM =
       Pattern.compile("(?m)^(.+)\\R in reader, line (\\d+)");
 
-  /** What a check by the schema says, and of which key. */
+  /** Matches a schema violation, and its key. */
   private static final Pattern SCHEMA_PROBLEM =
       Pattern.compile("(?m)^\\s*(\\S.*)\\R(?:Note.*\\R)?\\s*instance location: #?/?(.*)$");
 
   private HazelcastFiles() {}
 
-  /** The configuration of the jar. */
+  /** Reads a configuration that is bundled in the jar. */
   static Config resource(String name) {
     try (InputStream stream = HazelcastFiles.class.getClassLoader().getResourceAsStream(name)) {
       if (stream == null) {
@@ -78,28 +78,29 @@ final class HazelcastFiles {
     }
     String text = "";
     try {
-      text = text(UserText.bytes(file, MOST_BYTES));
+      text = text(UserText.bytes(file, MAX_BYTES));
       if (text.isBlank()) {
         throw new IllegalArgumentException("it is empty");
       }
       if (OF_CLIENT.matcher(text).find()) {
         throw new IllegalArgumentException(
-            "it is for a client of Hazelcast, and nodes are members");
+            "it configures a Hazelcast client, but nodes are Hazelcast members");
       }
       return parse(text);
     } catch (HazelcastException e) {
       String old =
           OF_HAZELCAST_3.matcher(text).find()
-              ? ". It is for Hazelcast 3, whose group is cluster-name now: begin with a file of cluster-config"
+              ? ". It is for Hazelcast 3, whose 'group' is now 'cluster-name': start"
+                  + " from a file in cluster-config"
               : "";
       throw unreadable(file, problem(e) + old, e);
     } catch (IllegalArgumentException e) {
-      String from = " (seen from " + Path.of("").toAbsolutePath() + ")";
+      String from = " (relative to " + Path.of("").toAbsolutePath() + ")";
       throw unreadable(file, e.getMessage() + (file.isAbsolute() ? "" : from), e);
     }
   }
 
-  /** XML may declare another charset than UTF-8; what is parsed has none. */
+  /** Decodes the file. XML may declare a charset other than UTF-8; the result declares none. */
   private static String text(byte[] bytes) {
     Matcher declared = CHARSET.matcher(new String(bytes, StandardCharsets.ISO_8859_1));
     boolean other =
@@ -109,7 +110,9 @@ final class HazelcastFiles {
     return CHARSET.matcher(text).replaceFirst("$1");
   }
 
-  /** No-break spaces, as pages of the web have them, are blanks if the text is none otherwise. */
+  /**
+   * If parsing fails, retries without no-break spaces, which text copied from a web page may have.
+   */
   private static Config parse(String text) {
     InputStream stream = new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
     try {
@@ -136,29 +139,30 @@ final class HazelcastFiles {
     return new IllegalArgumentException("Cluster configuration " + file + ": " + problem, cause);
   }
 
-  /** In a sentence, with the line or the key. */
+  /** Describes a parse error in one sentence, with its line or key. */
   private static String problem(Throwable refused) {
     Throwable root = refused;
     while (root.getCause() != null) {
       root = root.getCause();
     }
-    String said = String.valueOf(root.getMessage());
+    String message = String.valueOf(root.getMessage());
     if (root instanceof SAXParseException xml) {
       String plain =
-          said.replaceAll("^cvc-[^:]*: |\\{\"[^\"]*\":|}", "")
-              .replaceFirst("Invalid content .* element ('[^']*')\\. .*", "$1 cannot stand here");
-      return "line " + xml.getLineNumber() + ": " + LogText.cut(plain, LONGEST_PROBLEM);
+          message
+              .replaceAll("^cvc-[^:]*: |\\{\"[^\"]*\":|}", "")
+              .replaceFirst("Invalid content .* element ('[^']*')\\. .*", "$1 is not allowed here");
+      return "line " + xml.getLineNumber() + ": " + LogText.cut(plain, MAX_PROBLEM_LENGTH);
     }
-    if (root instanceof ClassCastException || said.endsWith("0 are present")) {
-      return "it has no keys; it begins with hazelcast:";
+    if (root instanceof ClassCastException || message.endsWith("0 are present")) {
+      return "it has no Hazelcast settings; a YAML configuration begins with hazelcast:";
     }
     String ofLine =
         YAML_PROBLEM
-            .matcher(said)
+            .matcher(message)
             .results()
             .reduce((first, last) -> last)
             .map(last -> "line " + last.group(2) + ": " + last.group(1))
-            .orElse(said);
+            .orElse(message);
     String ofKeys =
         SCHEMA_PROBLEM
             .matcher(root.toString())
@@ -167,7 +171,7 @@ final class HazelcastFiles {
             .map(HazelcastFiles::ofKey)
             .collect(Collectors.joining("; "));
     return ofKeys.isEmpty()
-        ? ofLine.replaceFirst("found character .*TAB.*", "a tab; indent by blanks")
+        ? ofLine.replaceFirst("found character .*TAB.*", "a tab; indent with spaces")
         : ofKeys;
   }
 

@@ -28,10 +28,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds members by TCP/IP, as Hazelcast does. But it looks for other parts of the cluster, with
- * which this one is to merge, everywhere at once: Hazelcast waits for 5 s at each port where nobody
- * listens, and a member that leaves waits for that. And it joins another part only if it can stay
- * there: if it reaches all of its members, and has waited for its {@link MergeBackoff}.
+ * Hazelcast's TCP/IP joiner, with two changes. It probes all addresses in parallel when it searches
+ * for a split cluster to merge with: Hazelcast waits for 5 s at each unused port, which also delays
+ * a member that is leaving. And it merges only if it can stay: it must reach all members of the
+ * other side, and its {@link MergeBackoff} must have elapsed.
  */
 final class MemberSearch extends TcpIpJoiner implements MembershipListener, LifecycleListener {
 
@@ -48,9 +48,9 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
   private boolean staysOut;
 
   /**
-   * The search of a member that starts; it must hear who comes and goes.
+   * Creates the joiner of a starting member. It must be registered as a membership listener.
    *
-   * @param type how it says that it finds members: all of a cluster must say the same
+   * @param type the joiner type that it reports, which must be the same on all members
    */
   MemberSearch(Node node, String type) {
     super(node);
@@ -72,13 +72,13 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
     }
   }
 
-  /** Hazelcast tells no other joiner than its own who comes and goes. */
+  /** Hazelcast notifies only its own joiner of membership changes. */
   @Override
   public void memberAdded(MembershipEvent event) {
     onMemberAdded(event.getMember());
   }
 
-  /** It may be cut off, and is looked for from now on. */
+  /** The member may only be partitioned, so later searches include it. */
   @Override
   public void memberRemoved(MembershipEvent event) {
     onMemberRemoved(event.getMember());
@@ -87,7 +87,10 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
     }
   }
 
-  /** Only the part that is to join the other gets here, and asks again at its next search. */
+  /**
+   * Called only on the side that merges into the other. A skipped merge is retried at the next
+   * search.
+   */
   @Override
   protected void startClusterMerge(Address target, int memberListVersion) {
     Optional<String> obstacle = obstacle(target);
@@ -96,7 +99,7 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
     } else {
       setTargetAddress(null);
       if (!staysOut) {
-        LOG.warn("this node stays out of the cluster of {}: {}", target, obstacle.get());
+        LOG.warn("this node does not merge into the cluster of {}: {}", target, obstacle.get());
       }
     }
     staysOut = obstacle.isPresent();
@@ -152,7 +155,7 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
       Thread.currentThread().interrupt();
       return List.of();
     } catch (ExecutionException | TimeoutException | HazelcastException unanswered) {
-      LOG.debug("{} does not name its members", target, unanswered);
+      LOG.debug("{} did not send its member list", target, unanswered);
       return List.of();
     }
   }
@@ -164,7 +167,7 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
     }
   }
 
-  /** Who is to be asked for a merge: who can be reached, or has asked this member. */
+  /** The merge candidates: the nodes that are reachable, or have connected to this member. */
   @Override
   public Collection<Address> getFilteredPossibleAddresses() {
     return connectTo(super.getFilteredPossibleAddresses()).getConnections().stream()

@@ -20,8 +20,8 @@ final class MemberVersions {
   /**
    * A sentence that names the members of another version, with both versions; empty if there are
    * none. Such members cannot read what this node sends to join; but a client of Hazelcast may have
-   * another version than its cluster, and so can ask those that take clients. Ours take none; the
-   * members of plain applications do.
+   * another version than its cluster, and so can ask the members that accept clients. Ours accept
+   * none; the members of plain applications do.
    *
    * @param own the version in this JVM
    */
@@ -31,7 +31,7 @@ final class MemberVersions {
       return "";
     }
     ClientConfig client = new ClientConfig().setClusterName(config.getClusterName());
-    // It finds nobody at most addresses.
+    // Most addresses have no member, which is not worth logging.
     client.setProperty(ClusterProperty.LOGGING_TYPE.getName(), "none");
     client
         .getNetworkConfig()
@@ -65,7 +65,7 @@ final class MemberVersions {
     }
   }
 
-  /** Where this node listens, as {@code host:port}: it may not have ended yet. */
+  /** The {@code host:port} address of this node, which may not have shut down yet. */
   private static String own(Config config) {
     return config.getUserContext().get(SecureHazelcast.OWN_ADDRESS) instanceof InetSocketAddress own
         ? own.getHostString() + ":" + own.getPort()

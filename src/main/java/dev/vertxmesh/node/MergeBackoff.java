@@ -11,7 +11,7 @@ final class MergeBackoff {
 
   private static final Duration STABLE = Duration.ofMinutes(1);
   private static final Duration FIRST_PERIOD = Duration.ofSeconds(15);
-  private static final int MOST_DOUBLINGS = 4;
+  private static final int MAX_DOUBLINGS = 4;
 
   private Optional<Duration> mergedAt = Optional.empty();
   private Duration until = Duration.ZERO;
@@ -31,7 +31,7 @@ final class MergeBackoff {
       return;
     }
     if (now.minus(mergedAt.get()).compareTo(STABLE) < 0) {
-      until = now.plus(FIRST_PERIOD.multipliedBy(1L << Math.min(failedMerges++, MOST_DOUBLINGS)));
+      until = now.plus(FIRST_PERIOD.multipliedBy(1L << Math.min(failedMerges++, MAX_DOUBLINGS)));
     } else {
       failedMerges = 0;
     }

@@ -154,8 +154,8 @@ final class NodeApi {
   }
 
   /**
-   * Stops serving, before anything that it shows ends. The Future belongs to no context: what is
-   * composed with it goes on when the event loops have ended.
+   * Stops serving, before the components that the API shows. The result has no context, so its
+   * handlers still run after the event loops have stopped.
    */
   Future<Void> stop(Vertx vertx) {
     if (server.isEmpty()) {
@@ -187,12 +187,12 @@ final class NodeApi {
                             searched.minus(Ticker.system().now()))))));
   }
 
-  /** Hosts that start at the same moment are clusters of their own until they find each other. */
+  /** Hosts that start at the same moment form separate clusters until they find each other. */
   static Optional<String> searching(int hosts, Duration left) {
     return hosts > 1 || left.isNegative() || left.isZero()
         ? Optional.empty()
         : Optional.of(
-            "this host is alone, and looks for others for "
+            "this host is alone, and keeps searching for other hosts for "
                 + DurationText.spoken(left.truncatedTo(ChronoUnit.SECONDS).plusSeconds(1)));
   }
 
@@ -217,7 +217,7 @@ final class NodeApi {
                 quorum.holds() ? Optional.empty() : Optional.of("no quorum: " + quorum.reason()));
   }
 
-  /** Another member, or an operator of Hazelcast, can shut it down: it never comes back. */
+  /** Another member or an operator can shut the Hazelcast instance down, and it never restarts. */
   private static Optional<String> ended(HazelcastInstance hazelcast) {
     return hazelcast.getLifecycleService().isRunning()
         ? Optional.empty()

@@ -37,9 +37,10 @@ public final class ProcNode implements ProcMain.Node, LiteMembers {
     this.metrics = metrics;
   }
 
-  /** Starts the proc that the environment describes, and ends the JVM when it has ended. */
+  /** Starts the proc that the environment describes, and exits the JVM when it has stopped. */
   public static void main(String[] arguments) {
-    // To load a logging framework takes as long as what reads JSON: a start has both side by side.
+    // Loading the logging framework takes as long as loading the JSON parser, so both run in
+    // parallel.
     CompletableFuture<ProcBootstrap> read =
         CompletableFuture.supplyAsync(
             () -> ProcBootstrap.from(System.getenv()), task -> new Thread(task).start());
@@ -82,7 +83,7 @@ public final class ProcNode implements ProcMain.Node, LiteMembers {
         : Optional.empty();
   }
 
-  /** Those that the host gives; also for what reads the settings of its process, as a Mesh does. */
+  /** Applies the host's settings, also as system properties, where a {@code Mesh} reads them. */
   static Settings settings(Map<String, String> given) {
     given.forEach(System::setProperty);
     return Settings.of(SettingsLayer.commandLine(given));

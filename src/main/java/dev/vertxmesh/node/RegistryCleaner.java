@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes the records of hosts and procs whose nodes have left. Every host runs one; they do no
- * harm to each other.
+ * Removes the records of hosts and procs whose nodes have left. Every host runs one; they can
+ * safely run concurrently.
  */
 final class RegistryCleaner extends VerticleBase {
 
@@ -37,7 +37,7 @@ final class RegistryCleaner extends VerticleBase {
   private long nextSweep = Scheduler.NO_TIMER;
   private Optional<Registration> watch = Optional.empty();
 
-  /** Of the registry of {@code node}, on which it is to be deployed. */
+  /** Creates a cleaner for the registry of {@code node}, on which it must be deployed. */
   RegistryCleaner(Vertx node, Settings settings) {
     Scheduler scheduler = Scheduler.of(node);
     LocalHealth.Limits limits = LocalHealth.Limits.of(settings);
@@ -66,7 +66,9 @@ final class RegistryCleaner extends VerticleBase {
     return Future.succeededFuture();
   }
 
-  /** A join leaves nothing behind, and each sweep asks every member, the starting one too. */
+  /**
+   * Ignores joins: they leave no stale records, and a sweep would query the starting member too.
+   */
   private void onMembership(MembershipChange change) {
     if (change.kind() == MembershipChange.Kind.MERGED) {
       health.merged();
@@ -90,7 +92,7 @@ final class RegistryCleaner extends VerticleBase {
                     remove(registry.hosts(), hosts, host -> !nodes.contains(host.node())),
                     remove(registry.procs(), procs, proc -> !nodes.contains(proc.node())));
               }
-              // This node was frozen or cut off: nodes seem to have left that have not.
+              // This node was frozen or partitioned, so live nodes can appear to have left.
               vertx.cancelTimer(nextSweep);
               nextSweep = vertx.setTimer(health.limits().hold().toMillis(), fired -> sweep());
               return Future.succeededFuture();

@@ -8,18 +8,18 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** How long the DNS takes for the names of members: a join waits for each of them. */
+/** Measures the DNS lookups of member names, because a join waits for each of them. */
 final class SlowNames {
 
   private static final Duration SLOW = Duration.ofSeconds(1);
   private static final String KEY = "mesh.cluster.lookup";
 
-  /** The question that took longest, or is under way. */
+  /** The slowest lookup, or the one in progress. */
   private record LookUp(String name, Supplier<Duration> time) {}
 
   private SlowNames() {}
 
-  /** Asks for each name, so that Hazelcast finds the answers in the cache of Java. Blocks. */
+  /** Resolves each name, so that Hazelcast finds it in the JVM's DNS cache. Blocks. */
   static void ask(Config config, Consumer<String> resolver, Ticker ticker) {
     TcpIpConfig tcp = config.getNetworkConfig().getJoin().getTcpIpConfig();
     if (!tcp.isEnabled()) {

@@ -29,12 +29,14 @@ import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 
 /**
- * Traces requests by OpenTelemetry, as Vert.x does, with the names of meshes for what goes to
- * actors. Touch this class only where vertx-opentelemetry is on the class path.
+ * Vert.x's OpenTelemetry tracing, with the spans of actor messages named after their mesh. Load
+ * this class only if vertx-opentelemetry is on the class path.
  */
 final class Tracing implements VertxTracerFactory {
 
-  /** Has OpenTelemetry read its usual variables, {@code OTEL_…}, unless the application set it. */
+  /**
+   * Makes OpenTelemetry read its usual variables, {@code OTEL_…}, unless the application set it.
+   */
   private static final String AUTOMATIC = "otel.java.global-autoconfigure.enabled";
 
   private static final String PROTOCOL = "otel.exporter.otlp.protocol";
@@ -89,7 +91,10 @@ final class Tracing implements VertxTracerFactory {
 
     private OwnSdk() {}
 
-    /** Sets the global OpenTelemetry, and returns what exports the last spans before the exit. */
+    /**
+     * Sets the global OpenTelemetry, and returns a task that exports the last spans before the
+     * exit.
+     */
     static Optional<Runnable> start() {
       try {
         OpenTelemetrySdk sdk =

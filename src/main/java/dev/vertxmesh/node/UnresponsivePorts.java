@@ -19,8 +19,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * Finds what listens where members are looked for and does not answer as they do: another program,
- * or a frozen member. Every join waits for it, with a thread of Hazelcast that keeps a core busy.
+ * Finds discovery ports whose listener does not answer as a member: another program, or a frozen
+ * member. Every join waits for such a port, while a Hazelcast thread keeps a core busy.
  */
 public final class UnresponsivePorts {
 
@@ -28,17 +28,17 @@ public final class UnresponsivePorts {
   private static final int CONNECT_MILLISECONDS = 300;
   private static final int ANSWER_MILLISECONDS = 1000;
 
-  /** For all addresses together, also those that cannot be resolved. */
+  /** The time limit for all addresses together, including those that cannot be resolved. */
   private static final int LIMIT_MILLISECONDS = 2000;
 
-  /** As many as a member without a port has addresses. */
+  /** One thread for each address that is tried for a member without a port. */
   private static final int THREADS = 20;
 
   private UnresponsivePorts() {}
 
   /**
-   * Those that would delay a host with these settings, as {@code host:port}. Blocks for up to two
-   * seconds; what it has not reached by then is left out.
+   * Returns the ports that would delay a host with these settings, as {@code host:port}. Blocks for
+   * up to two seconds; addresses not probed by then are left out.
    *
    * @throws IllegalArgumentException if the cluster configuration cannot be read
    */
@@ -47,8 +47,8 @@ public final class UnresponsivePorts {
   }
 
   /**
-   * Those among the members that the configuration names; none if it finds them otherwise. A member
-   * that is still joining does not answer itself.
+   * Returns the unresponsive ports in the configured member list; none with other discovery
+   * methods. This node's own port is skipped, because it does not answer while joining.
    */
   static List<String> among(Config config) {
     Object own = config.getUserContext().get(SecureHazelcast.OWN_ADDRESS);
@@ -58,22 +58,24 @@ public final class UnresponsivePorts {
     }
     ExecutorService threads = Executors.newFixedThreadPool(THREADS);
     try {
-      List<CompletableFuture<Optional<String>>> looks =
+      List<CompletableFuture<Optional<String>>> probes =
           tcp.getMembers().stream()
               .flatMap(member -> HazelcastConfigs.withPorts(member, config))
               .map(Optional::of)
-              .map(one -> supplyAsync(() -> one.filter(there -> isSilent(there, own)), threads))
               .map(
-                  look ->
-                      look.completeOnTimeout(Optional.empty(), LIMIT_MILLISECONDS, MILLISECONDS))
+                  one ->
+                      supplyAsync(() -> one.filter(there -> isUnresponsive(there, own)), threads))
+              .map(
+                  probe ->
+                      probe.completeOnTimeout(Optional.empty(), LIMIT_MILLISECONDS, MILLISECONDS))
               .toList();
-      return looks.stream().map(CompletableFuture::join).flatMap(Optional::stream).toList();
+      return probes.stream().map(CompletableFuture::join).flatMap(Optional::stream).toList();
     } finally {
       threads.shutdownNow();
     }
   }
 
-  private static boolean isSilent(String address, Object own) {
+  private static boolean isUnresponsive(String address, Object own) {
     int colon = address.lastIndexOf(':');
     try (Socket socket = new Socket()) {
       int port = Integer.parseInt(address.substring(colon + 1));
@@ -84,13 +86,13 @@ public final class UnresponsivePorts {
       socket.connect(there, CONNECT_MILLISECONDS);
       socket.setSoTimeout(ANSWER_MILLISECONDS);
       socket.getOutputStream().write(GREETING);
-      return isSilent(socket.getInputStream());
-    } catch (IOException | IllegalArgumentException nobody) {
+      return isUnresponsive(socket.getInputStream());
+    } catch (IOException | IllegalArgumentException notListening) {
       return false;
     }
   }
 
-  private static boolean isSilent(InputStream answer) throws IOException {
+  private static boolean isUnresponsive(InputStream answer) throws IOException {
     try {
       answer.read();
       return false;

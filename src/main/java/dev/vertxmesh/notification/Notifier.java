@@ -119,7 +119,7 @@ public final class Notifier extends VerticleBase {
     if (busy.add(key)) {
       Future.succeededFuture()
           .compose(begin -> work.get())
-          .onFailure(failure -> LOG.debug("cannot look at {} at present", key, failure))
+          .onFailure(failure -> LOG.debug("cannot check {} at present", key, failure))
           .onComplete(done -> busy.remove(key));
     }
   }
@@ -131,7 +131,7 @@ public final class Notifier extends VerticleBase {
             ReportedHosts.class,
             before ->
                 stopped
-                    ? Future.failedFuture("this host stops")
+                    ? Future.failedFuture("this host is stopping")
                     : Future.succeededFuture(
                         before
                             .orElse(ReportedHosts.NONE)

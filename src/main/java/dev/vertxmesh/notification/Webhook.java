@@ -86,7 +86,7 @@ final class Webhook {
   /** Queues a message. If the queue is full, its oldest one is dropped. */
   void post(JsonObject message) {
     if (queue.size() == MOST_QUEUED) {
-      drop(queue.remove(), MOST_QUEUED + " later ones are waiting");
+      drop(queue.remove(), MOST_QUEUED + " newer notifications are queued");
     }
     queue.add(message);
     sendNext();
@@ -97,7 +97,7 @@ final class Webhook {
     closed = true;
     scheduler.cancel(timer);
     if (sending) {
-      LOG.warn("{} notifications may be lost: this host stops", queue.size() + 1);
+      LOG.warn("{} notifications may be lost: this host is stopping", queue.size() + 1);
     }
   }
 

@@ -255,7 +255,11 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     Ranks present = order.ranks().minus(toStart(order));
     if (!present.isEmpty()) {
       throw ErrorCode.CONFLICT.because(
-          "ranks " + present + " of " + mesh + " are here already; the others may be spawned");
+          "ranks "
+              + present
+              + " of "
+              + mesh
+              + " already exist on this proc; the others may be spawned");
     }
   }
 

@@ -397,7 +397,7 @@ public final class ProcAgent extends AgentVerticle {
         return Future.succeededFuture(ownState());
       }
       throw ErrorCode.UNAVAILABLE.because(
-          "a proc cannot report its own end; ask its host agent about " + wait.mesh());
+          "a proc cannot report its own exit; ask its host agent about " + wait.mesh());
     }
     return actors
         .find(wait.mesh())

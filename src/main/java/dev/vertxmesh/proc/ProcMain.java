@@ -188,7 +188,7 @@ public final class ProcMain {
     switch (message.verb()) {
       case CLUSTER -> node.hear(message.text());
       case STOP -> stop(message.text());
-      default -> LOG.debug("the host says: {}", message);
+      default -> LOG.debug("message from the host: {}", message);
     }
   }
 
@@ -243,8 +243,8 @@ public final class ProcMain {
   }
 
   private void onNotDeployed(Throwable failure) {
-    LOG.error("this proc cannot take actors", failure);
-    leave("the proc cannot take actors: " + failure, () -> jvm.exit(1));
+    LOG.error("this proc cannot accept actors", failure);
+    leave("the proc cannot accept actors: " + failure, () -> jvm.exit(1));
   }
 
   /** On a thread of its own, because it blocks until the last messages are written. */

@@ -55,7 +55,7 @@ record ProcRegistration(Optional<Registry> registry, boolean isExposed) {
 
   private static Future<Void> taken(ProcRecord other) {
     return Future.failedFuture(
-        "The proc name '%s' is taken by process %s, node %s: give this proc another one by %s"
+        "The proc name '%s' is taken by process %s, node %s: give this proc another name with %s"
             .formatted(other.id(), other.pid(), other.node(), MeshSettings.PROC_NAME));
   }
 

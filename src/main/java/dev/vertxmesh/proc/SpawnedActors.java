@@ -50,7 +50,8 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   /** In place of what an actor does that is not waited for. */
   private static final Promise<Object> ABANDONED = Promise.promise();
 
-  private static final String GIVEN_UP = "it has ended, and is not waited for";
+  private static final String GIVEN_UP =
+      "the actor has terminated, so its result is no longer awaited";
 
   private final AgentContext agent;
   private final Spawn spawn;

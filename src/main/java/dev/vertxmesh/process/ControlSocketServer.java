@@ -127,8 +127,8 @@ final class ControlSocketServer {
       return run.resolve(name);
     } catch (IOException e) {
       throw new LaunchException(
-          ("Cannot make a directory of our own for the control socket in %s (%s): give a directory"
-                  + " that this user may write to")
+          ("Cannot create a private directory for the control socket in %s (%s): give a"
+                  + " directory that this user may write to")
               .formatted(directory, e),
           e);
     }
@@ -197,7 +197,7 @@ final class ControlSocketServer {
 
     void open() {
       long helloTimer =
-          context.owner().setTimer(HELLO_LIMIT.toMillis(), late -> refuse("it said no HELLO"));
+          context.owner().setTimer(HELLO_LIMIT.toMillis(), late -> refuse("it sent no HELLO"));
       RecordParser lines = RecordParser.newDelimited("\n", this::line);
       lines.maxRecordSize(ControlMessage.MAXIMUM_LINE_BYTES);
       lines.exceptionHandler(tooLong -> refuse(tooLong.getMessage()));
@@ -233,7 +233,7 @@ final class ControlSocketServer {
       }
       Connection claimed = message.verb() == Verb.HELLO ? expected.remove(message.text()) : null;
       if (claimed == null) {
-        refuse("it did not begin with a HELLO and a token that is expected");
+        refuse("it did not begin with a HELLO and a known token");
       } else {
         connection = claimed;
         connection.attach(socket);

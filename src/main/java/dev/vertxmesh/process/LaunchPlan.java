@@ -240,7 +240,7 @@ public record LaunchPlan(
     for (String option : options) {
       if (!option.startsWith("-")) {
         throw new IllegalArgumentException(
-            "'" + option + "' is no JVM option: write one a line, beginning with '-'");
+            "'" + option + "' is not a JVM option: write one per line, beginning with '-'");
       }
     }
     return options;

@@ -354,7 +354,7 @@ public final class LaunchedProcess {
           Optional.of(plan.crashReport()).filter(Files::exists),
           exit.code() == ProcessGroup.KILLED && memory.explainsEnd());
     } catch (RuntimeException unreadable) {
-      LOG.warn("Cannot read what '{}' (pid {}) left behind", name(), pid(), unreadable);
+      LOG.warn("Cannot read the exit details of '{}' (pid {})", name(), pid(), unreadable);
       return new ProcessExit(exit, List.of(), Optional.empty(), false);
     }
   }
@@ -484,8 +484,8 @@ public final class LaunchedProcess {
         signalAll(Signal.KILL);
         if (!ProcessGroup.await(this::isGone, killLimit, new CountDownLatch(1))) {
           throw new LaunchException(
-              ("'%s' (pid %s) or what it started is still there %s after KILL: look for it in an"
-                      + " uninterruptible wait")
+              ("'%s' (pid %s) or one of its child processes still exists %s after KILL:"
+                      + " it may be in uninterruptible sleep")
                   .formatted(name(), pid(), DurationText.spoken(killLimit)));
         }
       }

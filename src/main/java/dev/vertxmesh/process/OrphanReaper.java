@@ -56,7 +56,7 @@ public final class OrphanReaper {
       if (awaitEnd(file.token(), KILL_LIMIT)) {
         file.remove(directory);
       } else {
-        LOG.error("{} is still there {} after KILL", file, DurationText.spoken(KILL_LIMIT));
+        LOG.error("{} still exists {} after KILL", file, DurationText.spoken(KILL_LIMIT));
       }
     }
     return ended;
@@ -73,7 +73,7 @@ public final class OrphanReaper {
     if (!awaitEnd(token, grace)) {
       ProcessGroup.carrying(token).forEach(pid -> ProcessGroup.end(pid, true));
       if (!awaitEnd(token, KILL_LIMIT)) {
-        LOG.error("{} is still there {} after KILL", name, DurationText.spoken(KILL_LIMIT));
+        LOG.error("{} still exists {} after KILL", name, DurationText.spoken(KILL_LIMIT));
       }
     }
     removeCache(directory, name);
@@ -94,7 +94,7 @@ public final class OrphanReaper {
           .filter(pid -> pid == own || ProcessHandle.of(pid).isEmpty())
           .forEach(pid -> removeCache(directory, name + "." + pid));
     } catch (IOException unreadable) {
-      LOG.warn("Cannot look for what Vert.x has cached in {}", folder, unreadable);
+      LOG.warn("Cannot look for Vert.x cache directories in {}", folder, unreadable);
     }
     return folder.resolve(name + "." + own + LaunchPlan.CACHE);
   }
@@ -108,7 +108,7 @@ public final class OrphanReaper {
         }
       }
     } catch (IOException | UncheckedIOException failure) {
-      LOG.warn("Cannot remove what Vert.x cached for '{}' in {}", name, folder, failure);
+      LOG.warn("Cannot remove the Vert.x cache of '{}' in {}", name, folder, failure);
     }
   }
 
@@ -129,7 +129,7 @@ public final class OrphanReaper {
         }
       }
     } catch (IOException failure) {
-      LOG.warn("Cannot look for leftovers in {}", folder, failure);
+      LOG.warn("Cannot look for orphaned processes in {}", folder, failure);
     }
     return found;
   }

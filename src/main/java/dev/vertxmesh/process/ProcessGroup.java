@@ -262,7 +262,7 @@ public final class ProcessGroup {
   private static void refuseAll(long group) {
     if (group <= 1) {
       throw new IllegalArgumentException(
-          "Process group " + group + " is not ours: give the pid of a group's leader, above 1");
+          "Process group " + group + " is not valid: give the pid of a group's leader, above 1");
     }
   }
 }

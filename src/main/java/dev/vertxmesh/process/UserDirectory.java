@@ -93,7 +93,7 @@ public final class UserDirectory {
     try {
       Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
     } catch (AccessDeniedException | FileAlreadyExistsException unusable) {
-      throw new FileSystemException(unusable.getFile(), null, "this user cannot make it");
+      throw new FileSystemException(unusable.getFile(), null, "this user cannot create it");
     }
     if (!isOwn(directory)) {
       PosixFileAttributes found = attributes(directory);

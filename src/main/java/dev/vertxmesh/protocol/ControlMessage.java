@@ -104,7 +104,7 @@ public record ControlMessage(Verb verb, String text) {
   private static IllegalArgumentException unknownVerb(String name) {
     String shown = name.length() > 40 ? name.substring(0, 40) + CUT_MARK : name;
     return new IllegalArgumentException(
-        "A message on the control socket begins with one of "
+        "A message on the control socket must begin with one of "
             + Arrays.toString(Verb.values())
             + ", not with '"
             + shown

@@ -191,7 +191,7 @@ public class EventBusClient implements Transport {
   /** The message of {@code failure} for people, without reply addresses. */
   public static String describe(Throwable failure) {
     if (isNobodyThere(failure)) {
-      return "it is not there";
+      return "nothing is registered at its address";
     }
     if (isTimeout(failure)) {
       return "it did not answer in time";

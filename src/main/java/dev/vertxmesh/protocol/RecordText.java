@@ -58,7 +58,8 @@ final class RecordText {
     try {
       return type.cast(new RecordText(text).record(type));
     } catch (ReflectiveOperationException | RuntimeException malformed) {
-      throw new IllegalArgumentException("The text is no " + type.getSimpleName(), malformed);
+      throw new IllegalArgumentException(
+          "The text is not a valid " + type.getSimpleName(), malformed);
     }
   }
 

@@ -72,7 +72,7 @@ public record Assignments(
     return new Assignments(shape, shape.extent(), all, List.of(), List.of(), incarnation);
   }
 
-  /** The same for a controller that must not use incarnations up to {@code last}. */
+  /** Returns a copy whose new incarnations are above {@code last}. */
   public Assignments after(long last) {
     return new Assignments(
         announced, extent, slots, leftovers, exclusions, Math.max(incarnation, last));

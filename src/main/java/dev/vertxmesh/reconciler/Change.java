@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * The replacement of a rank's instance by a new one, while it is in progress.
  *
- * @param message why, for people
+ * @param message the human-readable reason
  * @param version of the new instance
  * @param after the incarnation that is replaced: a current instance above it is the new one
  * @param replacement the new instance, while it runs beside the current one
@@ -82,7 +82,7 @@ public record Change(
         Optional.empty());
   }
 
-  /** The same change from its beginning, as the replacement of {@code incarnation}. */
+  /** Restarts this change from its first stage, as the replacement of {@code incarnation}. */
   Change replacing(long incarnation) {
     return new Change(
         reason,

@@ -182,7 +182,8 @@ public record Desired(
                 old ->
                     old.isOpen()
                         ? old.at(
-                            Stage.SUPERSEDED, "it was blocked, and a later one continues from it")
+                            Stage.SUPERSEDED,
+                            "it was blocked, and a later deployment continues from it")
                         : old);
     return with(Stream.concat(earlier, Stream.of(deployment)).toList());
   }

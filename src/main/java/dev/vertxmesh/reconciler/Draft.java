@@ -76,7 +76,7 @@ final class Draft {
     return policy.kind() == Policy.Kind.ACTORS;
   }
 
-  /** The one of two texts that suits this mesh. */
+  /** Chooses the wording for a mesh or for a service. */
   String words(String ofMesh, String ofService) {
     return policy.vocabulary().choose(ofMesh, ofService);
   }
@@ -264,7 +264,7 @@ final class Draft {
     wakeUp = Math.min(wakeUp, time);
   }
 
-  /** Whether {@code time} has come; if not, there is another plan then. */
+  /** Whether {@code time} has come. If not, schedules another plan for that time. */
   boolean isDue(long time) {
     if (time > now) {
       wakeAt(time);

@@ -190,7 +190,7 @@ final class Observations {
         && report.evidence() != Evidence.UNCONFIRMED;
   }
 
-  /** An owner has acted on the failure by then; a resident mesh has nobody who would. */
+  /** Only in a resident mesh: an owner would already have acted on the failure. */
   static boolean mayReinstate(Policy policy, Slot slot, Instance lost) {
     return policy.resident()
         && lost.stop().isEmpty()
@@ -341,7 +341,10 @@ final class Observations {
       if (slot.is(Reason.UPDATE)) {
         progress.fail(ranks, slot, describe(ranks, instance, end), Optional.empty());
         return move(
-            ranks, slot, Reason.RESTORE, "back, because it failed: " + end.cause().message());
+            ranks,
+            slot,
+            Reason.RESTORE,
+            "rolling back, because it failed: " + end.cause().message());
       }
     }
     if (isFault(end)
@@ -350,7 +353,11 @@ final class Observations {
         && progress.isOnTrial(ranks, instance)) {
       Rejection rejection =
           new Rejection(instance.member().incarnation(), describe(ranks, instance, end));
-      return move(ranks, slot, Reason.MIGRATE, "back, because it failed: " + end.cause().message())
+      return move(
+              ranks,
+              slot,
+              Reason.MIGRATE,
+              "rolling back, because it failed: " + end.cause().message())
           .rejected(Optional.of(rejection));
     }
     boolean drained =
@@ -361,7 +368,10 @@ final class Observations {
     return onFailure(ranks, slot, instance, end);
   }
 
-  /** The replacement is all that is left. If it was being taken back, a later rule replaces it. */
+  /**
+   * Promotes the replacement, the only instance left. If it was being reverted, a later rule
+   * replaces it.
+   */
   private Slot promote(Slot slot) {
     Change change = slot.change().orElseThrow();
     draft.durable = true;
@@ -433,7 +443,7 @@ final class Observations {
     return slot.begin(Change.of(Reason.FAILURE, message, slot.version(), 0, since));
   }
 
-  // Instances that run, and do not work
+  // Instances that are running but unhealthy
 
   private void apply(Fault fault) {
     draft.update(

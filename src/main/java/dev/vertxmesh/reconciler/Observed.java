@@ -35,9 +35,9 @@ public record Observed(
     Followers followers) {
 
   /**
-   * The actor mesh of a service is as that generation needs it for so many replicas.
+   * The generation and the replica count that the actor mesh of a service has reached.
    *
-   * @param failure why it cannot be
+   * @param failure why it cannot reach them
    */
   public record Followers(long generation, int replicas, Optional<String> failure) {
 
@@ -57,7 +57,9 @@ public record Observed(
   public enum Evidence {
     /** The member or its host says so. */
     REPORTED,
-    /** The same, and it is newer than the assignments: an unknown instance really exists. */
+    /**
+     * As {@link #REPORTED}, but newer than the assignments, so an unknown instance really exists.
+     */
     CURRENT,
     /** The member has refused the start. */
     REFUSED,
@@ -148,7 +150,7 @@ public record Observed(
     public static final String STANDALONE = "its replica is standalone";
 
     public enum State {
-      /** The proc does not run, and will. */
+      /** The proc is not running yet. */
       PENDING,
       READY,
       /** The proc runs, and the earlier one returns if an actor fails on it. */

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  */
 public final class Placer {
 
-  /** A host gets ranks back once it has taken procs for so long. */
+  /** How long a host must have accepted procs before ranks migrate back to it. */
   private static final long SETTLE_TIME = 10_000;
 
   /** How often to look for a host while ranks have none. */

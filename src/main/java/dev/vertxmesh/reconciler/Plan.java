@@ -42,7 +42,7 @@ public record Plan(
   public record Waiting(Ranks ranks, String reason, Obstacle obstacle) {}
 
   public enum Obstacle {
-    /** It passes without anyone's help. */
+    /** The obstacle clears by itself. */
     TEMPORARY,
     /** There is no other host. */
     NO_HOST,

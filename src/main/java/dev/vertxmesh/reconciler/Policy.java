@@ -29,7 +29,7 @@ public record Policy(
     Set<Integer> stopFirstVersions,
     boolean service) {
 
-  /** Creates the rules of a mesh that is no service. */
+  /** Creates the rules of a mesh that is not a service. */
   public Policy(
       Kind kind,
       Restart restart,
@@ -76,7 +76,7 @@ public record Policy(
         true);
   }
 
-  /** Whether an instance on a lost node is taken to keep serving until it is drained. */
+  /** Whether an instance on a lost node is assumed to keep serving until it is drained. */
   public boolean keepsReplicas() {
     return service && startFirst;
   }

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Takes changes whose new instance runs through their stages, or abandons them. */
+/** Advances or abandons the changes whose new instance is running. */
 final class Progress {
 
   /** A host on which a migration failed probably lacks something, and each attempt costs a stop. */
@@ -69,7 +69,7 @@ final class Progress {
     return draft.targetOf(ranks).filter(target -> target.holds(slot)).isPresent();
   }
 
-  /** An actor whose proc is taken back before it has taken over leaves its predecessor serving. */
+  /** If a new proc is reverted before its actor has taken over, the old actor keeps serving. */
   private Slot returnToOldProc(Ranks ranks, Slot slot) {
     String old = slot.current().member().name();
     boolean returns =
@@ -89,7 +89,7 @@ final class Progress {
         : slot;
   }
 
-  /** Lets the new instance serve, which has no actors to wait for. */
+  /** Activates a new instance that has no actors to wait for. */
   Slot activate(Ranks ranks, Slot slot) {
     return verify(ranks, takeOver(ranks, slot));
   }
@@ -133,7 +133,7 @@ final class Progress {
         : commit(ranks, slot);
   }
 
-  /** After a comparison, the actors of the old proc stop before that does. */
+  /** After a comparison, the actors of the old proc stop before the proc itself. */
   private Slot pass(Ranks ranks, Slot slot) {
     return slot.replacement().isPresent() && draft.rollout().compares(slot)
         ? enter(ranks, slot.with(slot.change().orElseThrow().passed(draft.now)), Stage.MIGRATING)
@@ -148,7 +148,7 @@ final class Progress {
         && draft.observed.check().at() >= slot.change().orElseThrow().stageSince() + needed;
   }
 
-  /** Makes the new instance the one that serves, and says so. */
+  /** Makes the new instance the one that serves, and announces that. */
   private Slot takeOver(Ranks ranks, Slot slot) {
     Change change = slot.change().orElseThrow();
     Instance next = slot.candidate().orElseThrow();
@@ -163,7 +163,7 @@ final class Progress {
       draft.announce(change.reason().done(), ranks, "the new instance has taken over");
     } else if (!change.reason().adds()) {
       long away = draft.now - change.since();
-      String message = "away for " + DurationText.spoken(Duration.ofMillis(away));
+      String message = "down for " + DurationText.spoken(Duration.ofMillis(away));
       draft.announce(change.reason().done(), ranks, message, away);
     }
     return slot.with(next).with(change.with(Optional.empty()));
@@ -245,7 +245,7 @@ final class Progress {
     return next;
   }
 
-  /** Whether an actor runs on a proc that is taken back if the actor fails. */
+  /** Whether an actor runs on a proc that is reverted if the actor fails. */
   boolean isOnTrial(Ranks ranks, Instance actor) {
     return draft
         .targetOf(ranks)

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
  */
 public final class Reconciler {
 
-  /** A requested restart starts so many procs beside their predecessors at a time. */
+  /** How many new procs a requested restart starts beside their predecessors at a time. */
   private static final int RESTART_SURGE = 8;
 
   private final Draft draft;
@@ -129,7 +129,7 @@ public final class Reconciler {
       begin(
           due,
           Reason.REQUEST,
-          draft.words("asked to: ", "") + request.reason(),
+          draft.words("on request: ", "") + request.reason(),
           request.stopDeadline());
     }
   }
@@ -228,11 +228,14 @@ public final class Reconciler {
       Ranks idle = draft.ranks(slot -> slot.isIdle() && !slot.is(Reason.UPDATE));
       replace(onTrial(outdated().intersect(idle).minus(returning())), unavailable, Reason.UPDATE);
     }
-    Ranks astray = draft.ranks(slot -> slot.change().isEmpty() && isAstray(slot));
-    if (!astray.isEmpty()) {
+    Ranks wrongVersion = draft.ranks(slot -> slot.change().isEmpty() && servesWrongVersion(slot));
+    if (!wrongVersion.isEmpty()) {
       int unavailable =
           draft.ranks(slot -> slot.is(Reason.UPDATE) || slot.is(Reason.RESTORE)).size();
-      replace(rollout.isRunning() ? astray.minus(outdated()) : astray, unavailable, Reason.RESTORE);
+      replace(
+          rollout.isRunning() ? wrongVersion.minus(outdated()) : wrongVersion,
+          unavailable,
+          Reason.RESTORE);
     }
   }
 
@@ -311,7 +314,7 @@ public final class Reconciler {
         : candidates.minus(serving).union(Ranks.of(serving.stream().limit(room).toArray()));
   }
 
-  /** The ranks that the rolling update has yet to start. Actors without a proc cannot be. */
+  /** The ranks that the rolling update has yet to start, except failed actors without a proc. */
   private Ranks outdated() {
     Rollout rollout = draft.rollout();
     Ranks.Builder outdated = Ranks.builder();
@@ -331,8 +334,8 @@ public final class Reconciler {
     return draft.targetOf(ranks).filter(target -> target.state() == Target.State.ENDED).isPresent();
   }
 
-  /** Whether it runs a version that an update did not complete for it. */
-  private static boolean isAstray(Slot slot) {
+  /** Whether the rank serves with a version other than its own, left by an incomplete update. */
+  private static boolean servesWrongVersion(Slot slot) {
     return slot.current().isServing() && slot.current().version() != slot.version();
   }
 
@@ -383,7 +386,8 @@ public final class Reconciler {
 
   private boolean isUpdating() {
     return !draft
-        .ranks(slot -> slot.is(Reason.UPDATE) || slot.is(Reason.RESTORE) || isAstray(slot))
+        .ranks(
+            slot -> slot.is(Reason.UPDATE) || slot.is(Reason.RESTORE) || servesWrongVersion(slot))
         .isEmpty();
   }
 

@@ -17,11 +17,11 @@ public record RestartHistory(
   public static final RestartHistory NONE = new RestartHistory(List.of(), 0, 0, "");
 
   private static final long SECOND_DELAY = 1_000;
-  private static final long LONGEST_DELAY = 60_000;
-  private static final int MOST_DOUBLINGS = 16;
+  private static final long MAX_DELAY = 60_000;
+  private static final int MAX_DOUBLINGS = 16;
   private static final double SPREAD = 0.2;
 
-  /** The decision about one failure, with its reason for people. */
+  /** The decision about one failure, with a human-readable reason. */
   public record Verdict(boolean allowed, RestartHistory history, long delay, String reason) {}
 
   /** Judges a failure. {@code jitter}, from -1 to 1, spreads the restarts of several meshes. */
@@ -56,7 +56,7 @@ public record RestartHistory(
     if (attempt == 1) {
       return 0;
     }
-    long delay = Math.min(LONGEST_DELAY, SECOND_DELAY << Math.min(attempt - 2, MOST_DOUBLINGS));
+    long delay = Math.min(MAX_DELAY, SECOND_DELAY << Math.min(attempt - 2, MAX_DOUBLINGS));
     return delay + Math.round(delay * SPREAD * jitter);
   }
 }

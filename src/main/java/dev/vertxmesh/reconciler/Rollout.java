@@ -114,7 +114,7 @@ public record Rollout(
   }
 
   /**
-   * Takes back an update that has completed; {@code earlier} was the previous version before it.
+   * Rolls back an update that has completed; {@code earlier} was the previous version before it.
    */
   Rollout undo(int earlier, String cause, long incarnation) {
     return new Rollout(State.RUNNING, previous, previous, earlier, true, cause, incarnation, terms);

@@ -78,17 +78,17 @@ public record Slot(
     return isOnTrial() ? replacement().orElseThrow() : current;
   }
 
-  /** Whether it does not serve now, and will. */
+  /** Whether the rank is not serving yet, but is expected to. */
   public boolean isPending() {
     return change.isPresent() && !current.isServing();
   }
 
-  /** Whether it is meant not to run. */
+  /** Whether the rank is intentionally not running. */
   public boolean isResting() {
     return outcome == Outcome.REMOVED || outcome == Outcome.STOPPED || outcome == Outcome.FINISHED;
   }
 
-  /** Whether it is meant to run, and stays down until somebody asks. */
+  /** Whether the rank should run, but stays down until a command restarts it. */
   public boolean hasFailed() {
     return outcome == Outcome.FAILED || outcome == Outcome.GIVEN_UP;
   }
@@ -123,12 +123,12 @@ public record Slot(
         rejection);
   }
 
-  /** With {@code next} at its beginning, as the replacement of the current instance. */
+  /** Returns a copy in which the change {@code next} begins to replace the current instance. */
   Slot begin(Change next) {
     return with(next.replacing(current.incarnation()));
   }
 
-  /** Without a change in progress. */
+  /** Returns a copy with the given outcome, and no change in progress. */
   Slot settled(Outcome next) {
     return new Slot(
         version, current, next, Optional.empty(), history, notBefore, renewedAt, rejection);

@@ -114,7 +114,8 @@ final class Starts {
         slot -> isWaiting(slot) && slot.current().isAlive() && slot.current().stop().isEmpty(),
         (ranks, slot) -> {
           Change change = slot.change().orElseThrow();
-          String reason = change.reason().begun() == Kind.MOVING ? "it moves" : "it is restarted";
+          String reason =
+              change.reason().begun() == Kind.MOVING ? "it is migrating" : "it is restarted";
           draft.durable = true;
           return slot.with(slot.current().stopped(Stop.replaced(reason, deadline(draft, change))));
         });

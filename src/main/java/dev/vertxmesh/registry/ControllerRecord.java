@@ -16,7 +16,7 @@ import java.util.Objects;
  * What another host needs to take over the controller of a mesh.
  *
  * @param takeovers as in the {@link MeshRecord}
- * @param order what the mesh is spawned by
+ * @param order the specification of the mesh
  * @param state as its controller writes it
  * @param generation rises with every write; 0 in records of the second release
  */
@@ -63,7 +63,7 @@ public record ControllerRecord(
         : Lineage.upTo(generation);
   }
 
-  /** The same state, as if a controller with so many takeovers had written it. */
+  /** Returns a copy with the given takeover count. */
   public ControllerRecord withTakeovers(long count) {
     return new ControllerRecord(mesh, epoch, count, order, state, generation);
   }

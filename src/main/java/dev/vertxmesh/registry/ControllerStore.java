@@ -37,11 +37,11 @@ public interface ControllerStore {
    */
   Future<Optional<ControllerRecord>> find(String mesh);
 
-  /** Has a majority refuse the earlier controllers of {@code lost}, and then reads its record. */
+  /** Makes a majority reject the earlier controllers of {@code lost}, and then reads its record. */
   Future<Fenced> fence(MeshRecord lost);
 
   /**
-   * Deletes a mesh for good. Unless a majority has stored a record that terminates it, no other
+   * Deletes a mesh permanently. Unless a majority has stored a record that terminates it, no other
    * kind of record may have been written.
    *
    * @param remnants its instances that may still run

@@ -12,7 +12,7 @@ import java.util.Objects;
  * @param name unique in the cluster
  * @param node Vert.x node id of its JVM; the owner of this entry
  * @param startedAt when that JVM started, by its own clock
- * @param machine what people call the machine
+ * @param machine the display name of the machine
  * @param version its version and build of vertx-mesh; "" for releases that do not report it
  * @param protocol the {@link #PROTOCOL} that it speaks; 0 for releases that do not report it
  * @param java the versions of Java that it has for services, with 0 for an unknown one; empty for

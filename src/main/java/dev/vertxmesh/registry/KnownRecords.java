@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** What a node knows of the records of a map, from reading all of them and hearing each change. */
+/** A node's cache of the records of a map, filled by a full read and updated by change events. */
 final class KnownRecords<R> {
 
   private record Change<R>(String key, Optional<R> record) {}
@@ -16,7 +16,7 @@ final class KnownRecords<R> {
   private final Function<R, String> keyOf;
   private final Map<String, R> records = new HashMap<>();
 
-  /** Those since the oldest read began that is under way: it may have missed them. */
+  /** The changes since the oldest pending read began, which that read may have missed. */
   private final List<Change<R>> changes = new ArrayList<>();
 
   private int reads;
@@ -26,7 +26,7 @@ final class KnownRecords<R> {
     this.keyOf = keyOf;
   }
 
-  /** The record of that key is another one now, or there is none any more. */
+  /** Records that the entry of {@code key} was replaced or removed. */
   synchronized void changed(String key, Optional<R> record) {
     Change<R> change = new Change<>(key, record);
     apply(change);
@@ -42,7 +42,7 @@ final class KnownRecords<R> {
             record -> records.put(change.key(), record), () -> records.remove(change.key()));
   }
 
-  /** From now on all records are read; {@link #endRead} must follow. */
+  /** Marks the start of a full read; {@link #endRead} must follow. */
   synchronized void beginRead() {
     reads++;
   }
@@ -50,7 +50,8 @@ final class KnownRecords<R> {
   /**
    * Ends a read.
    *
-   * @param all what it found; empty if it failed, or if no changes were heard when it began
+   * @param all the records that were read; empty if it failed, or if the change listener was not
+   *     registered when it began
    */
   synchronized void endRead(Optional<? extends Collection<R>> all) {
     all.ifPresent(
@@ -65,7 +66,7 @@ final class KnownRecords<R> {
     }
   }
 
-  /** All records; empty if it is not known whether these are all. */
+  /** All records; empty if the cache may be incomplete. */
   synchronized Optional<List<R>> all() {
     return complete ? Optional.of(List.copyOf(records.values())) : Optional.empty();
   }

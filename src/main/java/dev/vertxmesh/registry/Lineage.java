@@ -16,7 +16,7 @@ import java.util.Optional;
  */
 public record Lineage(long since, List<Command> commands, Optional<Command> confirmed) {
 
-  private static final int MOST_COMMANDS = 32;
+  private static final int MAX_COMMANDS = 32;
 
   /** A command, identified by the record in which the controller on {@code node} proposed it. */
   public record Command(String node, long generation) {}
@@ -36,7 +36,7 @@ public record Lineage(long since, List<Command> commands, Optional<Command> conf
     List<Command> next = new ArrayList<>(commands);
     next.removeIf(earlier -> earlier.node.equals(command.node));
     next.add(command);
-    long unlisted = next.size() > MOST_COMMANDS ? next.remove(0).generation : since;
+    long unlisted = next.size() > MAX_COMMANDS ? next.remove(0).generation : since;
     return new Lineage(unlisted, next, confirmed);
   }
 

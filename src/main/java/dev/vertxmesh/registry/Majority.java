@@ -38,18 +38,18 @@ public final class Majority implements Quorum, Shareable {
   private volatile Verdict verdict = new Verdict(true, List.of(), List.of(), false);
 
   /**
-   * A host that counts: until it says goodbye, or is known to be dead.
+   * A host that counts for the quorum until it leaves gracefully, or is known to be dead.
    *
    * @param name of the host
    * @param address where its member listens, as {@code host:port}
-   * @param since by its own clock
+   * @param since when it started, by its own clock
    */
   public record Voter(String name, String node, String address, Instant since) {}
 
   /**
    * What a host knows of the others.
    *
-   * @param silent the hosts that left without a goodbye, and may live on
+   * @param silent the hosts that left unexpectedly, and may still be running
    * @param hasOlderHosts whether a host that knows only this rule may be running
    */
   public record Verdict(
@@ -59,7 +59,7 @@ public final class Majority implements Quorum, Shareable {
       return Stream.concat(present.stream(), silent.stream());
     }
 
-    /** For people; "" if no host is silent. */
+    /** A human-readable reason; "" if all hosts are reachable. */
     public String reason() {
       if (silent.isEmpty()) {
         return "";
@@ -77,10 +77,10 @@ public final class Majority implements Quorum, Shareable {
 
     Future<?> put(Voter host);
 
-    /** Leaves another run of the same host listed. */
+    /** Removes the host, unless the entry belongs to another run of it. */
     Future<?> remove(Voter host);
 
-    /** Whether the machine of {@code host} answers, and nobody listens there. */
+    /** Whether the machine of {@code host} refuses connections to its port. */
     Future<Boolean> isRefusing(Voter host);
   }
 
@@ -98,7 +98,7 @@ public final class Majority implements Quorum, Shareable {
             "", absent -> new Majority(registry.membership(), new Replicated(vertx, registry)));
   }
 
-  /** Fewer than half may be silent; with half of them, the side with the oldest host may act. */
+  /** Quorum needs more than half of the hosts. In a tie, the side with the oldest host has it. */
   public static Verdict judge(Collection<Voter> voters, Predicate<String> isPresent) {
     Map<Boolean, List<Voter>> sides =
         voters.stream().collect(Collectors.partitioningBy(voter -> isPresent.test(voter.node())));
@@ -114,25 +114,25 @@ public final class Majority implements Quorum, Shareable {
     return new Verdict(holds, sides.get(true), sides.get(false), hasOlderHosts);
   }
 
-  /** As it was at the last {@link #review}. */
+  /** The verdict of the last {@link #review}. */
   public Verdict verdict() {
     return verdict;
   }
 
-  /** This host counts from now on, in place of an earlier run of it. */
+  /** Lists the host as a voter, replacing an earlier run of it. */
   public Future<?> join(Voter host) {
     return listing.put(host);
   }
 
-  /** This host no longer counts, because it says goodbye or is known to be dead. */
+  /** Removes a host that is leaving gracefully, or is known to be dead. */
   public Future<?> leave(Voter host) {
     return listing.remove(host);
   }
 
   /**
-   * Somebody knows that this host is dead.
+   * Declares an unreachable host dead.
    *
-   * @return false if it is not silent
+   * @return false if it is not listed as unreachable
    */
   public Future<Boolean> forget(String host) {
     return review()
@@ -147,8 +147,8 @@ public final class Majority implements Quorum, Shareable {
   }
 
   /**
-   * Looks at the hosts again. Those whose machine refuses connections are dead, and not silent: the
-   * answer waits for that only if it depends on it.
+   * Checks the hosts again. One whose machine refuses connections counts as dead, not unreachable.
+   * The result waits for those probes only if it depends on them.
    */
   @Override
   public Future<Verdict> review() {
@@ -164,7 +164,7 @@ public final class Majority implements Quorum, Shareable {
             });
   }
 
-  /** Updates the verdict without probing silent hosts. */
+  /** Updates the verdict without probing unreachable hosts. */
   public Future<Verdict> look() {
     return listing
         .list()
@@ -246,7 +246,7 @@ public final class Majority implements Quorum, Shareable {
       NetClient probe =
           vertx.createNetClient(
               new NetClientOptions().setConnectTimeout((int) PROBE_TIMEOUT.toMillis()));
-      // Closed at the end, and so kept until then: Vert.x ends what a client does that is garbage.
+      // The final close also keeps the client referenced: Vert.x closes a garbage-collected client.
       return probe
           .connect(addressOf(host))
           .eventually(probe::close)

@@ -8,7 +8,7 @@ import java.util.List;
 /** The members of the cluster as one node sees them, by Vert.x node id. */
 public interface Members {
 
-  /** Up to so many hosts, each tells all others of every change, and reacts to it, at once. */
+  /** Up to this many hosts, each broadcasts every change, and reacts to it, immediately. */
   int SMALL_CLUSTER = 7;
 
   String localNode();
@@ -25,13 +25,13 @@ public interface Members {
   /** Calls {@code handler} for each change, in order, on the caller's context. */
   Registration watch(Handler<MembershipChange> handler);
 
-  /** The member of the cluster that speaks for a node: the node itself if it is a member. */
+  /** The cluster member that a node is attached to, or the node itself if it is a member. */
   static String memberOf(String node) {
     int slash = node.indexOf('/');
     return slash < 0 ? node : node.substring(0, slash);
   }
 
-  /** Whether a member speaks for that node. */
+  /** Whether the node is attached to a member, instead of being one. */
   static boolean isAttached(String node) {
     return node.indexOf('/') > 0;
   }

@@ -47,12 +47,12 @@ public final class Membership implements Members {
   private final Vertx vertx;
   private final Source source;
 
-  /** Where a node learns who is in the cluster. All may be called on any thread. */
+  /** A node's source of membership information. Thread-safe. */
   public interface Source {
 
     String getNodeId();
 
-    /** Who is there now, as the member sees it that this node is or is attached to. */
+    /** The current membership, as seen by this node or by the member that it is attached to. */
     View view();
 
     /** Calls the listener at each change from now on, on any thread, in order. */
@@ -60,7 +60,7 @@ public final class Membership implements Members {
   }
 
   /**
-   * Who is in the cluster, as one member sees it.
+   * The membership of the cluster, as one member sees it.
    *
    * @param members all of them, the oldest first
    */
@@ -95,13 +95,13 @@ public final class Membership implements Members {
     return source.view().nodes();
   }
 
-  /** Whether that node may live: it is a member, or attached to one. */
+  /** Whether that node may be alive: it is a member, or attached to one. */
   @Override
   public boolean isPresent(String node) {
     return nodes().contains(Members.memberOf(node));
   }
 
-  /** Whether any member holds data, also one without Vert.x: else the cluster is lost. */
+  /** Whether any member holds data, even one without Vert.x. If none does, the cluster is lost. */
   @Override
   public boolean hasData() {
     return !dataAddresses().isEmpty();
@@ -296,7 +296,7 @@ public final class Membership implements Members {
           instance.getCluster().removeMembershipListener(members);
           instance.getLifecycleService().removeLifecycleListener(merges);
         } catch (HazelcastInstanceNotActiveException left) {
-          // A node that has left its cluster hears nothing any more: there is nothing to remove.
+          // A node that has left its cluster receives no events, so there is nothing to remove.
           return;
         }
       };
@@ -318,7 +318,7 @@ public final class Membership implements Members {
     }
   }
 
-  /** Tells the listeners of one Vertx of attached nodes whose member removed them. */
+  /** Notifies the listeners of one Vertx when a member removes an attached node. */
   private static final class AttachedDepartures implements Shareable {
 
     private final Set<Consumer<MembershipChange>> listeners = new CopyOnWriteArraySet<>();

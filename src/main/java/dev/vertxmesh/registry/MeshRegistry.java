@@ -22,9 +22,9 @@ public interface MeshRegistry {
   /** An epoch above all earlier ones. */
   Future<Long> nextEpoch();
 
-  /** What a failover needs. */
+  /** The store of the controller state that a failover needs. */
   ControllerStore controllers();
 
   /** Sends a request to the controller of {@code mesh}, and repeats it after a failover. */
-  <T> Future<T> askController(String mesh, Duration patience, Supplier<Future<T>> ask);
+  <T> Future<T> askController(String mesh, Duration timeout, Supplier<Future<T>> ask);
 }

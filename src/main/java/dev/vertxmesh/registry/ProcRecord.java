@@ -13,9 +13,10 @@ import java.util.Objects;
  * @param rank its rank there
  * @param incarnation 1 at first, and higher after each restart; a put of a lower one is refused
  * @param host name of the host that launched it, {@code ""} for an external proc
- * @param node Vert.x node id of its JVM; with the incarnation the owner of this entry
+ * @param node Vert.x node id of its JVM; together with the incarnation, it identifies the owner of
+ *     this entry
  * @param startedAt when that JVM started, by its own clock
- * @param version for people: the entries of its class path, each with its newest file; "" for none
+ * @param version for display: the entries of its class path, each with its newest file; "" for none
  */
 public record ProcRecord(
     String id,

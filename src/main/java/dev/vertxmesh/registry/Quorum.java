@@ -10,12 +10,12 @@ import java.util.Optional;
 /** Decides which side of a network partition may start ranks and fail over controllers. */
 public interface Quorum {
 
-  /** Whether this node is on the side that may. */
+  /** Whether this node has quorum. */
   boolean holds();
 
   /**
-   * Whether a majority confirms this node after the call, which proves that it was not cut off when
-   * it made its earlier writes.
+   * Whether a majority confirms this node after the call, which proves that it was not partitioned
+   * when it made its earlier writes.
    */
   default Future<Boolean> confirm() {
     return Future.succeededFuture(holds());

@@ -44,8 +44,8 @@ public final class RecordMap<R> implements Records<R> {
 
   private static final int MAX_SHOWN = 300;
 
-  /** A cluster that answers at all does so sooner. */
-  private static final long PATIENCE_MILLISECONDS = 1000;
+  /** A responsive cluster answers a read within this time. */
+  private static final long READ_TIMEOUT_MILLISECONDS = 1000;
 
   private final Kind<R> kind;
   private final Optional<IMap<String, Object>> local;
@@ -54,11 +54,13 @@ public final class RecordMap<R> implements Records<R> {
   private final List<Watcher<R>> watchers = new CopyOnWriteArrayList<>();
   private Optional<Future<?>> listening = Optional.empty();
 
-  /** Whether changes are heard: what is read from now on is known for good. */
-  private volatile boolean heard;
+  /**
+   * Whether the change listener is registered, so that records read from now on stay up to date.
+   */
+  private volatile boolean listenerRegistered;
 
-  /** The latest read that was late. */
-  private volatile Future<?> heldUp = Future.succeededFuture();
+  /** The latest read that timed out. */
+  private volatile Future<?> slowRead = Future.succeededFuture();
 
   private record Watcher<R>(Context context, Consumer<R> onWritten, Consumer<R> onRemoved) {}
 
@@ -71,9 +73,9 @@ public final class RecordMap<R> implements Records<R> {
   }
 
   /**
-   * A call as an attached node has its host do it.
+   * A map operation that an attached node delegates to its host.
    *
-   * @param records as the map has them
+   * @param records in their stored form
    */
   record Call(String map, Verb verb, List<String> keys, List<String> records) {
 
@@ -169,23 +171,23 @@ public final class RecordMap<R> implements Records<R> {
   }
 
   /**
-   * Reads from the map. A member that has died in silence holds that up until it is given up, after
-   * some 20 s; meanwhile the answer is what this node knows.
+   * Reads from the map. An unresponsive member blocks reads until it is removed, after about 20 s;
+   * meanwhile they are answered from this node's cache.
    */
   private Future<List<R>> read(String what, Verb verb, Collection<String> keys) {
-    Optional<List<R>> answer = heldUp.isComplete() ? Optional.empty() : known(verb, keys);
+    Optional<List<R>> answer = slowRead.isComplete() ? Optional.empty() : known(verb, keys);
     if (answer.isPresent()) {
       return Future.succeededFuture(answer.get());
     }
     listen();
     Future<List<R>> read = registry.blocking(what, () -> now(verb, keys, List.of()));
-    return read.timeout(PATIENCE_MILLISECONDS, TimeUnit.MILLISECONDS)
+    return read.timeout(READ_TIMEOUT_MILLISECONDS, TimeUnit.MILLISECONDS)
         .recover(
             cause -> {
               if (!(cause instanceof TimeoutException)) {
                 return Future.failedFuture(cause);
               }
-              heldUp = read;
+              slowRead = read;
               return known(verb, keys).map(Future::succeededFuture).orElse(read);
             });
   }
@@ -199,7 +201,7 @@ public final class RecordMap<R> implements Records<R> {
     return (verb == Verb.LIST ? known.all() : known.get(keys)).map(this::sorted);
   }
 
-  /** Completes when this node knows all records, and hears of each change. */
+  /** Completes once this node has cached all records, and listens for changes. */
   public synchronized Future<?> listen() {
     if (listening.filter(begun -> !begun.failed()).isEmpty()) {
       EntryAdapter<String, Object> changes =
@@ -212,8 +214,8 @@ public final class RecordMap<R> implements Records<R> {
       listening =
           Optional.of(
               registry
-                  .blocking("hear of " + kind.map(), () -> map().addEntryListener(changes, true))
-                  .onSuccess(registered -> heard = true)
+                  .blocking("listen to " + kind.map(), () -> map().addEntryListener(changes, true))
+                  .onSuccess(registered -> listenerRegistered = true)
                   .compose(registered -> list()));
     }
     return listening.orElseThrow();
@@ -258,7 +260,7 @@ public final class RecordMap<R> implements Records<R> {
   }
 
   private List<R> readAll() {
-    boolean complete = heard;
+    boolean complete = listenerRegistered;
     Optional<List<R>> all = Optional.empty();
     known.beginRead();
     try {
@@ -270,7 +272,7 @@ public final class RecordMap<R> implements Records<R> {
     }
   }
 
-  /** Does what an attached node asks for; gives the records as the map has them. */
+  /** Runs an operation for an attached node, and returns the records in their stored form. */
   Future<List<String>> serve(Call call) {
     List<R> records =
         call.records().stream().map(text -> decode(new HazelcastJsonValue(text))).toList();
@@ -278,7 +280,7 @@ public final class RecordMap<R> implements Records<R> {
         .map(found -> found.stream().map(record -> encode(record).getValue()).toList());
   }
 
-  /** What was found or, of what changes the map, the record that this was done with. */
+  /** Runs an operation, and returns the records that it has read, written or removed. Blocks. */
   private List<R> now(Verb verb, Collection<String> keys, List<R> records) {
     return switch (verb) {
       case GET -> decoded(valuesOf(keys));
@@ -304,7 +306,9 @@ public final class RecordMap<R> implements Records<R> {
     return change("claim %s in %s", Verb.CLAIM, record);
   }
 
-  /** Writes the record; {@code false} if the stored one is later, or the host of another node. */
+  /**
+   * Writes the record; {@code false} if the stored one is newer, or is another node's host record.
+   */
   @Override
   public Future<Boolean> put(R record) {
     return change("put %s in %s", Verb.PUT, record);
@@ -335,7 +339,7 @@ public final class RecordMap<R> implements Records<R> {
 
   /** Removes the entries of nodes that are gone, unless others have written them meanwhile. */
   public Future<Void> removeAll(List<R> ofGone) {
-    return call("remove what is left in " + kind.map(), Verb.REMOVE, List.of(), ofGone)
+    return call("remove stale entries from " + kind.map(), Verb.REMOVE, List.of(), ofGone)
         .onSuccess(
             removed -> {
               if (!removed.isEmpty()) {
@@ -346,7 +350,7 @@ public final class RecordMap<R> implements Records<R> {
         .mapEmpty();
   }
 
-  /** One that cannot be read keeps the others from being read at once. */
+  /** Falls back to a query, because one unreadable value fails the whole bulk read. */
   private Collection<Object> valuesOf(Collection<String> keys) {
     try {
       return map().getAll(Set.copyOf(keys)).values();
@@ -362,7 +366,7 @@ public final class RecordMap<R> implements Records<R> {
       try {
         present(each.next()).ifPresent(records::add);
       } catch (HazelcastSerializationException e) {
-        LOG.warn("Left out of {}: {}", kind.map(), e.getMessage());
+        LOG.warn("Skipped an unreadable entry of {}: {}", kind.map(), e.getMessage());
       }
     }
     return sorted(records);
@@ -386,8 +390,8 @@ public final class RecordMap<R> implements Records<R> {
   }
 
   /**
-   * Writes the record unless the stored one {@code stays}. Hazelcast repeats what it asked of a
-   * member that has left: then this very record may be stored already.
+   * Writes the record unless the stored one {@code stays}. Hazelcast retries an operation if its
+   * member leaves, so this very record may already be stored.
    */
   private boolean write(R record, Predicate<R> stays) {
     String key = kind.key().apply(record);
@@ -408,12 +412,12 @@ public final class RecordMap<R> implements Records<R> {
     return own[0];
   }
 
-  /** The record in a stored value. What is none belongs to nobody, and may be replaced. */
+  /** Decodes a stored value. An unreadable one has no owner, and may be replaced. */
   private Optional<R> present(Object stored) {
     try {
       return Optional.ofNullable(stored).map(this::decode);
     } catch (RegistryException unreadable) {
-      LOG.warn("Left out of {}: {}", kind.map(), unreadable.getMessage());
+      LOG.warn("Skipped an unreadable entry of {}: {}", kind.map(), unreadable.getMessage());
       return Optional.empty();
     }
   }
@@ -422,11 +426,13 @@ public final class RecordMap<R> implements Records<R> {
     return new HazelcastJsonValue(Json.toBuffer(record).toString());
   }
 
-  /** Any member of the cluster can write to the map: a value that is no such record is refused. */
+  /**
+   * Any member of the cluster can write to the map: a value that is not a valid record is rejected.
+   */
   private R decode(Object value) {
     if (!(value instanceof HazelcastJsonValue json)) {
-      // Its text could be without end.
-      throw unreadable(value.getClass().getSimpleName(), "no JSON", null);
+      // Show only the type: the value's toString() could be unbounded.
+      throw unreadable(value.getClass().getSimpleName(), "not JSON", null);
     }
     try {
       return Json.readNews(kind.type(), json.getValue());

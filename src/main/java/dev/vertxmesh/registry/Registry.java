@@ -36,22 +36,22 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * What the cluster remembers of its hosts, procs and meshes. A node has one, which is never closed,
- * and safe from any thread.
+ * The cluster's records of its hosts, procs and meshes. Each node has one instance, which is
+ * thread-safe and never closed.
  */
 public final class Registry implements MeshRegistry, Shareable {
 
   /**
-   * Every call is answered or fails within this time, unless its caller's context is blocked. A
-   * member that has died in silence is given up sooner: then what it held up is done.
+   * Every call is answered or fails within this time, unless its caller's context is blocked. An
+   * unresponsive member is removed sooner, so the calls that it blocked still complete.
    */
   public static final Duration CALL_DEADLINE = Duration.ofSeconds(30);
 
-  /** What a host is late to answer, an attached node hears all the same. */
+  /** Extra time for an attached node, so that it still receives a late reply from its host. */
   private static final Duration ANSWER_GRACE = Duration.ofSeconds(2);
 
-  /** How often it is asked whether another host has taken over a controller. */
-  private static final Duration TAKEOVER_LOOK = Duration.ofMillis(50);
+  /** How often to check whether another host has taken over a controller. */
+  private static final Duration TAKEOVER_POLL_INTERVAL = Duration.ofMillis(50);
 
   private static final String EPOCHS = "mesh.epochs";
   private static final String EPOCH_KEY = "epoch";
@@ -92,7 +92,7 @@ public final class Registry implements MeshRegistry, Shareable {
     membership = new Membership(vertx, source);
   }
 
-  /** The host, as the node knows it that is attached to it; empty for a member of the cluster. */
+  /** An attached node's view of its host; empty for a member of the cluster. */
   private static Optional<Membership.Source> host(Vertx vertx) {
     return ((VertxInternal) vertx).clusterManager() instanceof Membership.Source host
         ? Optional.of(host)
@@ -179,7 +179,7 @@ public final class Registry implements MeshRegistry, Shareable {
     return membership;
   }
 
-  /** Writes a proc that runs; fails if its id is taken by a later one. */
+  /** Registers a running proc; fails if a newer proc has its id. */
   public Future<Void> enter(ProcRecord proc) {
     String taken = "the proc id '" + proc.id() + "' is taken by a later one";
     return procs
@@ -188,15 +188,15 @@ public final class Registry implements MeshRegistry, Shareable {
   }
 
   /**
-   * Asks the controller of a mesh. While another host takes it over, nobody is there: it is asked
-   * again once that host has it.
+   * Sends a request to the controller of a mesh. During a failover, the request is retried once
+   * another host has taken over.
    *
-   * @param isGone whether a failure of {@code ask} says that nobody is there; a refusal because
-   *     another host goes on counts as well
+   * @param isGone whether a failure of {@code ask} means that the controller is gone; a refusal
+   *     because of a handover always does
    */
   public <T> Future<T> askController(
       MeshRecord mesh,
-      Duration patience,
+      Duration timeout,
       Predicate<Throwable> isGone,
       Function<MeshRecord, Future<T>> ask) {
     long begun = System.nanoTime();
@@ -209,14 +209,15 @@ public final class Registry implements MeshRegistry, Shareable {
             : ask.apply(mesh);
     return answer.recover(
         failure -> {
-          Duration left = patience.minusNanos(System.nanoTime() - begun).minus(TAKEOVER_LOOK);
+          Duration left =
+              timeout.minusNanos(System.nanoTime() - begun).minus(TAKEOVER_POLL_INTERVAL);
           if (left.isNegative()
               || mesh.takeovers().isEmpty()
               || !(lost || isGone.test(failure) || isReferred(failure))) {
             return Future.failedFuture(failure);
           }
           return vertx
-              .timer(TAKEOVER_LOOK.toMillis())
+              .timer(TAKEOVER_POLL_INTERVAL.toMillis())
               .compose(later -> meshes.get(mesh.name()))
               .compose(
                   found ->
@@ -227,17 +228,17 @@ public final class Registry implements MeshRegistry, Shareable {
   }
 
   /**
-   * The same, of the mesh that has this name now. Fails at once if its controller's node leaves the
-   * cluster while it is asked: what it was to do may be done.
+   * Sends a request to the controller of the mesh that now has this name. Fails at once if the
+   * controller's node leaves meanwhile, because the request may have been carried out.
    */
   @Override
-  public <T> Future<T> askController(String mesh, Duration patience, Supplier<Future<T>> ask) {
+  public <T> Future<T> askController(String mesh, Duration timeout, Supplier<Future<T>> ask) {
     String ended = "mesh '" + mesh + "' has ended";
     Function<MeshRecord, Future<T>> askNode = now -> whilePresent(now.node(), mesh, ask.get());
     return meshes
         .get(mesh)
         .map(found -> found.orElseThrow(() -> ErrorCode.NOT_FOUND.because(ended)))
-        .compose(known -> askController(known, patience, EventBusClient::isNobodyThere, askNode));
+        .compose(known -> askController(known, timeout, EventBusClient::isNobodyThere, askNode));
   }
 
   /** Fails as soon as {@code node}, which controls {@code mesh}, leaves the cluster. */
@@ -312,7 +313,7 @@ public final class Registry implements MeshRegistry, Shareable {
             (key, last) -> last instanceof Long epoch ? Math.max(least, epoch + step) : least);
   }
 
-  /** Has the host of this node do a call; gives the records as the map has them. */
+  /** Delegates an operation to this node's host, and returns the records in their stored form. */
   Future<List<String>> askHost(String what, RecordMap.Call call) {
     String host = Members.memberOf(membership.localNode());
     DeliveryOptions options =
@@ -356,15 +357,15 @@ public final class Registry implements MeshRegistry, Shareable {
     return Future.failedFuture("the registry has no map '" + call.map() + "'");
   }
 
-  /** A call that may block: it runs on a worker thread, side by side with others. */
+  /** Runs a blocking call on a worker thread, concurrently with others. */
   <T> Future<T> blocking(String what, Callable<T> call) {
     return blocking(what, call, done -> {});
   }
 
   /**
-   * The same.
+   * Runs a blocking call that can be undone.
    *
-   * @param undo takes back what is done after the caller was told that it had failed
+   * @param undo reverts a call that succeeds after its caller has received a failure
    */
   <T> Future<T> blocking(String what, Callable<T> call, Consumer<T> undo) {
     return bounded(what, vertx.executeBlocking(call, false), CALL_DEADLINE, undo);

@@ -13,13 +13,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
-/** What the agents of a node count; nothing without Micrometer, an optional dependency. */
+/** The metrics of a node's agents. They do nothing without Micrometer, an optional dependency. */
 public interface AgentMetrics extends Shareable {
 
   AgentMetrics NONE = new AgentMetrics() {};
 
   /**
-   * A controller begins.
+   * Registers the metrics of a controller.
    *
    * @param resident whether the mesh has no owner
    */
@@ -28,21 +28,21 @@ public interface AgentMetrics extends Shareable {
   }
 
   /**
-   * A host agent begins.
+   * Registers the metrics of a host agent.
    *
-   * @param procs what they are at this moment; asked at each reading, from any thread
-   * @return to be run when the agent ends: nothing of it is shown any more
+   * @param procs supplies the current procs; called at each scrape, from any thread
+   * @return a task that removes the metrics when the agent stops
    */
   default Runnable host(
       String host,
-      int mostProcs,
+      int maxProcs,
       int leftovers,
       BooleanSupplier majority,
       Supplier<Future<List<ProcSample>>> procs) {
     return () -> {};
   }
 
-  /** An agent has compared the registry with itself, and {@code corrected} so many entries. */
+  /** Records that an agent has checked its registry entries, and how many it has corrected. */
   default void reconciled(int corrected) {}
 
   /** The actor with that inbox address is about to start; an earlier instance may still run. */
@@ -60,19 +60,19 @@ public interface AgentMetrics extends Shareable {
     default void outOfReach(int ranks) {}
 
     /**
-     * Whether the mesh is whole.
+     * Records the numbers of desired and given-up ranks.
      *
-     * @param desired how many ranks are to run
-     * @param givenUp how many of them do not, and are not restarted any more
+     * @param desired how many ranks should run
+     * @param givenUp how many of them are down, and no longer restarted
      */
     default void strength(int desired, int givenUp) {}
 
     default void failed(Cause.DetectedBy cause, int ranks) {}
 
-    /** An exception escaped from so many ranks, which go on. */
+    /** Records an uncaught exception in this many ranks, which keep running. */
     default void escaped(int ranks) {}
 
-    default void restarted(Duration away) {}
+    default void restarted(Duration downtime) {}
 
     default void acknowledged(Duration after) {}
 
@@ -81,9 +81,9 @@ public interface AgentMetrics extends Shareable {
     default void ownerGivenUp() {}
 
     /**
-     * A round of polls begins.
+     * Records the start of a polling round.
      *
-     * @param late whether by a whole interval
+     * @param late whether it is late by a whole interval
      * @param leaseAge the time since the last renewal of the oldest lease; zero if there is none
      */
     default void round(boolean late, Duration leaseAge) {}
@@ -102,7 +102,7 @@ public interface AgentMetrics extends Shareable {
     return map(vertx).getOrDefault(AgentMetrics.class.getName(), NONE);
   }
 
-  /** From now on whatever begins on that node reports to {@code meters}. */
+  /** Makes the agents that start on this node from now on report to {@code meters}. */
   static void install(Vertx vertx, AgentMetrics meters) {
     map(vertx).put(AgentMetrics.class.getName(), meters);
   }

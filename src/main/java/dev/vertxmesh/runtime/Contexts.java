@@ -26,7 +26,10 @@ public final class Contexts {
     return ((VertxInternal) vertx).contextBuilder().withEventLoop(first(vertx)).build();
   }
 
-  /** A context there in place of a verticle's own: what is begun on it ends with the verticle. */
+  /**
+   * A substitute for a verticle's context on the event bus's loop. Its resources close with the
+   * verticle.
+   */
   public static ContextInternal inPlaceOf(Context own) {
     return ((ContextInternal) own).toBuilder().withEventLoop(first(own.owner())).build();
   }
@@ -40,7 +43,9 @@ public final class Contexts {
     return ((VertxInternal) vertx).createEventLoopContext();
   }
 
-  /** Runs {@code task} for {@code context}: at once if this is its event loop, else in a turn. */
+  /**
+   * Runs {@code task} on {@code context}: at once if called on its event loop, otherwise queued.
+   */
   public static void dispatch(Context context, Runnable task) {
     ((ContextInternal) context).emit(turn -> task.run());
   }
@@ -50,7 +55,7 @@ public final class Contexts {
     return ((VertxInternal) vertx).getOrCreateContext().promise();
   }
 
-  /** Calls {@code hook} when {@code vertx} is closed, before its verticles end. */
+  /** Calls {@code hook} when {@code vertx} is closed, before its verticles stop. */
   public static void onClose(Vertx vertx, Closeable hook) {
     ((VertxInternal) vertx).addCloseHook(hook);
   }
@@ -72,16 +77,13 @@ public final class Contexts {
     return promise.future();
   }
 
-  /** Deploys a verticle that does not end with the verticle that deploys it. */
+  /** Deploys a verticle that is not undeployed with the calling verticle. */
   public static Future<String> deploy(
       Vertx vertx, Supplier<? extends Deployable> verticle, DeploymentOptions options) {
     return run(vertx, () -> vertx.deployVerticle(verticle, options));
   }
 
-  /**
-   * The context of a verticle that may block: on another event loop than the agents, if there is
-   * one.
-   */
+  /** Returns a context for a verticle that may block, off the agents' event loop if possible. */
   public static ContextInternal avoidEventBus(Context own) {
     ContextInternal given = (ContextInternal) own;
     EventLoopGroup group = given.owner().nettyEventLoopGroup();

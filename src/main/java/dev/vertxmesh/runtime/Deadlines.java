@@ -7,7 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 
-/** An end to every wait, and how the deadline of a stop is shared out. */
+/** Timeouts for futures, and the division of a stop's deadline among its stages. */
 public final class Deadlines {
   private static final int PARTS_FOR_ANSWERS = 4;
   private static final int PARTS_FOR_AGENTS = 8;
@@ -16,8 +16,8 @@ public final class Deadlines {
   private Deadlines() {}
 
   /**
-   * What {@code future} becomes, or a {@link TimeoutException} after {@code limit}. It belongs to
-   * no context, so what follows it completes even when it closes {@code vertx}.
+   * Returns the result of {@code future}, or a {@link TimeoutException} after {@code limit}. The
+   * result has no context, so its handlers run even if {@code vertx} is closed meanwhile.
    */
   public static <T> Future<T> within(Vertx vertx, Duration limit, String what, Future<T> future) {
     if (future.isComplete()) {
@@ -33,7 +33,7 @@ public final class Deadlines {
     return allButOne(PARTS_FOR_ANSWERS, deadline);
   }
 
-  /** The deadline for the next level; the rest is for ending by force what has not ended. */
+  /** The deadline to pass to the next level down. The rest is reserved for forced termination. */
   public static Duration forThoseBelow(Duration deadline) {
     return allButOne(PARTS_FOR_AGENTS, deadline);
   }

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * Runs an action when a deadline has passed, even if an extension arrives before that is noticed:
- * by then the other hosts may have replaced what runs here. Safe from any thread.
+ * by then the other hosts may have replaced what runs here. Thread-safe.
  */
 public final class Fence {
 

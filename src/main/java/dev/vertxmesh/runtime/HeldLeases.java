@@ -11,19 +11,19 @@ import java.util.Optional;
  * controller. A lease is a duration that the agent adds to its own clock, so that clocks are never
  * compared.
  *
- * <p>Times are durations since an arbitrary moment, from a clock that never goes back.
+ * <p>Times are durations since an arbitrary moment, on a monotonic clock.
  */
 public final class HeldLeases {
 
-  private static final int LOOKS_PER_LEASE = 4;
+  private static final int CHECKS_PER_LEASE = 4;
 
   public enum Outcome {
-    /** It is the first of this mesh, or of a newer epoch. */
+    /** The first lease of this mesh, or of a newer epoch. */
     GRANTED,
     RENEWED,
-    /** The renewal is too late, and the next check ends the lease. */
+    /** The renewal is too late, and the next check removes the lease. */
     LAPSED,
-    /** A newer epoch holds it: the sender must not be obeyed. */
+    /** A newer epoch holds the lease, so the sender's commands must be rejected. */
     STALE
   }
 
@@ -32,7 +32,7 @@ public final class HeldLeases {
    *
    * @param holder the address of the controller
    * @param epoch its term
-   * @param length zero for one that never lapses
+   * @param length zero for one that never expires
    * @param lapsesAt by the agent's clock
    * @param excused whether it was extended since its last renewal, because the agent was frozen
    */
@@ -48,7 +48,7 @@ public final class HeldLeases {
     }
   }
 
-  /** The highest epoch of a mesh whose lease has ended, and until when it counts. */
+  /** The highest epoch of a mesh whose lease is gone, and until when it excludes older epochs. */
   private record Past(long epoch, Duration until) {}
 
   private final Duration retention;
@@ -58,11 +58,11 @@ public final class HeldLeases {
   private Optional<Duration> awakeUntil = Optional.empty();
 
   /**
-   * Holds no lease yet.
+   * Creates an empty set of leases.
    *
-   * @param retention how long the epoch of a lease that has ended still excludes older ones; with
-   *     zero an older controller that was cut off could be obeyed again
-   * @param hasGrace whether a lease can be renewed after it has lapsed. If the ranks may have been
+   * @param retention how long the epoch of a removed lease still excludes older ones; with zero an
+   *     older controller could be accepted again after a partition
+   * @param hasGrace whether a lease can be renewed after it has expired. If the ranks may have been
    *     started elsewhere it must not be: the renewal may have waited in a socket during a freeze
    */
   public HeldLeases(Duration retention, boolean hasGrace) {
@@ -70,7 +70,7 @@ public final class HeldLeases {
     this.hasGrace = hasGrace;
   }
 
-  /** Takes a lease of {@code length} from {@code now} on; zero means never to lapse. */
+  /** Grants a lease of {@code length} from {@code now}; a length of zero never expires. */
   public Outcome grant(String mesh, String holder, long epoch, Duration length, Duration now) {
     Lease present = leases.get(mesh);
     if (epoch < obeyed(mesh, now).orElse(epoch)) {
@@ -86,8 +86,8 @@ public final class HeldLeases {
   }
 
   /**
-   * Without grace, a renewal that is read after {@code time} counts from then: the agent is frozen
-   * if it has not called this again by then, and renewals wait in its sockets.
+   * Sets the time by which the agent will call this again unless it is frozen. Without grace, a
+   * renewal that is read later counts from {@code time}, because it may have waited in a socket.
    */
   public void awakeUntil(Duration time) {
     awakeUntil = Optional.of(time);
@@ -97,14 +97,14 @@ public final class HeldLeases {
     return awakeUntil.filter(time -> !hasGrace && time.compareTo(now) < 0).orElse(now);
   }
 
-  /** Renews the lease of {@code mesh} on behalf of its holder, unless it has already lapsed. */
+  /** Renews the lease of {@code mesh} on behalf of its holder, unless it has already expired. */
   public void renew(String mesh, Duration now) {
     find(mesh)
         .filter(lease -> !lease.lapsed(now))
         .ifPresent(lease -> leases.put(mesh, lease.until(sentBy(now).plus(lease.length()), false)));
   }
 
-  /** The epoch below which nobody is obeyed about {@code mesh}; none if there was none lately. */
+  /** The lowest epoch that is accepted for {@code mesh}; empty if it had no lease recently. */
   public Optional<Long> obeyed(String mesh, Duration now) {
     past.values().removeIf(one -> now.compareTo(one.until()) > 0);
     return find(mesh)
@@ -123,9 +123,9 @@ public final class HeldLeases {
   }
 
   /**
-   * The agent itself was frozen, so that renewals may be waiting unread: leases that have lapsed
-   * meanwhile hold for a quarter of their length from now on, once for each renewal. An orphan ends
-   * at most half a lease after the end of the freeze.
+   * Extends the leases that expired while the agent was frozen, because renewals may be waiting
+   * unread. Each gets a quarter of its length from now, once per renewal, so an orphan stops at
+   * most half a lease after the freeze.
    *
    * @return the leases that were extended
    */
@@ -139,14 +139,14 @@ public final class HeldLeases {
     return prolonged;
   }
 
-  /** Removes, and returns, the leases that have lapsed. */
+  /** Removes, and returns, the leases that have expired. */
   public List<Lease> expired(Duration now) {
     List<Lease> lapsed = leases.values().stream().filter(lease -> lease.lapsed(now)).toList();
     lapsed.forEach(lease -> end(lease.mesh(), now));
     return lapsed;
   }
 
-  /** How often to check: a quarter of the shortest lease; none if no lease can lapse. */
+  /** How often to check: a quarter of the shortest lease; none if no lease can expire. */
   public Optional<Duration> checkInterval() {
     return leases.values().stream()
         .map(Lease::length)
@@ -157,6 +157,6 @@ public final class HeldLeases {
 
   /** How often to check a lease of that length: a quarter of it. */
   public static Duration interval(Duration length) {
-    return length.dividedBy(LOOKS_PER_LEASE);
+    return length.dividedBy(CHECKS_PER_LEASE);
   }
 }

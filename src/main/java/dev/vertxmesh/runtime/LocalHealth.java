@@ -6,28 +6,28 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Whether an observer may take silence for a failure. If its own timers are late, or more than half
- * of what it watches disappears at once, it is <em>degraded</em>: for a while it reports nothing as
- * failed because of silence. Failures with evidence are always reported. Times are durations, from
- * a clock that never goes back.
+ * Decides whether an observer may treat a missing reply as a failure. If its own timers are late,
+ * or more than half of its peers disappear at once, it is <em>degraded</em>, and ignores missing
+ * replies for a while. Failures with evidence are always reported. Times are durations on a
+ * monotonic clock.
  */
 public final class LocalHealth {
 
-  /** An observer of fewer learns nothing about itself from losing them. */
-  private static final int FEWEST_WATCHED = 2;
+  /** With fewer peers than this, losing them says nothing about the observer's own health. */
+  private static final int MIN_WATCHED = 2;
 
   /**
-   * When an observer is degraded, and what it does then.
+   * When an observer becomes degraded, and for how long.
    *
    * @param late how late its own timer may be; above zero
-   * @param hold how long silence is no failure; above zero
+   * @param hold how long missing replies are then ignored; above zero
    */
   public record Limits(Duration late, Duration hold) {
 
     public Limits {
       if (!isPositive(late) || !isPositive(hold)) {
         throw new IllegalArgumentException(
-            "limits of an observer: late %s, hold %s; give durations above zero"
+            "the stall threshold (%s) and the hold time (%s) of an observer must be positive"
                 .formatted(late, hold));
       }
     }
@@ -37,12 +37,12 @@ public final class LocalHealth {
           settings.get(MeshSettings.OBSERVER_LATE_LIMIT), settings.get(MeshSettings.OBSERVER_HOLD));
     }
 
-    /** For an observer with this interval: it is late by a whole interval. */
+    /** Returns a copy in which a timer may be late by at most {@code interval}. */
     public Limits lateAtMost(Duration interval) {
       return new Limits(shorter(late, interval), hold);
     }
 
-    /** For an observer whose reports may be delayed by no more than that. */
+    /** Returns a copy that delays failure reports by at most {@code longest}. */
     public Limits holdAtMost(Duration longest) {
       return new Limits(late, shorter(hold, longest));
     }
@@ -63,24 +63,24 @@ public final class LocalHealth {
   }
 
   /** A cluster that a freeze has split merges again within this time. */
-  private static final Duration LONGEST_MERGE = Duration.ofSeconds(60);
+  private static final Duration MAX_MERGE_TIME = Duration.ofSeconds(60);
 
-  /** Clusters remove no node that is silent for less. */
-  private static final Duration SHORTEST_REMOVAL = Duration.ofSeconds(5);
+  /** A cluster never removes a node that is unresponsive for less than this. */
+  private static final Duration MIN_REMOVAL_TIME = Duration.ofSeconds(5);
 
   private final Limits limits;
   private final Duration longestUnnoticed;
   private Optional<Duration> cutOffUntil = Optional.empty();
   private Optional<Duration> expected = Optional.empty();
   private Optional<Duration> lateUntil = Optional.empty();
-  private Optional<Duration> blindUntil = Optional.empty();
-  private boolean blind;
+  private Optional<Duration> isolatedUntil = Optional.empty();
+  private boolean isolated;
   private boolean degraded;
   private String reason = "nothing is wrong";
 
   public LocalHealth(Limits limits) {
     this.limits = limits;
-    this.longestUnnoticed = Limits.shorter(limits.hold(), SHORTEST_REMOVAL);
+    this.longestUnnoticed = Limits.shorter(limits.hold(), MIN_REMOVAL_TIME);
   }
 
   public Limits limits() {
@@ -89,15 +89,15 @@ public final class LocalHealth {
 
   public Change timer(Duration lateness, Duration now) {
     if (lateness.compareTo(longestUnnoticed) > 0) {
-      cutOff(now.plus(LONGEST_MERGE));
+      cutOff(now.plus(MAX_MERGE_TIME));
     }
     if (lateness.compareTo(limits.late()) > 0) {
       lateUntil = Optional.of(now.plus(limits.hold()));
-      return doubt(
+      return degrade(
           "its own timer was %s ms late, more than the %s ms allowed"
               .formatted(lateness.toMillis(), limits.late().toMillis()));
     }
-    return trust(now);
+    return tryRecover(now);
   }
 
   public void merged(Duration now) {
@@ -109,52 +109,49 @@ public final class LocalHealth {
         cutOffUntil.filter(later -> later.compareTo(until) > 0).or(() -> Optional.of(until));
   }
 
-  /**
-   * Whether a node has left that seems to: after a freeze of this node the others seem to leave.
-   */
+  /** Whether departures can be trusted: after a freeze of this node, the others appear to leave. */
   public boolean maySeeDepartures(Duration now) {
     return !isOverdue(now, longestUnnoticed) && !isBefore(now, cutOffUntil);
   }
 
-  /** Its next timer is due at that time; if that is long past, it is or was frozen. */
+  /** Records when the next timer is due. If that is long past, this node is or was frozen. */
   public void expect(Duration due) {
     expected = Optional.of(due);
   }
 
-  /** It has checked everything that it watches, and so many are missing. */
+  /** Records how many of the watched peers were unreachable in a complete check. */
   public Change sight(int lost, int watched, Duration now) {
-    boolean wasBlind = blind;
-    blind = watched >= FEWEST_WATCHED && 2L * lost > watched;
-    if (blind && !wasBlind) {
-      blindUntil = Optional.of(now.plus(limits.hold()));
-      return doubt("it lost sight of %s of the %s that it watches".formatted(lost, watched));
+    boolean wasIsolated = isolated;
+    isolated = watched >= MIN_WATCHED && 2L * lost > watched;
+    if (isolated && !wasIsolated) {
+      isolatedUntil = Optional.of(now.plus(limits.hold()));
+      return degrade(
+          "it cannot reach %s of the %s peers that it monitors".formatted(lost, watched));
     }
-    return trust(now);
+    return tryRecover(now);
   }
 
-  private Change doubt(String why) {
-    boolean news = !degraded;
+  private Change degrade(String why) {
+    boolean changed = !degraded;
     reason = why;
     degraded = true;
-    return news ? Change.DEGRADED : Change.NOTHING;
+    return changed ? Change.DEGRADED : Change.NOTHING;
   }
 
-  private Change trust(Duration now) {
-    if (!degraded || blind || !mayJudge(now)) {
+  private Change tryRecover(Duration now) {
+    if (!degraded || isolated || !mayJudge(now)) {
       return Change.NOTHING;
     }
     degraded = false;
-    reason = "its timers are in time and it sees more than half of what it watches";
+    reason = "its timers are on time, and it reaches more than half of the peers that it monitors";
     return Change.RECOVERED;
   }
 
   public boolean mayJudge(Duration now) {
-    return isInTime(now) && !isBefore(now, blindUntil);
+    return isInTime(now) && !isBefore(now, isolatedUntil);
   }
 
-  /**
-   * Whether an answer that did not come is missing, and not only unread because this node is late.
-   */
+  /** Whether this node is on time, so that a missing reply is not merely waiting unread. */
   public boolean isInTime(Duration now) {
     return !isOverdue(now, limits.late()) && !isBefore(now, lateUntil);
   }

@@ -7,8 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Measures how late the timers of its node are, to distinguish a freeze of this JVM from the
- * silence of others. Belongs to the context that starts it; the observers of a node share a timer.
+ * Measures how late the timers of its node are, to distinguish a freeze of this JVM from
+ * unresponsive peers. Confined to the context that starts it; the observers of a node share a
+ * timer.
  */
 public final class LocalHealthMonitor {
 
@@ -54,7 +55,7 @@ public final class LocalHealthMonitor {
     tell(health.timer(late, now));
   }
 
-  /** It has checked everything that it watches, and so many are missing. */
+  /** Records how many of the watched peers were unreachable in a complete check. */
   public void sight(int lost, int watched) {
     tell(health.sight(lost, watched, scheduler.now()));
   }
@@ -67,12 +68,12 @@ public final class LocalHealthMonitor {
     health.merged(scheduler.now());
   }
 
-  /** Whether a node that it sees leave the cluster has left. */
+  /** Whether a node that appears to leave the cluster has really left. */
   public boolean maySeeDepartures() {
     return health.maySeeDepartures(scheduler.now());
   }
 
-  /** Whether an answer that did not come is really missing, and not only unread. */
+  /** Whether this node is on time, so that a missing reply is not merely waiting unread. */
   public boolean isInTime() {
     return health.isInTime(scheduler.now());
   }

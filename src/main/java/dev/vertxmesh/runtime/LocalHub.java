@@ -7,16 +7,15 @@ import io.vertx.core.shareddata.Shareable;
 import java.util.Optional;
 
 /**
- * Who passes notices on to the handlers of a node. A controller on the same node gives them to it
- * as they are, in its own turn: as messages they would be written, wait for the rest of what the
- * controller does, and be read again.
+ * Dispatches notices to the handlers of a node. A controller on the same node calls it directly,
+ * which avoids encoding and decoding them, and queueing them behind the controller's other work.
  */
 @FunctionalInterface
 public interface LocalHub extends Shareable {
 
   void take(Notice notice);
 
-  /** That of a node, if it has one. */
+  /** The hub of a node, if it has one. */
   static Optional<LocalHub> of(Vertx vertx) {
     return Optional.ofNullable(map(vertx).get(""));
   }

@@ -19,7 +19,7 @@ public final class PendingSpawns {
 
   private static final int REMEMBERED_STOPS = 1_000;
 
-  /** Each with the latest stop that cancels it. */
+  /** The pending spawns, each with the latest stop that cancels it. */
   private final Map<Pending, Optional<StopRanks>> pending = new LinkedHashMap<>();
 
   private final Deque<StopRanks> stops = new ArrayDeque<>();
@@ -33,7 +33,7 @@ public final class PendingSpawns {
     }
   }
 
-  /** What {@code check} says; refused as a conflict if a stop comes before it is done. */
+  /** Returns the result of {@code check}, or a conflict if a stop arrives before it completes. */
   public <T> Future<T> until(
       String mesh, long epoch, long incarnation, Ranks ranks, Future<T> check) {
     Pending one = new Pending(mesh, epoch, incarnation, ranks, Promise.promise());
@@ -45,7 +45,7 @@ public final class PendingSpawns {
           if (failure == null && stop.isPresent()) {
             outcome.fail(
                 ErrorCode.CONFLICT.because(
-                    mesh + " was stopped before it began: " + stop.get().reason()));
+                    mesh + " was stopped before it started: " + stop.get().reason()));
           } else {
             outcome.complete(result, failure);
           }

@@ -28,7 +28,7 @@ public final class PeriodicTask {
     this.round = round;
   }
 
-  /** Begins: the first round comes one interval from now. Does nothing if it runs already. */
+  /** Schedules the first round one interval from now. Does nothing if already started. */
   public void start() {
     if (!running) {
       running = true;
@@ -63,7 +63,7 @@ public final class PeriodicTask {
     }
   }
 
-  /** A clock for durations: time since an arbitrary moment, never going back. */
+  /** A monotonic clock: the time since an arbitrary moment. */
   @FunctionalInterface
   public interface Ticker {
 
@@ -73,16 +73,18 @@ public final class PeriodicTask {
       return () -> Duration.ofNanos(System.nanoTime());
     }
 
-    /** Goes on while the machine is suspended, and is not set as the time of day is; on Linux. */
+    /** A monotonic clock that, on Linux, also advances while the machine is suspended. */
     static Ticker sinceBoot() {
       return new BootTicker(Path.of("/proc/uptime"));
     }
   }
 
-  /** The time of {@link Ticker#system()}, and that in which it stood still. */
+  /** {@link Ticker#system()} plus the time for which the machine was suspended. */
   static final class BootTicker implements Ticker {
 
-    /** The kernel tells hundredths of a second. */
+    /**
+     * Smaller differences are ignored, because the kernel's uptime has a resolution of only 10 ms.
+     */
     private static final Duration ERROR = Duration.ofSeconds(1);
 
     private final Path uptime;
@@ -101,7 +103,7 @@ public final class PeriodicTask {
             Duration.ofMillis((long) (Double.parseDouble(seconds) * 1000)).minus(awake);
         suspended = found.minus(suspended).abs().compareTo(ERROR) > 0 ? found : suspended;
       } catch (IOException | NumberFormatException unreadable) {
-        // What is known already still holds.
+        // Keep the last known suspension time.
       }
       return awake.plus(suspended);
     }

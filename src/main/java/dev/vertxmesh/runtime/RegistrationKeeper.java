@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the entries of an agent in the registry, and its address: the cluster may lose either.
- * Belongs to the context that starts it.
+ * Keeps an agent's registry entries and event-bus address registered, because the cluster may lose
+ * either. Confined to the context that starts it.
  */
 public final class RegistrationKeeper {
 
@@ -77,7 +77,8 @@ public final class RegistrationKeeper {
     this.entries = entries;
     this.watch = watch;
     this.rounds =
-        new PeriodicTask(scheduler, () -> scheduler.coalesced(interval), (due, now) -> look());
+        new PeriodicTask(
+            scheduler, () -> scheduler.coalesced(interval), (due, now) -> checkRegistration());
   }
 
   public void begin() {
@@ -101,7 +102,7 @@ public final class RegistrationKeeper {
     }
   }
 
-  private void look() {
+  private void checkRegistration() {
     reconcile()
         .compose(known -> client.isListed(consumer.address()))
         .onSuccess(
@@ -135,14 +136,16 @@ public final class RegistrationKeeper {
   /** Logged once, until the registry answers again. */
   private void onNoAnswer(Throwable failure) {
     if (answered) {
-      LOG.warn("the entries of {}: {}", who, failure.getMessage());
+      LOG.warn("cannot check the registry entries of {}: {}", who, failure.getMessage());
     }
     answered = false;
   }
 
   private void reopen() {
     if (rounds.isRunning()) {
-      consumer.reopen().onFailure(failure -> LOG.warn("the address of {}", who, failure));
+      consumer
+          .reopen()
+          .onFailure(failure -> LOG.warn("cannot register the address of {} again", who, failure));
     }
   }
 }

@@ -20,27 +20,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the states of ranks to those who asked for them, one report at a time; changes in the
- * meantime are in the next one. Belongs to one context.
+ * Sends the states of ranks to their receivers, one report at a time; changes in the meantime go
+ * into the next report. Confined to one context.
  */
 public final class StateReporter {
 
   private static final Logger LOG = LoggerFactory.getLogger(StateReporter.class);
-  private static final int LOOKED_AFTER = 2;
+  private static final int PROBES_PER_OPEN = 2;
 
   private final Transport client;
   private final Duration timeout;
-  private final int mostMisses;
+  private final int maxMisses;
   private final BiFunction<String, Ranks, StateReport> states;
   private final Map<String, Map<String, Stream>> streams = new HashMap<>();
   private final List<Promise<Void>> awaitingQuiet = new ArrayList<>();
-  private int underWay;
+  private int inFlight;
 
   /** One receiver of one mesh, and the changes that it has not received. */
   private static final class Stream {
     private final String mesh;
     private final String receiver;
-    private Ranks untold = Ranks.none();
+    private Ranks unreported = Ranks.none();
     private boolean busy;
     private int misses;
 
@@ -50,15 +50,17 @@ public final class StateReporter {
     }
   }
 
-  /** A receiver that leaves {@code mostMisses} in a row unanswered is next told of a change. */
+  /**
+   * After {@code maxMisses} consecutive unanswered reports, retries pause until the next change.
+   */
   public StateReporter(
       Transport client,
       Duration timeout,
-      int mostMisses,
+      int maxMisses,
       BiFunction<String, Ranks, StateReport> states) {
     this.client = client;
     this.timeout = timeout;
-    this.mostMisses = mostMisses;
+    this.maxMisses = maxMisses;
     this.states = states;
   }
 
@@ -69,19 +71,19 @@ public final class StateReporter {
   public void open(String mesh, String receiver) {
     Map<String, Stream> present = streams.computeIfAbsent(mesh, first -> new LinkedHashMap<>());
     if (!present.containsKey(receiver)) {
-      List<Stream> longestUnseen = present.values().stream().limit(LOOKED_AFTER).toList();
+      List<Stream> leastRecentlyProbed = present.values().stream().limit(PROBES_PER_OPEN).toList();
       present.put(receiver, new Stream(mesh, receiver));
-      longestUnseen.forEach(this::lookAfter);
+      leastRecentlyProbed.forEach(this::probe);
     }
   }
 
-  /** Sends an empty report; the other receivers are next. */
-  private void lookAfter(Stream stream) {
+  /** Probes a receiver with an empty report, and moves it to the end of the probe order. */
+  private void probe(Stream stream) {
     Map<String, Stream> present = streams.get(stream.mesh);
     present.remove(stream.receiver);
     present.put(stream.receiver, stream);
     if (!stream.busy) {
-      send(stream, Ranks.none(), news(stream.mesh, Ranks.none()));
+      send(stream, Ranks.none(), encodeReport(stream.mesh, Ranks.none()));
     }
   }
 
@@ -97,7 +99,7 @@ public final class StateReporter {
   public void changed(String mesh, Ranks ranks) {
     Map<Ranks, EncodedMessage> encoded = new HashMap<>();
     for (Stream stream : List.copyOf(streams.getOrDefault(mesh, Map.of()).values())) {
-      stream.untold = stream.untold.union(ranks);
+      stream.unreported = stream.unreported.union(ranks);
       send(stream, encoded);
     }
   }
@@ -111,53 +113,57 @@ public final class StateReporter {
   }
 
   private void send(Stream stream, Map<Ranks, EncodedMessage> encoded) {
-    if (stream.busy || stream.untold.isEmpty() || !isOpen(stream)) {
+    if (stream.busy || stream.unreported.isEmpty() || !isOpen(stream)) {
       return;
     }
-    Ranks told = stream.untold;
-    stream.untold = Ranks.none();
-    send(stream, told, encoded.computeIfAbsent(told, ranks -> news(stream.mesh, ranks)));
+    Ranks reported = stream.unreported;
+    stream.unreported = Ranks.none();
+    send(
+        stream,
+        reported,
+        encoded.computeIfAbsent(reported, ranks -> encodeReport(stream.mesh, ranks)));
   }
 
-  private EncodedMessage news(String mesh, Ranks ranks) {
+  private EncodedMessage encodeReport(String mesh, Ranks ranks) {
     return new EncodedMessage(states.apply(mesh, ranks));
   }
 
-  private void send(Stream stream, Ranks told, EncodedMessage report) {
+  private void send(Stream stream, Ranks reported, EncodedMessage report) {
     stream.busy = true;
-    underWay++;
+    inFlight++;
     client
         .tell(stream.receiver, Action.REPORT, report, timeout)
         .onComplete(
             done -> {
-              underWay--;
+              inFlight--;
               stream.busy = false;
               if (done.failed()) {
-                missed(stream, told, done.cause());
+                missed(stream, reported, done.cause());
               } else {
                 stream.misses = 0;
               }
-              if (stream.misses < mostMisses) {
+              if (stream.misses < maxMisses) {
                 send(stream, new HashMap<>());
               }
               answerIfQuiet();
             });
   }
 
-  /**
-   * A receiver that refuses a report has read it: it gets the next change, and not the same again.
-   */
-  private void missed(Stream stream, Ranks told, Throwable failure) {
+  /** A refused report was delivered, so it is not sent again; the receiver gets the next change. */
+  private void missed(Stream stream, Ranks reported, Throwable failure) {
     if (ErrorCode.of(failure).isPresent()) {
       LOG.warn("{} refused a report: {}", stream.receiver, failure.getMessage());
       stream.misses = 0;
       return;
     }
     stream.misses++;
-    stream.untold = stream.untold.union(told);
+    stream.unreported = stream.unreported.union(reported);
     if (EventBusClient.isNobodyThere(failure) && isOpen(stream)) {
       LOG.info(
-          "no more reports of {} to {}: {}", stream.mesh, stream.receiver, failure.getMessage());
+          "no longer reporting the states of {} to {}: {}",
+          stream.mesh,
+          stream.receiver,
+          failure.getMessage());
       streams.get(stream.mesh).remove(stream.receiver);
     }
   }
@@ -167,7 +173,7 @@ public final class StateReporter {
   }
 
   private void answerIfQuiet() {
-    if (underWay == 0) {
+    if (inFlight == 0) {
       List<Promise<Void>> answered = List.copyOf(awaitingQuiet);
       awaitingQuiet.clear();
       answered.forEach(Promise::tryComplete);

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Requests that wait until the ranks of a mesh reach a status, or one of them has ended. */
+/** Requests that wait until the ranks of a mesh reach a status, or one of them has terminated. */
 public final class StatusWaiters {
 
   private record PendingStatus(Status least, Promise<StateReport> answer) {}
@@ -26,7 +26,7 @@ public final class StatusWaiters {
     this.present = present;
   }
 
-  /** The states of the mesh once they are what it waits for; fails after its timeout. */
+  /** Completes with the mesh's states once they satisfy the request, or fails at its timeout. */
   public Future<StateReport> await(WaitStatus question) {
     StateReport now = present.apply(question.mesh());
     if (isOver(now, question.status())) {

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What agents have to do with traces: nothing, unless this JVM reports them. A trace is named as in
- * W3C's header {@code traceparent}.
+ * The tracing support of agents, which does nothing unless this JVM exports traces. A trace is
+ * identified by its W3C {@code traceparent}.
  */
 public final class Traces {
 
@@ -23,7 +23,7 @@ public final class Traces {
 
   private Traces() {}
 
-  /** From now on there are traces in this JVM, which needs OpenTelemetry on its class path. */
+  /** Enables tracing in this JVM. Requires OpenTelemetry on the class path. */
   public static void begin() {
     reported = true;
   }
@@ -34,15 +34,16 @@ public final class Traces {
   }
 
   /**
-   * Ranks of that mesh run again, and were away for so long; {@code trace} is that of their end.
+   * Records the restart of ranks with their downtime, in the {@code trace} of their termination.
    */
-  public static void restarted(String mesh, String ranks, Duration away, Optional<String> trace) {
+  public static void restarted(
+      String mesh, String ranks, Duration downtime, Optional<String> trace) {
     if (reported) {
-      Reporter.restarted(mesh, ranks, away, trace);
+      Reporter.restarted(mesh, ranks, downtime, trace);
     }
   }
 
-  /** Touch this class only where there are traces. */
+  /** Load this class only if tracing is enabled. */
   private static final class Reporter {
 
     static Optional<String> current() {
@@ -52,13 +53,13 @@ public final class Traces {
           : Optional.empty();
     }
 
-    static void restarted(String mesh, String ranks, Duration away, Optional<String> trace) {
+    static void restarted(String mesh, String ranks, Duration downtime, Optional<String> trace) {
       long now = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
       SpanBuilder span =
           GlobalOpenTelemetry.getTracer("dev.vertxmesh")
               .spanBuilder("restart " + mesh)
               .setAttribute("mesh.ranks", ranks)
-              .setStartTimestamp(now - away.toNanos(), TimeUnit.NANOSECONDS);
+              .setStartTimestamp(now - downtime.toNanos(), TimeUnit.NANOSECONDS);
       trace
           .map(text -> text.split("-", PARTS))
           .map(

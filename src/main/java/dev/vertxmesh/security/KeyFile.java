@@ -141,7 +141,7 @@ public final class KeyFile {
       }
       String said = ProcessLauncher.output(command.toArray(String[]::new));
       if (!Files.exists(made)) {
-        throw new IOException("keytool says: " + said);
+        throw new IOException("keytool failed: " + said);
       }
       Files.setPosixFilePermissions(made, PosixFilePermissions.fromString("rw-------"));
       return Files.move(made, file);

@@ -75,8 +75,8 @@ public final class PeerUser {
       return Optional.of(ids.split("\\s+", -1)[2]);
     } catch (IOException notLinux) {
       LOG.warn(
-          "This system does not tell the users of connections: other users of this machine can join"
-              + " the cluster, unless it has keys (mesh.cluster.keys)");
+          "This system does not report which user owns a connection: other users of this"
+              + " machine can join the cluster, unless it has keys (mesh.cluster.keys)");
       return Optional.empty();
     }
   }

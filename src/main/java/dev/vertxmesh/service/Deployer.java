@@ -180,7 +180,7 @@ public final class Deployer {
                 Future.failedFuture(
                     EventBusClient.isNobodyThere(failure)
                         ? ErrorCode.UNAVAILABLE.because(
-                            "mesh '%s' exists, but its controller is out of reach. Nothing has changed: see `mesh hosts`, and deploy again"
+                            "mesh '%s' exists, but its controller is unreachable. Nothing has changed: see `mesh hosts`, and deploy again"
                                 .formatted(mesh.name()))
                         : failure));
   }

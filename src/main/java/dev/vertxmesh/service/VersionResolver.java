@@ -226,8 +226,9 @@ public final class VersionResolver {
     if (!program.hasVertxLauncher()
         && (!definition.config().isEmpty() || definition.instances() > 1)) {
       throw ErrorCode.BAD_REQUEST.because(
-          ("--conf and --instances reach only the launchers of Vert.x, and %s is none: pass arguments"
-                  + " after --, or variables with --env; --conf '{}' --instances 1 removes them")
+          ("--conf and --instances apply only to Vert.x launchers, and %s is not one:"
+                  + " pass arguments after --, or variables with --env; --conf '{}' --instances"
+                  + " 1 removes them")
               .formatted(program.mainClass()));
     }
     return new Resolved(compiledFor(ClassVersion.of(program), definition), warnings);

@@ -27,25 +27,25 @@ public final class AdminSettings {
       declare("mesh.admin.interface", word("an address of this machine", "10.0.0.1"), "127.0.0.1")
           .means(
               "Address that the HTTP API listens on.",
-              "Loopback: this machine only. Another: clients need TLS and the token.");
+              "Loopback: this machine only. Any other address: clients need TLS and the token.");
 
   public static final Setting<Integer> PORT =
       declare("mesh.admin.port", integer(0, 65_535), "7080")
           .means(
-              "Port of the HTTP API, or the next free one of the nine after it.",
-              "0: any free port, another at each start.");
+              "Port of the HTTP API, or the first free one of the next nine.",
+              "0: any free port, which changes at each start.");
 
   public static final Setting<URI> URL =
-      declare("mesh.admin.url", url("a web address", "https://ops.example/mesh/"), "")
+      declare("mesh.admin.url", url("a URL", "https://ops.example/mesh/"), "")
           .means(
               "Where a reverse proxy publishes the HTTP API.",
-              "Nothing: a proxy must strip its path, and send an address as the Host header.");
+              "If not set: a proxy must strip its path, and send an address as the Host header.");
 
   public static final Setting<String> KEYS =
-      declare("mesh.admin.keys", path("a file of `mesh keys`", "/etc/mesh/api.p12"), "")
+      declare("mesh.admin.keys", path("a file from `mesh keys`", "/etc/mesh/api.p12"), "")
           .means(
               "Key and certificate for TLS of the HTTP API.",
-              "Nothing: no TLS, and other machines get health and metrics only.");
+              "If not set: no TLS, and other machines get health and metrics only.");
 
   public static final Setting<Boolean> WRITES =
       declare("mesh.admin.writes", bool(), "false")
@@ -54,16 +54,15 @@ public final class AdminSettings {
               "true: anyone with the token can stop every mesh.");
 
   public static final Setting<String> TOKEN =
-      declare("mesh.admin.token", secret("a long random text", "$(openssl rand -hex 32)"), "")
+      declare("mesh.admin.token", secret("a long random string", "$(openssl rand -hex 32)"), "")
           .means(
               "The token that clients send as `Authorization: Bearer`; it is never shown.",
-              "Nothing: only the host's user reads. Short: it can be guessed. Above 8kB: clients"
-                  + " cannot send it.");
+              "If not set: only the host's user can read. Short: guessable. Above 8kB: clients cannot send it.");
 
   public static final Setting<String> TOKEN_FILE =
       declare(
               "mesh.admin.token-file",
-              path("a file of `mesh keys --api`", "/etc/mesh/api.token"),
+              path("a file from `mesh keys --api`", "/etc/mesh/api.token"),
               "")
           .means(
               "A file with the token, instead of `mesh.admin.token`.",

@@ -34,7 +34,8 @@ public final class DurationText {
   public static Duration parse(String text) {
     Duration duration = parseOrZero(text);
     if (duration.isZero()) {
-      throw new IllegalArgumentException("it cannot be 0, this setting has no off");
+      throw new IllegalArgumentException(
+          "it cannot be 0, because this setting cannot be turned off");
     }
     return duration;
   }

@@ -72,7 +72,7 @@ public final class MeshSettings {
       declare("mesh.orphan-timeout", durationOrOff(), "60s")
           .means(
               "Lease of actors and procs: they stop if their controller is unreachable this long.",
-              "Short: a network outage stops healthy actors. Long or off: orphans run on.");
+              "Short: a network outage stops healthy actors. Long or off: orphans keep running.");
 
   public static final Setting<Boolean> LEASE_GRACE =
       declare("mesh.lease-grace", bool(), "true")
@@ -90,7 +90,7 @@ public final class MeshSettings {
       declare("mesh.supervision.proc-state-max-idle", duration(), "60s")
           .means(
               "Time a host has to answer a poll, but at most a third of the lease.",
-              "Short: busy hosts are reported as unreachable. Long: hung ones late.");
+              "Short: busy hosts are reported as unreachable. Long: hung ones are reported late.");
 
   public static final Setting<Duration> OBSERVER_LATE_LIMIT =
       declare("mesh.observer.late-limit", duration(), "1s")
@@ -102,8 +102,7 @@ public final class MeshSettings {
       declare("mesh.observer.hold", duration(), "5s")
           .means(
               "How long a stalled JVM suspends failure detection.",
-              "Short: it reports a failure before it has read what arrived. Long: real failures"
-                  + " wait.");
+              "Short: unread replies count as failures. Long: real failures are reported late.");
 
   // Spawn and stop
   public static final Setting<Duration> ACTOR_SPAWN_MAX_IDLE =
@@ -128,13 +127,14 @@ public final class MeshSettings {
       declare("mesh.proc.stop-max-idle", duration(), "30s")
           .means(
               "Default deadline for stopping procs.",
-              "Short: procs that are still stopping are reported as left. Long: slow stops.");
+              "Short: procs that are still stopping are reported as left over. Long: slow stops.");
 
   public static final Setting<Duration> HOST_SPAWN_READY_TIMEOUT =
       declare("mesh.host.spawn-ready-timeout", durationOrOff(), "30s")
           .means(
               "Time a new proc has to get ready.",
-              "Short: slow JVMs are killed. Long or off: one that hangs blocks others' start.");
+              "Short: slow JVMs are killed. Long or off: one that hangs keeps others from"
+                  + " starting.");
 
   public static final Setting<Duration> PROCESS_EXIT_TIMEOUT =
       declare("mesh.process.exit-timeout", duration(), "10s")
@@ -158,7 +158,8 @@ public final class MeshSettings {
       declare("mesh.cleanup-timeout", duration(), "30s")
           .means(
               "Time a controller has to stop its mesh when its owner exits.",
-              "Short: the rest runs until its lease expires. Long: the owner's JVM exits late.");
+              "Short: the remaining ranks run until their leases expire. Long: the owner's"
+                  + " JVM exits late.");
 
   // Events
   public static final Setting<Duration> ENDED_RETENTION =
@@ -171,7 +172,7 @@ public final class MeshSettings {
       declare("mesh.ended.limit", integer(0, 100_000), "100")
           .means(
               "How many terminated meshes a node keeps; the oldest is dropped first.",
-              "Low: as a short retention. High: many short meshes take memory.");
+              "Low: late subscribers find no mesh. High: many short meshes take memory.");
 
   public static final Setting<Integer> EVIDENCE_MAX =
       declare("mesh.evidence.max", integer(0, 100_000), "1000")
@@ -182,8 +183,8 @@ public final class MeshSettings {
   public static final Setting<Duration> EVIDENCE_RETENTION =
       declare("mesh.evidence.retention", durationOrOff(), "24h")
           .means(
-              "How long such a cause is kept; off: as long as the mesh.",
-              "Short: the next morning the cause is lost. Long: old causes displace new ones.");
+              "How long the cause of a failure or stop is kept; off: as long as the mesh.",
+              "Short: a cause is lost before anyone reads it. Long: old causes displace new ones.");
 
   public static final Setting<Duration> NOTICE_TIMEOUT =
       declare("mesh.notice.timeout", duration(), "5s")
@@ -194,14 +195,14 @@ public final class MeshSettings {
   public static final Setting<Integer> NOTICE_MISSES =
       declare("mesh.notice.misses", integer(1, 1000), "3")
           .means(
-              "A subscriber is removed after so many unacknowledged events in a row.",
-              "Low: a lost message removes a live one. High: dead ones are removed late.");
+              "A subscriber is removed after this many unacknowledged events in a row.",
+              "Low: a lost message removes a live subscriber. High: dead ones are removed late.");
 
   public static final Setting<Integer> NOTICE_LOG_LIMIT =
       declare("mesh.notice.log-limit", integer(1, 1_000_000), "1000")
           .means(
               "How many events a mesh keeps for replay to subscribers that missed them.",
-              "Low: a slow subscriber misses some for good. High: it takes memory.");
+              "Low: a slow subscriber loses events. High: it takes memory.");
 
   public static final Setting<Duration> OWNER_RETRY_DELAY =
       declare("mesh.owner.retry-delay", duration(), "1s")
@@ -269,7 +270,8 @@ public final class MeshSettings {
               "")
           .means(
               "Which classes may be spawned.",
-              "Nothing: all on a loopback cluster, none elsewhere. A short prefix: nearly all.");
+              "If not set: all classes on a loopback cluster, none elsewhere. A short"
+                  + " prefix allows nearly all.");
 
   public static final Setting<Integer> SPAWN_MAX_RANKS =
       declare("mesh.spawn.max-ranks", integer(1, 100_000_000), "1000000")
@@ -281,20 +283,23 @@ public final class MeshSettings {
       declare("mesh.message.limit", bytes(), "8MB")
           .means(
               "Maximum size of a request to an agent or controller, except casts and asks.",
-              "Small: spawns with a large config() are refused. Large: few requests fill memory.");
+              "Small: spawns with a large config() are refused. Large: a few requests can"
+                  + " fill the memory.");
 
   public static final Setting<Integer> NOTICE_SUBSCRIBER_LIMIT =
       declare("mesh.notice.subscriber-limit", integer(1, 1_000_000), "20000")
           .means(
-              "How many addresses may subscribe to a mesh; a node with many handlers is one.",
-              "Low: JSON subscribers are refused. High: each event costs as many messages.");
+              "How many addresses may subscribe to a mesh; a node with many handlers"
+                  + " counts as one.",
+              "Low: JSON subscribers are refused. High: each event costs one message per"
+                  + " subscriber.");
 
   // Hosts and their procs
   public static final Setting<String> HOST_NAME =
       declare("mesh.host.name", word("a name", "host-1"), "")
           .means(
               "Name of this host, unique in its cluster.",
-              "Nothing: the name of the machine; a second host there adds -2, and so on.");
+              "If not set: the name of the machine; a second host there adds -2, and so on.");
 
   public static final Setting<Integer> HOST_MAX_PROCS =
       declare("mesh.host.max-procs", integer(0, 10_000), "64")
@@ -306,19 +311,21 @@ public final class MeshSettings {
       declare("mesh.host.directory", path("a directory", "/var/lib/mesh"), "")
           .means(
               "Where the sockets and logs of procs are.",
-              "Nothing: in java.io.tmpdir. The path of a socket has at most 108 bytes.");
+              "If not set: in java.io.tmpdir. The path of a socket has at most 108 bytes.");
 
   public static final Setting<String> HOST_STATE_DIRECTORY =
       declare("mesh.host.state-directory", path("a directory", "/var/lib/mesh/state"), "")
           .means(
               "Where this host stores what must survive a reboot, such as persistent meshes.",
-              "Nothing: `state` in mesh.host.directory if that is set, else ~/.local/state/mesh.");
+              "If not set: `state` in mesh.host.directory if that is set, else"
+                  + " ~/.local/state/mesh.");
 
   public static final Setting<Duration> HOST_DETACHED_TIMEOUT =
       declare("mesh.host.detached-timeout", durationOrOff(), "0")
           .means(
               "How long a standalone replica keeps serving after its host's JVM has crashed, to be adopted.",
-              "Off or short: its service is down until the host is back. Long: it runs unsupervised for so long.");
+              "Off or short: its service is down until the host is back. Long: it runs"
+                  + " unsupervised for that long.");
 
   public static final Setting<Integer> HOST_TAIL_LINES =
       declare("mesh.host.tail-lines", integer(0, 10_000), "20")
@@ -340,19 +347,20 @@ public final class MeshSettings {
 
   public static final Setting<String> HOST_JAVA =
       declare("mesh.host.java", path("a java executable", "/usr/bin/java"), "")
-          .means("The java that runs procs, 17 or later.", "Nothing: the host's own.");
+          .means("The java that runs procs, 17 or later.", "If not set: the host's own.");
 
   public static final Setting<List<String>> HOST_JDKS =
       declare("mesh.host.jdks", list("absolute paths", Pattern.compile("/.*"), "/opt/jdk-25"), "")
           .means(
               "Further Java installations for services, or directories that hold some.",
-              "Nothing: those in /usr/lib/jvm, /usr/java, /opt/java and the user's SDKMAN.");
+              "If not set: those in /usr/lib/jvm, /usr/java, /opt/java and the user's SDKMAN.");
 
   public static final Setting<Integer> HOST_LAUNCH_CONCURRENCY =
       declare("mesh.host.launch-concurrency", integer(1, 256), "4")
           .means(
               "How many procs this host starts at once.",
-              "Low: many take long. High: they slow each other until they miss their timeout.");
+              "Low: large spawns are slow. High: they slow each other until they miss"
+                  + " their timeout.");
 
   public static final Setting<Duration> HOST_ARCHIVE_IDLE =
       declare("mesh.host.archive-idle", durationOrOff(), "10s")
@@ -364,7 +372,7 @@ public final class MeshSettings {
       declare("mesh.host.jar-limit", bytesIfGiven(), "")
           .means(
               "Maximum size of a jar from `mesh deploy`, `mesh roll --jar` or another host.",
-              "Nothing: 500MB on a loopback cluster, off elsewhere. Large: it keeps ten of them.");
+              "If not set: 500MB on a loopback cluster, off elsewhere. Large: ten such jars are kept on disk.");
 
   public static final Setting<Boolean> HOST_DRILLS =
       declare("mesh.host.drills", bool(), "false")
@@ -373,7 +381,7 @@ public final class MeshSettings {
               "true: every member of the cluster can do that to any proc here.");
 
   public static final Setting<String> HOST_WEBHOOK =
-      declare("mesh.host.webhook", secretUrl("a web address", "https://chat.example/hooks/abc"), "")
+      declare("mesh.host.webhook", secretUrl("a URL", "https://chat.example/hooks/abc"), "")
           .means(
               "Where changes of state are posted as JSON; it is never shown.",
               "Give all hosts the same one.");
@@ -382,13 +390,13 @@ public final class MeshSettings {
       declare("mesh.lifeline.close-grace", duration(), "2s")
           .means(
               "Time a proc has to exit once its host is gone.",
-              "Short: its last output is lost. Long: it outlives its host for so long.");
+              "Short: its last output is lost. Long: it outlives its host for that long.");
 
   public static final Setting<String> PROC_NAME =
       declare("mesh.proc.name", word("a name", "billing-1"), "")
           .means(
               "Name of an external proc, unique in its cluster.",
-              "Nothing: a new one at each start.");
+              "If not set: a new name at each start.");
 
   public static final Setting<Boolean> PROC_METRICS =
       declare("mesh.proc.metrics", bool(), "false")
@@ -399,17 +407,18 @@ public final class MeshSettings {
   // The cluster
   public static final Setting<String> CLUSTER_CONFIG =
       declare("mesh.cluster.config", path("a Hazelcast XML or YAML file", "cluster.yaml"), "")
-          .means("Configuration of the cluster.", "Nothing: a cluster of this machine alone.");
+          .means("Configuration of the cluster.", "If not set: a cluster of this machine alone.");
 
   public static final Setting<String> CLUSTER_NAME =
       declare("mesh.cluster.name", text("a name", "production"), "")
           .means(
               "Name of the cluster; only nodes with the same name join it.",
-              "Nothing: that of the file, by default vertx-mesh- and the user's name.");
+              "If not set: the name in the cluster configuration, by default vertx-mesh-"
+                  + " and the user's name.");
 
   public static final Setting<Integer> CLUSTER_PORT =
       declare("mesh.cluster.port", integer(0, 65_535), "0")
-          .means("Port of this node in the cluster.", "0: that of the file.");
+          .means("Port of this node in the cluster.", "0: the port in the cluster configuration.");
 
   public static final Setting<List<String>> CLUSTER_MEMBERS =
       declare(
@@ -422,25 +431,27 @@ public final class MeshSettings {
               "")
           .means(
               "Nodes through which this one joins.",
-              "Nothing: those of the file. One: no joining while it is down.");
+              "If not set: the members in the cluster configuration. Only one: no node can"
+                  + " join while it is down.");
 
   public static final Setting<Duration> CLUSTER_JOIN_TIMEOUT =
       declare("mesh.cluster.join-timeout", duration(), "60s")
           .means(
               "Time a node has to join.",
-              "Short: none joins over a slow network. Long: errors are reported late.");
+              "Short: nodes cannot join over a slow network. Long: errors are reported late.");
 
   public static final Setting<String> CLUSTER_INTERFACE =
       declare("mesh.cluster.interface", word("an address of this machine", "10.0.0.1"), "")
           .means(
               "Address that this node listens on.",
-              "Nothing: that of the file. Not loopback: the cluster needs keys.");
+              "If not set: the address in the cluster configuration. Not loopback: the"
+                  + " cluster needs keys.");
 
   public static final Setting<String> CLUSTER_KEYS =
-      declare("mesh.cluster.keys", path("a file of `mesh keys`", "/etc/mesh/keys.p12"), "")
+      declare("mesh.cluster.keys", path("a file from `mesh keys`", "/etc/mesh/keys.p12"), "")
           .means(
               "Key file for mutual TLS between the nodes.",
-              "Nothing: ~/.config/mesh/keys.p12; a cluster on loopback needs none.");
+              "If not set: ~/.config/mesh/keys.p12; a cluster on loopback needs none.");
 
   public static final Setting<Boolean> CLUSTER_INSECURE =
       declare("mesh.cluster.insecure", bool(), "false")
@@ -452,20 +463,21 @@ public final class MeshSettings {
       declare("mesh.quorum.timeout", duration(), "15s")
           .means(
               "Time without a majority after which a host loses quorum and kills fast-failover procs.",
-              "Short: Hazelcast's timeout follows, and a pause restarts singletons. Long: failovers are late.");
+              "Short: Hazelcast's timeout shrinks too, and a pause restarts singletons. Long: failovers are late.");
 
   public static final Setting<Integer> QUORUM_INITIAL_HOSTS =
       declare("mesh.quorum.initial-hosts", integer(1, 1000), "1")
           .means(
               "How many hosts must agree on the voter list before a starting host has quorum.",
-              "1: a partitioned host with an empty disk forms its own. High: no quorum until then.");
+              "1: a partitioned host with an empty disk forms its own cluster. High: quorum waits for them.");
 
   // Tracing
   public static final Setting<Boolean> TRACING =
       declare("mesh.tracing", bool(), "false")
           .means(
               "Whether this node and its procs export OpenTelemetry traces.",
-              "true: needs vertx-opentelemetry on the class path; OTEL_… says where they go.");
+              "true: needs vertx-opentelemetry on the class path; the OTEL_… variables"
+                  + " configure the exporter.");
 
   // Logs
   public static final Setting<LogFormat> LOG_FORMAT =

@@ -116,9 +116,9 @@ public final class Setting<T> {
     if (meant.equals(text.strip()) || !parse(text, source).equals(text.strip())) {
       return Optional.empty();
     }
-    String advice = isSecret() ? "" : "; if it is to be %s, write that alone".formatted(meant);
+    String advice = isSecret() ? "" : "; if you mean %s, write only that".formatted(meant);
     return Optional.of(
-        "%s (%s) has quotes, blanks or a comment, which are part of the value%s."
+        "%s (%s) has quotes, spaces or a comment, which are part of the value%s."
             .formatted(name(), source, advice));
   }
 

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  * @param secret whether nobody may see the text
  */
 record SettingType<T>(String accepts, String example, Function<String, T> parser, boolean secret) {
-  private static final String DURATION = "a duration, as 250ms, 10s, 2m or 1h";
+  private static final String DURATION = "a duration, such as 250ms, 10s, 2m or 1h";
   private static final Pattern BYTES = Pattern.compile("([0-9]{1,12})(?:([kmgt])(?:i?b)?|b)");
   private static final String UNITS = "kmgt";
   private static final long MOST_BYTES = 1L << 50;
@@ -55,7 +55,7 @@ record SettingType<T>(String accepts, String example, Function<String, T> parser
             switch (text.toLowerCase(Locale.ROOT)) {
               case "true", "yes", "on", "1" -> true;
               case "false", "no", "off", "0" -> false;
-              default -> throw new IllegalArgumentException("it is none of the choices");
+              default -> throw new IllegalArgumentException("it is not one of the allowed values");
             });
   }
 
@@ -68,7 +68,7 @@ record SettingType<T>(String accepts, String example, Function<String, T> parser
         text -> {
           E value = choices.get(choice(text));
           if (value == null) {
-            throw new IllegalArgumentException("it is none of the choices");
+            throw new IllegalArgumentException("it is not one of the allowed values");
           }
           return value;
         };
@@ -121,7 +121,7 @@ record SettingType<T>(String accepts, String example, Function<String, T> parser
             port = Integer.MAX_VALUE;
           }
           if (port > 65_535) {
-            throw new IllegalArgumentException("it is no valid https:// or http:// address");
+            throw new IllegalArgumentException("it is not a valid https:// or http:// address");
           }
           return text;
         };
@@ -136,13 +136,14 @@ record SettingType<T>(String accepts, String example, Function<String, T> parser
 
   /** A number of bytes above zero, with a unit of 1, 1024, 1024² or 1024³ bytes. */
   static SettingType<Long> bytes() {
-    return new SettingType<>("a size, as 512B, 64kB, 10MB or 1GB", "10MB", SettingType::parseBytes);
+    return new SettingType<>(
+        "a size, such as 512B, 64kB, 10MB or 1GB", "10MB", SettingType::parseBytes);
   }
 
   /** The same, or 0; nothing is {@link Optional#empty}. */
   static SettingType<Optional<Long>> bytesIfGiven() {
     return new SettingType<>(
-        "a size, as 512kB, 10MB or 1GB; 0 is off; or nothing",
+        "a size, such as 512kB, 10MB or 1GB; 0 is off; or nothing",
         "100MB",
         text ->
             text.isEmpty()

@@ -41,7 +41,7 @@ public final class Settings {
     List<String> problems =
         layers.stream().flatMap(SettingsLayer::problems).limit(MOST_PROBLEMS + 1).toList();
     if (!problems.isEmpty()) {
-      String more = problems.size() > MOST_PROBLEMS ? "\nThere is more." : "";
+      String more = problems.size() > MOST_PROBLEMS ? "\nFurther problems are not shown." : "";
       throw new IllegalArgumentException(
           problems.stream().limit(MOST_PROBLEMS).collect(Collectors.joining("\n")) + more);
     }
@@ -198,7 +198,7 @@ public final class Settings {
     }
     if (get(MeshSettings.SUPERVISION_WATCHDOG_TIMEOUT).compareTo(poll) <= 0) {
       throw new IllegalArgumentException(
-          "%s is not longer than %s: every controller would be taken for dead between two of its heartbeats. Raise the first or lower the second."
+          "%s is not longer than %s: every controller would be considered dead between two of its heartbeats. Raise the first or lower the second."
               .formatted(
                   written(MeshSettings.SUPERVISION_WATCHDOG_TIMEOUT),
                   written(MeshSettings.SUPERVISION_POLL_FREQUENCY)));

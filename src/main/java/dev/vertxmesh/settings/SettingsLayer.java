@@ -117,9 +117,9 @@ public final class SettingsLayer {
   private static void requireProperties(String text) {
     for (Map.Entry<Pattern, String> format : OTHER_FORMATS.entrySet()) {
       if (format.getKey().matcher(text).find()) {
-        String hint = ". A configuration of Hazelcast is named by " + MeshSettings.CLUSTER_CONFIG;
+        String hint = ". A Hazelcast configuration file is set with " + MeshSettings.CLUSTER_CONFIG;
         throw new IllegalArgumentException(
-            "this is %s; settings are .properties, a line for each, as mesh.cluster.name=production%s"
+            "this is %s; settings are .properties, one per line, such as mesh.cluster.name=production%s"
                 .formatted(format.getValue(), text.contains("hazelcast") ? hint : ""));
       }
     }
@@ -172,7 +172,7 @@ public final class SettingsLayer {
   }
 
   private static String unknown(String what, String nearest) {
-    return what + " stands for no setting; ignored. The nearest known one is " + nearest + ".";
+    return what + " matches no setting; ignored. The nearest known one is " + nearest + ".";
   }
 
   /** A verticle's {@code config()}, as flat keys. */

@@ -28,15 +28,15 @@ interface ClusterView {
   boolean isLost();
 
   /**
-   * The node with which the controller of that mesh ends; none if the mesh is not known, or another
-   * host takes it over.
+   * The node whose loss would terminate the mesh's controller; empty if the mesh is unknown, or its
+   * controller can fail over.
    */
   Future<Optional<String>> controllerNode(String mesh);
 
   /** The addresses at which hosts, procs and controllers of other nodes listen. */
   Future<Set<String>> addresses();
 
-  /** Calls the handler at each change, on the present context. */
+  /** Calls the handler at each change, on the current context. */
   void watch(Handler<MembershipChange> handler);
 
   static ClusterView of(Registry registry) {

@@ -20,15 +20,15 @@ import java.util.TreeMap;
 /** Puts the notices of one mesh in order: drops repeats, and detects missing ones. */
 final class EventSequencer {
 
-  /** What a replay repeats. */
+  /** The kinds of event that a replay repeats. */
   private static final Set<Kind> REMEMBERED =
       EnumSet.of(Kind.FAILED, Kind.STOPPED, Kind.RESTARTING, Kind.MOVING, Kind.GAVE_UP, Kind.ENDED);
 
   private final String mesh;
   private final TreeMap<Long, Notice> early = new TreeMap<>();
 
-  /** What was returned, and what of it is of the present epoch. */
-  private final RankHistory told = new RankHistory();
+  /** The events that were delivered. {@link #present} holds those of the current epoch. */
+  private final RankHistory delivered = new RankHistory();
 
   private final RankHistory present = new RankHistory();
   private long epoch;
@@ -54,7 +54,7 @@ final class EventSequencer {
     if (notice.replay()) {
       unknownEpoch = false;
       last = Math.max(last, notice.sequence());
-      unheardRestart(notice).ifPresent(events::add);
+      missedRestart(notice).ifPresent(events::add);
       addNew(notice, events);
     } else if (!notice.isHeartbeat() && notice.sequence() > last) {
       early.put(notice.sequence(), notice);
@@ -84,12 +84,12 @@ final class EventSequencer {
     return last;
   }
 
-  /** Every end in the present epoch. */
+  /** All terminations in the current epoch. */
   List<MeshEvent> present() {
     return present.events();
   }
 
-  /** Whether the mesh has ended: nothing will follow. */
+  /** Whether the mesh has terminated: nothing will follow. */
   boolean hasEnded() {
     return ended;
   }
@@ -113,21 +113,23 @@ final class EventSequencer {
       ended |= event.kind() == Kind.ENDED;
       if (REMEMBERED.contains(event.kind())) {
         present.add(event);
-        told.add(event).ifPresent(events::add);
+        delivered.add(event).ifPresent(events::add);
       } else {
         events.add(event);
       }
     }
   }
 
-  /** Ranks have ended no more. */
+  /** Drops the terminations of ranks that are running again. */
   private void forget(Ranks restarted) {
     present.forget(restarted);
-    told.forget(restarted);
+    delivered.forget(restarted);
   }
 
-  /** A replay that lacks the ends of some ranks: they run again, and this node missed the event. */
-  private Optional<MeshEvent> unheardRestart(Notice replay) {
+  /**
+   * Infers a restart that this node has missed, if a replay lacks the termination of some ranks.
+   */
+  private Optional<MeshEvent> missedRestart(Notice replay) {
     Ranks back = present.ranks();
     for (MeshEvent event : replay.failures()) {
       back = back.minus(event.ranks());

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The subscription of this node to one mesh: it passes the events to the handlers in order, and
- * ends when the mesh ends or its controller is lost. Used on the context of the hub.
+ * closes when the mesh terminates or its controller is lost. Used on the context of the hub.
  */
 final class MeshSubscription {
 
@@ -53,7 +53,7 @@ final class MeshSubscription {
   private final EventSequencer sequencer;
   private final SilenceTimer silence;
 
-  /** Handlers that the controller does not count yet, those that it is asked to, and the rest. */
+  /** The handlers by state: not yet sent to the controller, being subscribed, and confirmed. */
   private final Set<Subscription> waiting = new LinkedHashSet<>();
 
   private final Set<Subscription> subscribing = new LinkedHashSet<>();
@@ -112,7 +112,7 @@ final class MeshSubscription {
     }
   }
 
-  /** No host is left. The subscription stays, for the hosts may come back. */
+  /** No host is left. The subscription stays, because the hosts may come back. */
   void onClusterLost() {
     Cause cause =
         Cause.of(
@@ -195,7 +195,7 @@ final class MeshSubscription {
     confirmSubscribing();
   }
 
-  /** The new handlers get the ends that there have been, and then every event. */
+  /** Confirms the new handlers. They receive the past terminations first, and then every event. */
   private void confirmSubscribing() {
     List<MeshEvent> present = sequencer.present();
     for (Subscription handler : subscribing) {
@@ -239,7 +239,10 @@ final class MeshSubscription {
               if (done.succeeded()) {
                 take(done.result());
               } else {
-                LOG.warn("mesh {}: no missing notices: {}", mesh, done.cause().getMessage());
+                LOG.warn(
+                    "mesh {}: cannot fetch the missing notices: {}",
+                    mesh,
+                    done.cause().getMessage());
               }
               if (sequencer.isBehind()) {
                 later(this::catchUp);
@@ -249,7 +252,7 @@ final class MeshSubscription {
             });
   }
 
-  /** The controller removes those who do not answer; this node may have been one for a while. */
+  /** Subscribes again, because the controller may have removed this node as unresponsive. */
   private void onSilence() {
     if (!requesting && !closed) {
       subscribeAgain = true;
@@ -280,7 +283,7 @@ final class MeshSubscription {
     close();
   }
 
-  /** An event that no controller sends, because the controller is what is lost. */
+  /** Creates an event locally, to report that the controller itself is lost. */
   private MeshEvent event(Kind kind, Status status, Cause cause) {
     Subject subject = new Subject(Subject.Kind.CONTROLLER, "controller of " + mesh);
     return new MeshEvent(mesh, Ranks.none(), kind, subject, status, cause, Instant.now());
@@ -318,8 +321,8 @@ final class MeshSubscription {
   }
 
   /**
-   * Declares the controller lost after too long a silence; later if this JVM was frozen, so that
-   * waiting messages are read first.
+   * Declares the controller lost if no notice arrives in time. After a freeze of this JVM it waits
+   * longer, so that queued messages are read first.
    */
   private final class SilenceTimer {
 
@@ -332,8 +335,8 @@ final class MeshSubscription {
     private Duration timeout;
     private Duration lastMessage;
 
-    void start(Duration most) {
-      timeout = most;
+    void start(Duration limit) {
+      timeout = limit;
       health = new LocalHealth(new Limits(LATE, quarter()).lateAtMost(quarter()));
       reset();
       checks.stop();

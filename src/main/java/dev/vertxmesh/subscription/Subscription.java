@@ -32,7 +32,7 @@ public final class Subscription {
 
   private final String mesh;
 
-  /** As the mesh counts them; empty for the whole mesh. */
+  /** The subscribed ranks, numbered as in the whole mesh; empty for all ranks. */
   private final Ranks ranks;
 
   private final Duration watchdogTimeout;
@@ -65,7 +65,7 @@ public final class Subscription {
     }
   }
 
-  /** Its handler is called before all others, by the hub itself. */
+  /** Makes the hub call this handler directly, before all others. */
   Subscription first() {
     first = true;
     return this;
@@ -75,7 +75,7 @@ public final class Subscription {
     return mesh;
   }
 
-  /** False once it is cancelled, the mesh has ended, or the controller was lost. */
+  /** False once it is cancelled, the mesh has terminated, or the controller was lost. */
   boolean isActive() {
     return active;
   }
@@ -128,7 +128,10 @@ public final class Subscription {
     }
   }
 
-  /** As {@link #send}, at once: the present thread is the event loop of its context. */
+  /**
+   * As {@link #send}, but synchronous: the caller must be on the event loop of the handler's
+   * context.
+   */
   private void dispatch(MeshEvent event) {
     partOf(event).ifPresent(part -> context.dispatch(part, this::handle));
   }

@@ -36,15 +36,15 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Where the events of all meshes arrive on a node: one clustered address, for all handlers. */
+/** Receives the events of all meshes on a node, at one clustered address for all handlers. */
 public final class SubscriptionHub implements Shareable {
 
   private static final Logger LOG = LoggerFactory.getLogger(SubscriptionHub.class);
 
-  /** How often it is looked whether hosts that came back are found again. */
-  private static final Duration LOOK = Duration.ofMillis(20);
+  /** How often to check whether hosts that have returned are reachable again. */
+  private static final Duration PROBE_INTERVAL = Duration.ofMillis(20);
 
-  private static final int MOST_LOOKS = 250;
+  private static final int MAX_PROBES = 250;
   private static final Duration ANSWER = Duration.ofSeconds(1);
 
   private static final LocalHealth.Limits OBSERVER =
@@ -95,25 +95,25 @@ public final class SubscriptionHub implements Shareable {
   }
 
   /**
-   * Completed while this node can use the cluster: after the loss of all hosts it must find them.
+   * Completes once this node can use the cluster. After losing all hosts, it must reach one again.
    */
   public Future<Void> usable() {
     return usable.future();
   }
 
   /**
-   * Calls {@code handler} at each event, on the present context, in order, and first for each end
-   * that there has been. A thousand handlers cost the controller as much as one.
+   * Calls {@code handler} for each event, in order, on the current context, beginning with past
+   * terminations. A thousand handlers cost the controller as much as one.
    *
-   * <p>Ends with the mesh, when the controller is lost (the handler gets an event of both), or with
-   * the verticle that subscribes. What the handler throws goes to the exception handler of its
-   * context.
+   * <p>The subscription closes when the mesh terminates or the controller is lost (the handler gets
+   * an event for either), or when the subscribing verticle is undeployed. The handler's exceptions
+   * go to the exception handler of its context.
    *
-   * @param ranks as the mesh counts them; empty for the whole mesh. Events of the whole mesh always
-   *     come
-   * @param watchdogTimeout how long the controller may be silent; at least 1 ms. Of several on this
-   *     node the shortest counts; a timeout shorter than a poll reports busy controllers as lost
-   * @param handler gets the event with those of its ranks that were wanted
+   * @param ranks numbered as in the whole mesh; empty for all. Mesh-wide events are always
+   *     delivered
+   * @param watchdogTimeout how long the controller may be unreachable; at least 1 ms. The shortest
+   *     one on this node applies; a timeout shorter than a poll reports busy controllers as lost
+   * @param handler receives each event, narrowed to the subscribed ranks
    * @return completed once the controller counts the handler; failed with a {@link
    *     dev.vertxmesh.protocol.ErrorCode.RequestRejectedException} if there is no such mesh, or
    *     with a timeout
@@ -126,8 +126,8 @@ public final class SubscriptionHub implements Shareable {
   }
 
   /**
-   * As {@link #subscribe} to all ranks, for what has to know an event before any handler hears of
-   * it: {@code handler} is called on the context of the hub, and must not block it.
+   * As {@link #subscribe} to all ranks, for code that must see an event before any other handler:
+   * {@code handler} is called on the context of the hub, and must not block it.
    */
   public Future<Subscription> follow(
       String mesh, Duration watchdogTimeout, Handler<MeshEvent> handler) {
@@ -179,7 +179,7 @@ public final class SubscriptionHub implements Shareable {
           new EventBusClient(vertx), notice.mesh(), consumer.address());
     }
     if (notice.isFinal() && usable.future().isComplete() && cluster.isLost()) {
-      // A controller on this node may notice the loss first, and end its mesh.
+      // A controller on this node may notice the loss first, and terminate its mesh.
       mesh.onClusterLost();
     }
     mesh.onNotice(notice);
@@ -200,10 +200,12 @@ public final class SubscriptionHub implements Shareable {
     }
   }
 
-  /** After a freeze of this node the others seem to leave: then only those count that stay away. */
+  /**
+   * After a freeze of this node the others appear to leave, so only those that stay absent count.
+   */
   private void onNodeLeft(String node) {
-    boolean isToldByHost = Members.isAttached(node) && cluster.isPresent(node);
-    if (isToldByHost || health.maySeeDepartures()) {
+    boolean isReportedByHost = Members.isAttached(node) && cluster.isPresent(node);
+    if (isReportedByHost || health.maySeeDepartures()) {
       all().forEach(mesh -> mesh.onNodeLeft(node));
     } else {
       vertx.setTimer(
@@ -252,18 +254,20 @@ public final class SubscriptionHub implements Shareable {
   }
 
   /**
-   * Makes the event bus look up anew who listens at {@code addresses}, which it caches: a local
-   * consumer that comes and goes has that effect.
+   * Invalidates the event bus's cached consumers of {@code addresses}, by registering and
+   * unregistering a local consumer.
    */
   private Future<Void> lookUpAgain(Set<String> addresses) {
     List<String> hosts =
         addresses.stream().filter(address -> address.startsWith(Addresses.host(""))).toList();
     return Future.join(addresses.stream().map(this::lookUpAgain).toList())
-        .transform(done -> awaitAnswer(hosts, MOST_LOOKS));
+        .transform(done -> awaitAnswer(hosts, MAX_PROBES));
   }
 
-  /** The event bus looks addresses up a moment after they have changed: then a host answers. */
-  private Future<Void> awaitAnswer(List<String> hosts, int looks) {
+  /**
+   * Retries until a host replies, because the event bus sees a changed address only after a delay.
+   */
+  private Future<Void> awaitAnswer(List<String> hosts, int probesLeft) {
     if (hosts.isEmpty()) {
       return Future.succeededFuture();
     }
@@ -275,9 +279,11 @@ public final class SubscriptionHub implements Shareable {
         .<Void>mapEmpty()
         .recover(
             missing ->
-                looks == 0
+                probesLeft == 0
                     ? Future.failedFuture(missing)
-                    : vertx.timer(LOOK.toMillis()).compose(later -> awaitAnswer(hosts, looks - 1)));
+                    : vertx
+                        .timer(PROBE_INTERVAL.toMillis())
+                        .compose(later -> awaitAnswer(hosts, probesLeft - 1)));
   }
 
   private Future<Void> lookUpAgain(String address) {

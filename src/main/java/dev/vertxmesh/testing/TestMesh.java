@@ -31,8 +31,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 
 /**
- * A mesh in this JVM, for the tests of an application: all actors run in one {@link Vertx}. What
- * spawns them and talks to them is the code that does so on procs.
+ * A mesh in this JVM, for the tests of an application: all actors run in one {@link Vertx}. They
+ * are spawned and receive messages through the same code as on real procs.
  *
  * <pre>{@code
  * private final TestMesh mesh = new TestMesh();
@@ -90,7 +90,7 @@ public final class TestMesh implements AutoCloseable {
     this(new MeshOptions());
   }
 
-  /** As {@link #TestMesh()}, with settings for what is spawned. */
+  /** As {@link #TestMesh()}, with settings for the meshes that it spawns. */
   public TestMesh(MeshOptions options) {
     this.options = options;
     node();
@@ -127,7 +127,7 @@ public final class TestMesh implements AutoCloseable {
     }
   }
 
-  /** Where the actors run; {@code Mesh.create(vertx)} is {@link #mesh()}. */
+  /** The Vert.x instance in which the actors run; {@code Mesh.create(vertx)} is {@link #mesh()}. */
   public Vertx vertx() {
     return node().vertx();
   }
@@ -141,7 +141,10 @@ public final class TestMesh implements AutoCloseable {
     return await(mesh().procs(name, PROC));
   }
 
-  /** What {@code future} becomes; throws its failure, or an AssertionError after half a minute. */
+  /**
+   * Waits for the result of {@code future}. Throws its failure, or an AssertionError after 30
+   * seconds.
+   */
   public <T> T await(Future<T> future) {
     return get(future);
   }
@@ -155,10 +158,11 @@ public final class TestMesh implements AutoCloseable {
   }
 
   /**
-   * Deploys a verticle as an actor that is alone, on any {@link Vertx}: its {@code MeshContext} has
-   * that place, and its {@linkplain #inbox inbox} takes messages. There is no mesh around it.
+   * Returns options that deploy a verticle as a single actor without a mesh, on any {@link Vertx}.
+   * Its {@code MeshContext} has the given mesh name, rank and extent, and its {@linkplain #inbox
+   * inbox} receives messages.
    *
-   * @param config of the verticle
+   * @param config the configuration of the verticle
    */
   public static DeploymentOptions alone(String mesh, int rank, Extent extent, JsonObject config) {
     String inbox = new ActorAddress(mesh, rank, 1, extent).address();

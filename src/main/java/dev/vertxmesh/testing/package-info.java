@@ -1,2 +1,2 @@
-/** For the tests of applications. */
+/** Support for testing applications that use meshes. */
 package dev.vertxmesh.testing;

@@ -155,7 +155,8 @@ class ActorSpawnTest {
 
     Throwable failure = mesh.spawnFails(Order.actors("scores", "workers"));
 
-    assertRefusal(failure, ErrorCode.UNAVAILABLE, "proc workers-1", "it is not there");
+    assertRefusal(
+        failure, ErrorCode.UNAVAILABLE, "proc workers-1", "nothing is registered at its address");
     assertThat(procs.get(0).stops()).hasSize(1);
     assertNothingIsLeft();
   }

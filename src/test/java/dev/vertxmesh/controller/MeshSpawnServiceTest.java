@@ -98,7 +98,7 @@ class MeshSpawnServiceTest {
   void lostProc() {
     ProcRecord lost = TestCluster.await(mesh.registry().procs().list()).get(0);
     TestCluster.await(mesh.registry().procs().remove(lost));
-    assertRefused(order(), ErrorCode.NOT_FOUND, lost.id(), "mesh 'workers' has lost it");
+    assertRefused(order(), ErrorCode.NOT_FOUND, lost.id(), "mesh 'workers' has lost that proc");
   }
 
   private JsonObject withoutType() {

@@ -96,7 +96,7 @@ final class HttpApiTest {
           /api/v1/logs/workers.0.1?previous=maybe  | 400 | bad_request        | true or false
           /api/v1/logs/workers.0.1?line=3          | 400 | bad_request        | stream, lines
           /api/v1/logs/workers.0.1?follow=true&previous=true | 400 | bad_request | cannot be followed
-          /api/v1/hosts?x=1                        | 400 | bad_request        | takes nothing
+          /api/v1/hosts?x=1                        | 400 | bad_request        | accepts nothing
           /api/v1/meshes/scores/stop               | 405 | method_not_allowed | does not take GET
           """)
   @DisplayName("what cannot be answered is refused in the envelope, saying what was wrong")
@@ -496,7 +496,7 @@ final class HttpApiTest {
           meshes/scores/ask    | {"body": 1, "ranks": "2"}           | 400 | has the ranks 0-1, not 2
           meshes/scores/ask    | {"body": 1, "ranks": "1", "key": "a"} | 400 | either 'key' or 'ranks'
           meshes/scores/cast   | {"body": 1, "key": 7}               | 400 | 'key' is not a string
-          meshes/workers/cast  | {"body": 1}                         | 400 | only actors take messages
+          meshes/workers/cast  | {"body": 1}                         | 400 | only actors receive messages
           meshes/scrores/cast  | {"body": 1}                         | 404 | scores
           meshes/scrores/kill  | {}                                  | 404 | scores
           meshes/scores/kill   | {"ranks": "5"}                      | 400 | has the ranks 0-1

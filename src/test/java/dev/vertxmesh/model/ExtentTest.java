@@ -132,7 +132,7 @@ class ExtentTest {
     assertThatIllegalArgumentException().isThrownBy(() -> Extent.of("x".repeat(65), 2));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Extent.parse("x=1,x=2"))
-        .withMessageContaining("label 'x' is there twice");
+        .withMessageContaining("label 'x' occurs twice");
   }
 
   @Test

@@ -23,6 +23,6 @@ class RestartTest {
   @DisplayName("restarts are counted within a year at most")
   void longest() {
     assertThatThrownBy(() -> Restart.always().atMost(1, Duration.ofDays(366)))
-        .hasMessageContaining("within a year or less");
+        .hasMessageContaining("at most a year");
   }
 }

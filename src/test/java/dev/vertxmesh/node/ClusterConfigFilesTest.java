@@ -263,11 +263,11 @@ class ClusterConfigFilesTest {
     "'hazelcast:\n  map:\n    a:\n      sise: 1\n      color: 2',hazelcast/map/a: extraneous key [color]",
     "'hazelcast:\n  network:\n    port:\n      port: x',hazelcast/network/port/port: expected type: Integer",
     "'hazelcast:\ncluster-name: a',Mis-indented hazelcast configuration property found: [cluster-name]",
-    "'spec:\n  ports: []',it begins with hazelcast:",
+    "'spec:\n  ports: []',a YAML configuration begins with hazelcast:",
     "'hazelcast:\n  group:\n    name: a',It is for Hazelcast 3",
-    "'<hazelcast xmlns=\"http://www.hazelcast.com/schema/config\">\n<group><name>a</name></group></hazelcast>','line 2: ''group'' cannot stand here. It is'",
+    "'<hazelcast xmlns=\"http://www.hazelcast.com/schema/config\">\n<group><name>a</name></group></hazelcast>','line 2: ''group'' is not allowed here. It is'",
     "'<hazelcast xmlns=\"http://www.hazelcast.com/schema/config\">\n<group><name>a</name></group></hazelcast>',It is for Hazelcast 3",
-    "'hazelcast-client:\n  cluster-name: a',it is for a client",
+    "'hazelcast-client:\n  cluster-name: a',it configures a Hazelcast client",
     "mesh.cluster.name=a,begins with hazelcast:",
     "' ',it is empty"
   })

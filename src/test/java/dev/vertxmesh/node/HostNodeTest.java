@@ -79,7 +79,7 @@ class HostNodeTest {
         HazelcastConfigs.load(new ClusterOptions().configFile(Path.of("cluster-config", file)));
     assertThat(HazelcastConfigs.search(config)).hasSeconds(seconds);
     assertThat(NodeApi.searching(1, Duration.ofSeconds(7).plusMillis(300)))
-        .contains("this host is alone, and looks for others for 8s");
+        .contains("this host is alone, and keeps searching for other hosts for 8s");
     assertThat(NodeApi.searching(2, Duration.ofSeconds(7))).isEmpty();
     assertThat(NodeApi.searching(1, Duration.ZERO)).isEmpty();
   }

@@ -169,7 +169,7 @@ class StrangersTest {
         new Socket(InetAddress.getLoopbackAddress(), busPort(local)).close();
       }
       Awaitility.await().until(() -> !log.lines().isEmpty());
-      assertThat(log.lines().get(0)).endsWith(": no process of this user is there");
+      assertThat(log.lines().get(0)).endsWith(": the peer is not a process of this user");
     }
   }
 
@@ -287,10 +287,10 @@ class StrangersTest {
       for (ClusterOptions options : List.of(client, host)) {
         assertThatThrownBy(() -> await(ClusteredVertx.start(options)))
             .isInstanceOf(ClusterStartException.class)
-            .hasMessageContainingAll("has other keys than this node", "mesh.cluster.keys");
+            .hasMessageContainingAll("has different keys from this node", "mesh.cluster.keys");
       }
       Awaitility.await().until(() -> log.lines().size() == 3);
-      assertThat(log.lines()).allMatch(line -> line.contains("has other keys than this node"));
+      assertThat(log.lines()).allMatch(line -> line.contains("has different keys from this node"));
     }
     assertThat(join(secured.name(), memberPort(secured))).isEqualTo(1);
   }

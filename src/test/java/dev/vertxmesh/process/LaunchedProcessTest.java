@@ -68,7 +68,7 @@ class LaunchedProcessTest {
   void neverAnyGroup() {
     process.groups = false;
 
-    assertThatThrownBy(() -> get(launched.kill())).hasMessageContaining("not ours");
+    assertThatThrownBy(() -> get(launched.kill())).hasMessageContaining("not valid");
   }
 
   @Test
@@ -78,7 +78,7 @@ class LaunchedProcessTest {
     launched.killLimit = Duration.ofMillis(100);
 
     assertThatThrownBy(() -> get(launched.kill()))
-        .hasMessageContainingAll("'fake'", "still there 100ms after KILL");
+        .hasMessageContainingAll("'fake'", "still exists 100ms after KILL");
 
     process.dead.countDown();
   }

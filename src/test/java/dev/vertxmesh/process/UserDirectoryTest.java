@@ -47,7 +47,7 @@ class UserDirectoryTest {
 
     Path file = Files.createFile(parent.resolve("file"));
     assertThatThrownBy(() -> UserDirectory.make(file))
-        .hasMessage(file + ": this user cannot make it");
+        .hasMessage(file + ": this user cannot create it");
 
     Path elsewhere = Files.createDirectory(parent.resolve("elsewhere"));
     Files.setPosixFilePermissions(elsewhere, PosixFilePermissions.fromString("rwxr-xr-x"));

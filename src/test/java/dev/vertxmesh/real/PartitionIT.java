@@ -299,7 +299,7 @@ class PartitionIT {
       RealCluster.eventually(
           () ->
               assertThat(cluster.host(1).text() + cluster.host(2).text())
-                  .contains("stays out of the cluster", "it cannot reach"));
+                  .contains("does not merge into the cluster", "it cannot reach"));
       awaitAnswers(trio);
       assertThat(cluster.registry().membership().dataAddresses()).hasSize(2);
       cluster.machine(2).unblock();

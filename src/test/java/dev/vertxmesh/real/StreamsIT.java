@@ -132,7 +132,9 @@ class StreamsIT {
     eventually(
         () ->
             assertThat(await(MESH.logs(PROC).tail(LogStream.OUT, 1000)))
-                .anyMatch(line -> line.contains("no more reports of watched to a6.dropped")));
+                .anyMatch(
+                    line ->
+                        line.contains("no longer reporting the states of watched to a6.dropped")));
     Receiver returned = new Receiver(dropped.address());
     agent.stop("watched", Ranks.of(2));
     fresh.awaitStopped(2);

@@ -47,7 +47,7 @@ class RestartTest {
     assertThat(mesh.announcements)
         .containsExactly(
             new Announcement(Kind.RESTARTING, ONE, "restart 1 of at most 5/1m, at once", -1, false),
-            new Announcement(Kind.RESTARTED, ONE, "away for 1s", 1_000, false));
+            new Announcement(Kind.RESTARTED, ONE, "down for 1s", 1_000, false));
   }
 
   @Test

@@ -136,7 +136,7 @@ class MembershipTest {
       assertThat(next(changes).clusterLost()).isFalse();
       assertThat(of(lite).hasData()).isTrue();
       assertThatThrownBy(() -> await(Mesh.create(lite).find("nothing")))
-          .hasMessageContaining("there is none at all");
+          .hasMessageContaining("the cluster has no meshes");
       Vertx another = cluster.addLite();
       assertThat(of(another).nodes())
           .containsExactly(of(lite).localNode(), of(another).localNode());

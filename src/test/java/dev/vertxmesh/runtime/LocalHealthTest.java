@@ -74,7 +74,7 @@ class LocalHealthTest {
   @DisplayName("verdicts are held once for each loss of sight, and it recovers with the sight")
   void lossOfSight() {
     assertThat(self.sight(3, 4, ms(0))).isEqualTo(Change.DEGRADED);
-    assertThat(self.reason()).isEqualTo("it lost sight of 3 of the 4 that it watches");
+    assertThat(self.reason()).isEqualTo("it cannot reach 3 of the 4 peers that it monitors");
     assertThat(self.sight(4, 4, ms(4000))).isEqualTo(Change.NOTHING);
     assertThat(self.mayJudge(ms(4000))).isFalse();
     assertThat(self.isInTime(ms(4000))).as("who is not seen is missing").isTrue();
@@ -101,7 +101,7 @@ class LocalHealthTest {
   void refused(long late, long hold) {
     assertThatThrownBy(() -> new Limits(ms(late), ms(hold)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("above zero");
+        .hasMessageContaining("must be positive");
   }
 
   @Test

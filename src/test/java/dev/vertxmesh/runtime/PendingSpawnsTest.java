@@ -27,7 +27,7 @@ class PendingSpawnsTest {
     stop("scores", 7, Ranks.of(3));
     check.complete("checked");
 
-    assertThat(spawn.cause()).hasMessage("scores was stopped before it began: enough");
+    assertThat(spawn.cause()).hasMessage("scores was stopped before it started: enough");
   }
 
   @Test

@@ -29,7 +29,7 @@ class SettingTypeTest {
   @ValueSource(strings = {"0", "0s", "0ms", "off"})
   void zeroIsOffWhereTheSettingHasAnOff(String text) {
     assertThat(SettingType.durationOrOff().parser().apply(text)).isZero();
-    assertRefused(SettingType.duration(), text, "has no off");
+    assertRefused(SettingType.duration(), text, "cannot be turned off");
   }
 
   @ParameterizedTest
@@ -108,7 +108,7 @@ class SettingTypeTest {
   })
   void booleansAreReadAsPeopleWriteThem(String text, boolean value) {
     assertThat(SettingType.bool().parser().apply(text)).isEqualTo(value);
-    assertRefused(SettingType.bool(), text + "?", "none of the choices");
+    assertRefused(SettingType.bool(), text + "?", "not one of the allowed values");
   }
 
   @Test
@@ -117,7 +117,7 @@ class SettingTypeTest {
     assertThat(type.parser().apply("end-proc")).isEqualTo(MeshSettings.HangAction.END_PROC);
     assertThat(type.accepts()).isEqualTo("report or end-proc");
     assertThat(type.parser().apply("END_PROC")).isEqualTo(MeshSettings.HangAction.END_PROC);
-    assertRefused(type, "end", "none of the choices");
+    assertRefused(type, "end", "not one of the allowed values");
   }
 
   @Test

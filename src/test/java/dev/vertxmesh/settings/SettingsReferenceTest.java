@@ -108,11 +108,7 @@ class SettingsReferenceTest {
 
   private static List<String> cells(Setting<?> setting, String notes) {
     String given = setting.defaultText().isEmpty() ? "not set" : "`" + setting.defaultText() + "`";
-    return List.of(
-        "`" + setting.name() + "`",
-        given + values(setting),
-        setting.meaning(),
-        notes.replace("Nothing:", "If not set:"));
+    return List.of("`" + setting.name() + "`", given + values(setting), setting.meaning(), notes);
   }
 
   /** The values that a setting accepts, unless its default makes them evident. */
@@ -120,10 +116,9 @@ class SettingsReferenceTest {
     String values =
         setting
             .accepts()
-            .replaceFirst(", as [^;]*", "")
+            .replaceFirst(", such as [^;]*", "")
             .replaceFirst("[,;] or nothing", "")
-            .replaceFirst(
-                "^(a duration|a size|true or false|a name|a directory|a web address)(; |$)", "")
+            .replaceFirst("^(a duration|a size|true or false|a name|a directory|a URL)(; |$)", "")
             .replaceFirst("^a whole number from (\\d+) to ", "$1–");
     return values.isEmpty() ? "" : " (" + values + ")";
   }

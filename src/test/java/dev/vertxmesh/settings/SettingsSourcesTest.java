@@ -71,7 +71,7 @@ class SettingsSourcesTest {
     assertThat(settings.warnings())
         .singleElement()
         .asString()
-        .startsWith("Environment variable " + variable + " stands for no setting; ignored.")
+        .startsWith("Environment variable " + variable + " matches no setting; ignored.")
         .contains("The nearest known one is " + nearest);
   }
 
@@ -237,7 +237,7 @@ class SettingsSourcesTest {
     assertThat(settings.get(MeshSettings.CLUSTER_NAME)).isEqualTo(name);
     assertThat(settings.warnings())
         .hasSize(2)
-        .anyMatch(warning -> warning.matches("mesh.cluster.name \\(file f\\) .* be shop, .*"))
+        .anyMatch(warning -> warning.matches("mesh.cluster.name \\(file f\\) .* mean shop, .*"))
         .noneMatch(warning -> warning.contains("secret"));
   }
 
@@ -289,7 +289,7 @@ class SettingsSourcesTest {
     assertThat(settings.warnings())
         .singleElement()
         .asString()
-        .startsWith("System property mesh.colour stands for no setting; ignored.");
+        .startsWith("System property mesh.colour matches no setting; ignored.");
     properties.setProperty("mesh.host.nmae", "alpha");
     assertThatThrownBy(() -> Settings.of(SettingsLayer.systemProperties(properties)))
         .hasMessageStartingWith("Unknown setting mesh.host.nmae")
@@ -305,7 +305,7 @@ class SettingsSourcesTest {
     assertThatThrownBy(() -> Settings.of(unknown))
         .message()
         .hasLineCount(21)
-        .endsWith("There is more.");
+        .endsWith("Further problems are not shown.");
     SettingsLayer endless = SettingsLayer.file("f", new StringReader("mesh.x".repeat(170_000)));
     assertThatThrownBy(() -> Settings.of(endless)).message().hasSizeLessThan(500);
     Path large = Files.write(directory.resolve("f"), new byte[(1 << 20) + 1]);

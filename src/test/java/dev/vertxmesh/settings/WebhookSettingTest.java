@@ -34,7 +34,7 @@ class WebhookSettingTest {
     StringWriter trace = new StringWriter();
     catchThrowable(() -> settings(text)).printStackTrace(new PrintWriter(trace));
     assertThat(trace.toString())
-        .contains("mesh.host.webhook", "no valid https://")
+        .contains("mesh.host.webhook", "not a valid https://")
         .doesNotContain("T0ps3cr3t");
   }
 

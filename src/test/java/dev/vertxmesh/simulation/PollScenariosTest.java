@@ -186,7 +186,7 @@ class PollScenariosTest extends ScriptedScenario {
     subscriber.await(event -> event.kind() == Kind.OUT_OF_REACH && event.ranks().contains(1));
     MeshEvent degraded = subscriber.await(Kind.OBSERVER_DEGRADED);
     assertThat(degraded.isMeshWide()).isTrue();
-    assertThat(degraded.cause().message()).contains("it lost sight of", "of the 4");
+    assertThat(degraded.cause().message()).contains("it cannot reach", "of the 4");
 
     answerAgain.run();
     subscriber.await(Kind.OBSERVER_RECOVERED);
@@ -250,7 +250,7 @@ class PollScenariosTest extends ScriptedScenario {
 
     assertThat(failure.ranks()).isEqualTo(Ranks.of(1));
     assertThat(failure.toString())
-        .contains("proc " + proc(1).id + " failed", "its host has forgotten it");
+        .contains("proc " + proc(1).id + " failed", "its host no longer has a record of it");
   }
 
   @Test

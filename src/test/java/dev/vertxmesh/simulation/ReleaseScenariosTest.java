@@ -420,7 +420,7 @@ class ReleaseScenariosTest extends Scenario {
     assertThat(state(PROCS).desired().orElseThrow().unhealthy().orElseThrow())
         .hasSize(3)
         .extracting(MeshState.Waiting::reason)
-        .allMatch(reason -> reason.contains("503") && reason.contains("outside"));
+        .allMatch(reason -> reason.contains("503") && reason.contains("external"));
     faults.failsHealth = actor -> false;
     world.run(ofMinutes(2));
     assertThat(running(SERVICE)).isEqualTo(before);

@@ -50,7 +50,7 @@ class RestartPolicyScenariosTest extends ScriptedScenario {
     MeshEvent back = subscriber.await(Kind.RESTARTED);
     assertThat(back.ranks()).isEqualTo(Ranks.of(2));
     assertThat(back.toString())
-        .startsWith("shop, rank 2: controller of shop has restarted them: away for ");
+        .startsWith("shop, rank 2: controller of shop has restarted them: down for ");
     settle();
     assertThat(subscriber.kinds()).containsExactly(Kind.FAILED, Kind.RESTARTING, Kind.RESTARTED);
     assertThat(owner.kinds()).containsExactlyInAnyOrderElementsOf(subscriber.kinds());

@@ -251,7 +251,7 @@ class SeparateClustersTest extends Scenario {
         service.deploy(world.host("d"), Optional.of(V2), Optional.empty());
     world.run(faults.remaining().plusMinutes(1));
 
-    assertThat(second.result()).contains("out of reach", "Nothing has changed");
+    assertThat(second.result()).contains("its controller is unreachable", "Nothing has changed");
     assertThat(running(Deployments.PROCS))
         .extracting(proc -> proc.version)
         .containsExactly(V1, V1, V1);

@@ -21,14 +21,14 @@ import java.util.Set;
 
 /**
  * The events of a mesh: the last notices, for receivers that missed some, and what has happened to
- * the ranks, with its evidence. Belongs to one context.
+ * the ranks, with its evidence. Confined to one context.
  */
 public final class EventLog {
 
-  /** An event beyond so many different ones of ranks that do not run is told in brief. */
-  private static final int MOST_TOLD_IN_FULL = 300;
+  /** Beyond this many distinct events of ranks that are down, further events are abbreviated. */
+  private static final int MAX_DETAILED_EVENTS = 300;
 
-  /** What people want to know of the past of a rank. */
+  /** The kinds of event that are kept in the history of a rank. */
   private static final Set<Kind> KEPT =
       EnumSet.of(
           Kind.FAILED,
@@ -54,11 +54,13 @@ public final class EventLog {
   private long forgotten;
 
   /**
-   * How much is kept.
+   * The retention limits.
    *
-   * @param notices for receivers that missed some; older ones are replaced by a summary
-   * @param past of the ranks, with its evidence; ranks that end by one event are one; 0 for none
-   * @param retention how long that is kept; zero without limit
+   * @param notices how many notices are kept for receivers that missed some; older ones are
+   *     replaced by a summary
+   * @param past how many past events are kept with their evidence; an event of several ranks counts
+   *     once; 0 for none
+   * @param retention how long past events are kept; zero for no limit
    */
   public record Limits(int notices, int past, Duration retention) {}
 
@@ -72,7 +74,7 @@ public final class EventLog {
   }
 
   public Notice record(MeshEvent happened, Duration now) {
-    MeshEvent failure = history.size() < MOST_TOLD_IN_FULL ? happened : happened.brief();
+    MeshEvent failure = history.size() < MAX_DETAILED_EVENTS ? happened : happened.brief();
     MeshEvent event = happened.event();
     if (event.kind() == Kind.ENDED) {
       last = Optional.of(failure);
@@ -108,7 +110,7 @@ public final class EventLog {
     history.forget(ranks);
   }
 
-  /** The mesh runs again after it had ended. */
+  /** The mesh runs again after it had terminated. */
   public void reopen() {
     last = Optional.empty();
   }
@@ -118,7 +120,9 @@ public final class EventLog {
     return new Notice(mesh, epoch, sequence, false, List.of());
   }
 
-  /** All that has happened, in one notice: the ends of ranks, the stop, the end of the mesh. */
+  /**
+   * Summarizes the history in one notice: terminated ranks, and the mesh's stop and termination.
+   */
   public Notice replay() {
     List<MeshEvent> present = new ArrayList<>(history.events());
     stop.ifPresent(present::add);
@@ -143,7 +147,7 @@ public final class EventLog {
     return history.events().stream().filter(MeshEvent::isFailure).toList();
   }
 
-  /** What has happened last to ranks that do not run, if a fault ended some. */
+  /** The latest event, other than a stop, of the ranks that are down; empty if none has failed. */
   public Optional<MeshEvent> trouble() {
     return failures().isEmpty()
         ? Optional.empty()
@@ -157,31 +161,31 @@ public final class EventLog {
     return stop;
   }
 
-  /** The latest ends of ranks, oldest first. */
-  public List<MeshEvent> latestEnds(int most, Duration now) {
+  /** The latest terminations of ranks, oldest first. */
+  public List<MeshEvent> latestEnds(int maxEvents, Duration now) {
     List<MeshEvent> ends =
         page(Long.MAX_VALUE, Integer.MAX_VALUE, now).events().stream()
             .filter(event -> event.isEnd() || event.kind() == Kind.ENDED)
             .toList();
-    return ends.subList(Math.max(0, ends.size() - most), ends.size());
+    return ends.subList(Math.max(0, ends.size() - maxEvents), ends.size());
   }
 
   /** Some events, oldest first, and where the page before them ends: 0 if there is none. */
   record Page(List<MeshEvent> events, long earlier) {}
 
-  /** The last {@code most} events before the entry of that number. */
-  Page page(long before, int most, Duration now) {
+  /** The last {@code maxEvents} events before the entry of that number. */
+  Page page(long before, int maxEvents, Duration now) {
     forget(now);
     List<Map.Entry<MeshEvent, Entry>> earlier =
         past.entrySet().stream().filter(entry -> entry.getValue().number() < before).toList();
     List<Map.Entry<MeshEvent, Entry>> page =
-        earlier.subList(Math.max(0, earlier.size() - most), earlier.size());
+        earlier.subList(Math.max(0, earlier.size() - maxEvents), earlier.size());
     return new Page(
         page.stream().map(entry -> entry.getKey().withRanks(entry.getValue().ranks())).toList(),
         page.size() < earlier.size() ? page.get(0).getValue().number() : 0);
   }
 
-  /** How ranks ended that do not run, each with what comes next. */
+  /** The termination events of the ranks that are down, each with what happens next. */
   public List<MeshEvent> ends(Ranks ranks) {
     List<MeshEvent> ends = new ArrayList<>();
     Ranks left = ranks;
@@ -200,13 +204,13 @@ public final class EventLog {
     return ends;
   }
 
-  public SavedLog save(int mostPast, Duration now) {
+  public SavedLog save(int maxPast, Duration now) {
     List<MeshEvent> latest =
-        page(Long.MAX_VALUE, mostPast, now).events().stream().map(MeshEvent::brief).toList();
+        page(Long.MAX_VALUE, maxPast, now).events().stream().map(MeshEvent::brief).toList();
     return new SavedLog(history.events(), latest, sequence);
   }
 
-  /** Goes on after what was saved, and at most {@code unsaved} notices more. */
+  /** Restores the saved log, and skips {@code unsaved} sequence numbers that may have been used. */
   void restore(SavedLog saved, long unsaved, Duration now) {
     saved.ends().forEach(history::add);
     saved.past().forEach(event -> remember(event, now));

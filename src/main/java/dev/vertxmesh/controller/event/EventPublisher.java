@@ -84,7 +84,7 @@ public final class EventPublisher {
     scope.meters().subscribers(subscribers.count());
   }
 
-  /** Whose actors block their event loop. */
+  /** The ranks whose event loop is blocked. */
   public Ranks stalled() {
     return stalled;
   }
@@ -92,19 +92,20 @@ public final class EventPublisher {
   // Subscribers
 
   /**
-   * Adds a subscriber, or replaces what is known of its address.
+   * Adds a subscriber, or updates the one with the same address.
    *
-   * @return the present, as far as it concerns the ranks that it asks for
+   * @return a replay of the current state of the requested ranks
    * @throws dev.vertxmesh.protocol.ErrorCode.RequestRejectedException if there are too many
    *     addresses
    */
   Notice subscribe(Subscribe request) {
-    int most = scope.settings().get(MeshSettings.NOTICE_SUBSCRIBER_LIMIT);
-    if (subscribers.addresses() >= most && !subscribers.has(request.address())) {
+    int maxSubscribers = scope.settings().get(MeshSettings.NOTICE_SUBSCRIBER_LIMIT);
+    if (subscribers.addresses() >= maxSubscribers && !subscribers.has(request.address())) {
       throw ErrorCode.CONFLICT.because(
-          ("mesh '%s' has %s subscribers, which is the most (%s): listen to the topic %s, which"
-                  + " takes any number")
-              .formatted(scope.mesh(), most, MeshSettings.NOTICE_SUBSCRIBER_LIMIT, topic));
+          ("mesh '%s' has %s subscribers, which is the maximum (%s): listen to the"
+                  + " topic %s, which has no limit")
+              .formatted(
+                  scope.mesh(), maxSubscribers, MeshSettings.NOTICE_SUBSCRIBER_LIMIT, topic));
     }
     subscribers.add(
         new Subscriber(
@@ -152,7 +153,7 @@ public final class EventPublisher {
         kind, status, ranks, 0, Cause.of(asked ? DetectedBy.REQUEST : DetectedBy.POLL, message));
   }
 
-  /** As the other one, about that life of the ranks. */
+  /** Publishes a controller event about the given incarnation of the ranks. */
   public Notice announce(
       MeshEvent.Kind kind, Status status, Ranks ranks, long incarnation, Cause cause) {
     Subject subject = new Subject(Subject.Kind.CONTROLLER, "controller of " + scope.mesh());
@@ -166,7 +167,7 @@ public final class EventPublisher {
     logLater(Level.INFO, "epoch %s: %s → %s: %s".formatted(scope.epoch(), before, after, reason));
   }
 
-  /** One line for ranks that end together; the ranks of a mesh that stops need none. */
+  /** Logs one line for ranks that terminate together; at debug level if they stop with the mesh. */
   void logEnd(MeshEvent end, Status before, boolean stopping) {
     MeshEvent event = end.event();
     logLater(
@@ -181,8 +182,8 @@ public final class EventPublisher {
   }
 
   /**
-   * Logs in a turn of its own: the subscribers on this node are notified first. All that happens to
-   * the mesh is logged so, in its order.
+   * Defers a log line, so that the subscribers on this node are notified first. All events of the
+   * mesh are logged this way, which keeps them in order.
    */
   public void logLater(Level level, String line) {
     later(() -> LOG.atLevel(level).log("mesh {}, {}", scope.mesh(), line));
@@ -210,8 +211,8 @@ public final class EventPublisher {
   }
 
   /**
-   * After handlers of this event loop, which can be those of subscribers: their hub has the next
-   * turn, and they the one after it.
+   * Defers {@code task} by two event-loop turns, so that local subscribers run first: their hub
+   * uses the first turn, and their handlers the second.
    */
   private void later(Runnable task) {
     scope.scheduler().execute(() -> scope.scheduler().execute(task));
@@ -285,13 +286,13 @@ public final class EventPublisher {
   }
 
   /**
-   * Completes once the nodes of subscribers have dealt with the last event: they answer a notice
-   * before they pass it on, and the next one afterwards.
+   * Completes once the subscribing nodes have handled the last event. A node acknowledges a notice
+   * before it dispatches it, so this waits for the acknowledgment of one more heartbeat.
    */
   public Future<Void> delivered() {
     return lastReplies
         .compose(
-            heard -> {
+            acknowledged -> {
               send(log.heartbeat());
               return lastReplies;
             })
@@ -309,7 +310,9 @@ public final class EventPublisher {
           .ifPresent(gone -> removed(gone, "it does not answer"));
     } else {
       LOG.debug(
-          "{}: the answer of {} may be waiting unread: this node is late", scope.mesh(), address);
+          "{}: ignoring the timeout of subscriber {}, because this node was stalled",
+          scope.mesh(),
+          address);
     }
   }
 }

@@ -21,7 +21,9 @@ import java.util.function.Supplier;
 public record EventQueries(
     MeshView mesh, EventPublisher publisher, RankEvents events, OwnerNotifier owner) {
 
-  /** A new subscriber is answered once {@code stored} says that a successor would know it. */
+  /**
+   * A new subscriber gets its reply once {@code stored} confirms that it would survive a failover.
+   */
   public void serve(Endpoint endpoint, Supplier<Future<?>> stored) {
     endpoint
         .on(Action.SUBSCRIBE, Subscribe.class, request -> onSubscribe(request, stored))

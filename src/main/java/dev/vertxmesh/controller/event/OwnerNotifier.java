@@ -51,7 +51,7 @@ public final class OwnerNotifier {
     }
   }
 
-  /** The mesh has ended: the owner need not renew it; notices are still repeated. */
+  /** The mesh has terminated: the owner need not renew it; notices are still repeated. */
   public void meshEnded() {
     leaseCheck.stop();
   }

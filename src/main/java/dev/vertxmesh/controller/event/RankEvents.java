@@ -36,7 +36,7 @@ import org.slf4j.event.Level;
 /** Turns what happens to ranks into events for the subscribers and the owner, and log lines. */
 public final class RankEvents {
 
-  private static final int MOST_INCIDENTS = 20;
+  private static final int MAX_INCIDENTS = 20;
 
   private final MeshView mesh;
   private final PlanLoop loop;
@@ -52,7 +52,7 @@ public final class RankEvents {
   private Ranks unreachable = Ranks.none();
   private Ranks forced = Ranks.none();
 
-  /** The trace in which a rank has terminated last. */
+  /** The trace of the latest termination of a rank. */
   private Optional<String> trace = Optional.empty();
 
   private final Map<Placed, MeshEvent> incidents = new LinkedHashMap<>();
@@ -106,13 +106,13 @@ public final class RankEvents {
       if (isNew && Advice.wasKilled(end)) {
         announceKilled(placed);
       }
-      if (incidents.size() > MOST_INCIDENTS) {
+      if (incidents.size() > MAX_INCIDENTS) {
         incidents.remove(incidents.keySet().iterator().next());
       }
     }
   }
 
-  /** The exit of an instance that is replaced is no event of its own, as its rank continues. */
+  /** A replaced instance gets no termination event, because its rank keeps running. */
   private void announceKilled(Placed old) {
     long killed = old.instance().incarnation();
     String message = "the old JVM was killed, because it had not exited within its stop timeout";
@@ -123,7 +123,7 @@ public final class RankEvents {
         .ifPresent(kind -> announce(new Plan.Announcement(kind, old.ranks(), message, -1, false)));
   }
 
-  /** How far the replacement of the incarnation {@code old} is; empty if it is not replaced. */
+  /** The stage of the replacement of incarnation {@code old}; empty if it is not replaced. */
   private static Optional<Kind> replacement(Slot slot, long old) {
     long current = slot.current().incarnation();
     if (current == old && (slot.is(Reason.UPDATE) || slot.is(Reason.MIGRATE))) {
@@ -161,8 +161,8 @@ public final class RankEvents {
   }
 
   /**
-   * Subscribers get the event, and the owner unless it asked for the stop; while the whole mesh
-   * stops, only failures are events, and before it is up none.
+   * Notifies the subscribers of a termination, and the owner unless it requested the stop. While
+   * the whole mesh is stopping, only failures are published; while it is starting, nothing is.
    */
   private void onEnd(Plan.End end) {
     MeshEvent event = new MeshEvent(scope.mesh(), end.event().ranks(), end.event());
@@ -237,7 +237,7 @@ public final class RankEvents {
   /** Clients read the new shape from the registry, and have it before surplus ranks stop. */
   private void onResized(Plan.Announcement resized, Ranks before) {
     publisher.log().forget(mesh.ranks(slot -> slot.current().isServing()).minus(before));
-    publisher.logLater(Level.INFO, "it has " + resized.message());
+    publisher.logLater(Level.INFO, "resized to " + resized.message());
     loop.hold(
         lifecycle
             .register()
@@ -276,7 +276,10 @@ public final class RankEvents {
     return mesh.ranks(slot -> slot.current().isAlive());
   }
 
-  /** Of the {@code polled} ranks, the {@code served} ones cannot be reached without that agent. */
+  /**
+   * Reports an unreachable agent. Of the {@code polled} ranks, only the {@code served} ones need
+   * it.
+   */
   public void onUnreachable(String agent, Ranks polled, Ranks served, Throwable failure) {
     String message = "cannot reach " + agent + ": " + EventBusClient.describe(failure);
     publisher.logLater(Level.WARN, polled.named() + ": " + message);

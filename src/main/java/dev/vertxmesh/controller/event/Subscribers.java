@@ -10,27 +10,27 @@ import java.util.Optional;
 
 /**
  * The subscribers of a mesh. One is removed if its address has no handler, if it does not answer
- * several times in a row, or if its node has ended.
+ * several times in a row, or if its node has left the cluster.
  */
 public final class Subscribers {
 
-  /** Misses in a row, and when the last one was known. */
+  /** The number of consecutive timeouts, and the time of the last one. */
   private record Misses(int count, Duration last) {
     private static final Misses NONE = new Misses(0, Duration.ofSeconds(Long.MIN_VALUE));
   }
 
   private final Map<String, Subscriber> subscribers = new LinkedHashMap<>();
   private final Map<String, Misses> misses = new LinkedHashMap<>();
-  private final int mostMisses;
+  private final int maxMisses;
 
   /**
-   * No subscribers yet.
+   * Creates an empty set of subscribers.
    *
-   * @param mostMisses after how many unanswered notices in a row a subscriber is removed; with 1, a
+   * @param maxMisses after how many unanswered notices in a row a subscriber is removed; with 1, a
    *     single lost message removes a subscriber; with many, dead ones are removed late
    */
-  Subscribers(int mostMisses) {
-    this.mostMisses = mostMisses;
+  Subscribers(int maxMisses) {
+    this.maxMisses = maxMisses;
   }
 
   void add(Subscriber subscriber) {
@@ -48,8 +48,8 @@ public final class Subscribers {
   }
 
   /**
-   * It did not answer in time; returned if it is removed for that. Notices that were under way
-   * together are one miss: a pause of the subscriber delays the answers to all of them.
+   * Records a timeout, and returns the subscriber if it is removed as a result. Notices that were
+   * in flight together count as one miss, because one pause delays all their replies.
    */
   Optional<Subscriber> timedOut(String address, Duration sentAt, Duration now) {
     Misses before = misses.getOrDefault(address, Misses.NONE);
@@ -57,7 +57,7 @@ public final class Subscribers {
       return Optional.empty();
     }
     misses.put(address, new Misses(before.count() + 1, now));
-    return before.count() + 1 >= mostMisses ? remove(address) : Optional.empty();
+    return before.count() + 1 >= maxMisses ? remove(address) : Optional.empty();
   }
 
   List<Subscriber> nodeLeft(String node) {

@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 public final class MemberLookup {
 
   private static final String START_MORE = "start more hosts";
-  private static final int MOST_NAMED = 10;
+  private static final int MAX_NAMED = 10;
 
   private final ControllerContext scope;
 
@@ -97,7 +97,7 @@ public final class MemberLookup {
                       .filter(mesh -> mesh.kind() == kind)
                       .map(MeshRecord::name)
                       .sorted()
-                      .limit(MOST_NAMED)
+                      .limit(MAX_NAMED)
                       .collect(Collectors.joining(", "));
               throw ErrorCode.NOT_FOUND.because(
                   "there is no mesh '%s' in the cluster; meshes of %s: %s"
@@ -125,7 +125,7 @@ public final class MemberLookup {
             });
   }
 
-  /** The part of {@code mesh} that the order names as its slice; all of it if it names none. */
+  /** The slice of {@code mesh} that the specification names, or the whole mesh if it names none. */
   public Region slice(MeshRecord mesh) {
     Region whole = Region.of(mesh.extent());
     Region slice = scope.spec().slice().orElse(whole);
@@ -142,15 +142,15 @@ public final class MemberLookup {
   }
 
   public void requireAllowed(Extent extent) {
-    int most = scope.settings().get(MeshSettings.SPAWN_MAX_RANKS);
-    if (extent.ranks() > most) {
+    int maxRanks = scope.settings().get(MeshSettings.SPAWN_MAX_RANKS);
+    if (extent.ranks() > maxRanks) {
       throw ErrorCode.BAD_REQUEST.because(
           "a mesh of %s has %s ranks; the most is %s (%s)"
-              .formatted(extent, extent.ranks(), most, MeshSettings.SPAWN_MAX_RANKS));
+              .formatted(extent, extent.ranks(), maxRanks, MeshSettings.SPAWN_MAX_RANKS));
     }
   }
 
-  /** The procs as members; the node of one that a host has started is that of the host. */
+  /** Converts procs to members. A proc that a host has started gets the node of that host. */
   public Future<List<Member>> members(List<ProcRecord> procs, IntUnaryOperator rankOf) {
     Set<String> names =
         procs.stream()

@@ -33,10 +33,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Answers those who replace the procs under an actor mesh: how far its actors have followed. */
+/** Reports the progress of an actor mesh's migration to whoever is replacing its procs. */
 public final class ProcFollower {
 
-  private static final Duration PATIENCE = Duration.ofMillis(500);
+  private static final Duration LONG_POLL_WAIT = Duration.ofMillis(500);
   private static final Duration WARM_UP = Duration.ofSeconds(1);
 
   private final MeshView mesh;
@@ -69,7 +69,7 @@ public final class ProcFollower {
         .compose(
             warm -> {
               procs.apply(listing);
-              return loop.await(any -> busy().isEmpty() || !rejections().isEmpty(), PATIENCE);
+              return loop.await(any -> busy().isEmpty() || !rejections().isEmpty(), LONG_POLL_WAIT);
             })
         .compose(over -> publisher.delivered())
         .map(
@@ -81,7 +81,9 @@ public final class ProcFollower {
                     mesh.spec().minHealthy()));
   }
 
-  /** The first message costs a new JVM the most, so it gets one while the actors still serve. */
+  /**
+   * A new JVM handles its first message slowly, so it gets one while the old actors still serve.
+   */
   private Future<?> warmUp(Stream<Member> trials) {
 
     return Future.join(

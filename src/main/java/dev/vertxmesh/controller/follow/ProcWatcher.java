@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 public final class ProcWatcher {
 
   private static final Logger LOG = LoggerFactory.getLogger(ProcWatcher.class);
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration LONG_POLL_WAIT = Duration.ofSeconds(1);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration RETRY = Duration.ofMillis(250);
 
@@ -60,7 +60,7 @@ public final class ProcWatcher {
 
   private final long epoch;
 
-  /** By block. */
+  /** The proc of each block of ranks. */
   private List<ProcListing.Proc> procs;
 
   private List<Target> targets;
@@ -257,7 +257,7 @@ public final class ProcWatcher {
             || mesh.hasDrains()
             || targets.stream().anyMatch(target -> target.state() == Target.State.TRIAL);
     if (needed) {
-      watch(PATIENCE);
+      watch(LONG_POLL_WAIT);
     }
   }
 
@@ -271,12 +271,12 @@ public final class ProcWatcher {
     }
   }
 
-  private void watch(Duration patience) {
+  private void watch(Duration maxWait) {
     if (watching || closed) {
       return;
     }
     watching = true;
-    ask(patience)
+    ask(maxWait)
         .otherwise(false)
         .onSuccess(
             listed -> {
@@ -299,14 +299,14 @@ public final class ProcWatcher {
   }
 
   /** Completes with whether the controller has sent a listing. */
-  private Future<Boolean> ask(Duration patience) {
-    return (unlisted ? askForState().map(false) : askForListing(patience))
+  private Future<Boolean> ask(Duration maxWait) {
+    return (unlisted ? askForState().map(false) : askForListing(maxWait))
         .recover(failure -> onSilence(failure).map(false))
         .onFailure(failure -> LOG.debug("{}: cannot read its procs", scope.mesh(), failure));
   }
 
-  private Future<Boolean> askForListing(Duration patience) {
-    ProcListing.Query query = new ProcListing.Query(below, takeovers, sequence, patience);
+  private Future<Boolean> askForListing(Duration maxWait) {
+    ProcListing.Query query = new ProcListing.Query(below, takeovers, sequence, maxWait);
     return scope
         .client()
         .ask(Addresses.controller(below), Action.LIST_PROCS, query, ProcListing.class, TIMEOUT)

@@ -49,10 +49,10 @@ public final class ServiceActors {
 
   private static final Logger LOG = LoggerFactory.getLogger(ServiceActors.class);
   private static final Duration RETRY = Duration.ofMillis(250);
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
-  private static final Duration TIMEOUT = PATIENCE.multipliedBy(2);
+  private static final Duration LONG_POLL_WAIT = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = LONG_POLL_WAIT.multipliedBy(2);
 
-  /** Refusals that a later attempt may not meet. */
+  /** The refusals that are worth a retry. */
   private static final Set<ErrorCode> TEMPORARY =
       Set.of(ErrorCode.UNAVAILABLE, ErrorCode.CONFLICT, ErrorCode.STALE_EPOCH, ErrorCode.NOT_FOUND);
 
@@ -66,7 +66,7 @@ public final class ServiceActors {
   private Optional<Wanted> wanted = Optional.empty();
   private Followers followers = Followers.NONE;
 
-  /** Completed once the actor mesh is as {@link #wanted}, or cannot be. */
+  /** Completes once the actor mesh matches {@link #wanted}, or has failed to. */
   private Promise<Void> followed = Promise.promise();
 
   private Optional<Endpoint> alias = Optional.empty();
@@ -93,7 +93,10 @@ public final class ServiceActors {
     return followers;
   }
 
-  /** Whether that mesh is scaled together with the procs; a released controller does not follow. */
+  /**
+   * Whether that mesh is scaled together with the procs; a controller of an earlier release does
+   * not follow.
+   */
   public boolean leads(MeshRecord actors) {
     return actors.name().equals(name) && !older;
   }
@@ -142,7 +145,10 @@ public final class ServiceActors {
   public void onMembership() {
     alias.ifPresent(
         endpoint ->
-            endpoint.reopen().onFailure(failure -> LOG.debug("{}: its address", name, failure)));
+            endpoint
+                .reopen()
+                .onFailure(
+                    failure -> LOG.debug("{}: cannot register its address again", name, failure)));
   }
 
   // Steps of the proc mesh that wait for the actors
@@ -230,14 +236,14 @@ public final class ServiceActors {
         goal.stopped(),
         stop.map(Stop::reason).orElse(goal.exists() ? "deployment" : "it has no clustered replica"),
         stop.map(one -> Duration.ofMillis(one.deadline())).orElseGet(mesh::stopDeadline),
-        PATIENCE);
+        LONG_POLL_WAIT);
   }
 
   private void onCompared(Wanted goal, boolean reached, Optional<Throwable> failure) {
     Optional<Throwable> lasting =
         failure.filter(one -> ErrorCode.of(one).filter(c -> !TEMPORARY.contains(c)).isPresent());
     if (!reached && lasting.isEmpty()) {
-      failure.ifPresent(one -> LOG.debug("{}: its actors do not follow yet", name, one));
+      failure.ifPresent(one -> LOG.debug("{}: cannot update its actor mesh yet", name, one));
       timer = scope.after(RETRY, this::compare);
       return;
     }

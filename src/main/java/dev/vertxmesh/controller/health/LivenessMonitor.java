@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.slf4j.event.Level;
 
-/** Has those replicas of a service replaced that run but do not work. */
+/** Requests the replacement of replicas that are running but unhealthy. */
 final class LivenessMonitor implements Sampler.Monitor {
 
   private static final Duration INTERVAL = Duration.ofSeconds(3);
@@ -25,7 +25,9 @@ final class LivenessMonitor implements Sampler.Monitor {
   private final Liveness liveness;
   private boolean closed;
 
-  /** A blocked replica is examined before {@code hangTimeout} ends its JVM; zero for never. */
+  /**
+   * A blocked replica is examined before {@code hangTimeout} terminates its JVM; zero for never.
+   */
   LivenessMonitor(MonitoredService service, Sampler sampler, Duration hangTimeout) {
     this.service = service;
     this.sampler = sampler;
@@ -95,8 +97,8 @@ final class LivenessMonitor implements Sampler.Monitor {
   private String reason(Replica replica) {
     String outage =
         service.replicas().size() == 1
-            ? "; it is the only replica, and the cause may be outside"
-            : "; most replicas are, so the cause is probably outside";
+            ? "; it is the only replica, and the cause may be external"
+            : "; most replicas are unhealthy, so the cause is probably external";
     return liveness.unhealthy().get(replica.proc()) + (liveness.isOutage() ? outage : "");
   }
 

@@ -32,7 +32,7 @@ import org.slf4j.event.Level;
 record MonitoredService(MeshView mesh, PlanLoop loop, EventPublisher publisher, RankEvents events) {
 
   /** A smaller service needs the full trial of each replica to collect enough evidence. */
-  private static final int FEWEST_FOR_BRIEF_TRIALS = 4;
+  private static final int MIN_REPLICAS_FOR_BRIEF_TRIALS = 4;
 
   /**
    * A proc that serves.
@@ -64,7 +64,7 @@ record MonitoredService(MeshView mesh, PlanLoop loop, EventPublisher publisher, 
   boolean allowsBriefTrials() {
     int target = rollout().target();
     long update = rollout().terms().id();
-    return mesh.desired().shape().size() >= FEWEST_FOR_BRIEF_TRIALS
+    return mesh.desired().shape().size() >= MIN_REPLICAS_FOR_BRIEF_TRIALS
         && mesh.desired().openDeployment().filter(open -> open.update() == update).isPresent()
         && mesh.versions().get(target).spec().minHealthy().isEmpty()
         && option(OptionTable.WARM_UP, target).isEmpty();
@@ -119,12 +119,12 @@ record MonitoredService(MeshView mesh, PlanLoop loop, EventPublisher publisher, 
     return Stream.of(rollout().target(), rollout().previous()).allMatch(this::startsFirst);
   }
 
-  /** Keeps the verdict with its version, and has the reconciler look at it. */
+  /** Records the verdict with its version, and runs the reconciler. */
   void onVerdict(int version, Verdict verdict) {
     loop.annotate(versions -> versions.judged(version, verdict));
   }
 
-  /** Stores that the control of that update is to start or to stop. */
+  /** Stores whether the control replica of the given update should run. */
   Future<Void> setControl(long update, boolean wanted) {
     return edit(
         desired ->
@@ -133,7 +133,7 @@ record MonitoredService(MeshView mesh, PlanLoop loop, EventPublisher publisher, 
             intent.with(intent.desired().roll(intent.desired().rollout().withControl(wanted))));
   }
 
-  /** Stores that that update is rolled back. */
+  /** Stores the decision to roll back the given update. */
   Future<Void> rollBack(long update, Verdict verdict) {
     log(Level.WARN, "rolling back: " + verdict.cause());
     return edit(

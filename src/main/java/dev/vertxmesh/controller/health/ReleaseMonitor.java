@@ -37,12 +37,14 @@ final class ReleaseMonitor implements Sampler.Monitor {
   private static final Duration WATCH_INTERVAL = Duration.ofSeconds(1);
 
   /**
-   * So many replicas of each version are compared unless more share a host, and twice as many are
+   * How many replicas of each version are compared, unless more share a host. Twice as many are
    * watched.
    */
-  private static final int MOST_SAMPLED = 4;
+  private static final int MAX_SAMPLED = 4;
 
-  /** How long a control runs at least, unless it does better; it starts with a cold JVM. */
+  /**
+   * The minimum run time of a control replica, unless it does better: it starts with a cold JVM.
+   */
   private static final long CONTROL_MILLIS = 15_000;
 
   private static final long BETWEEN_CONTROLS = 30_000;
@@ -121,7 +123,9 @@ final class ReleaseMonitor implements Sampler.Monitor {
         && service.replicas().stream().anyMatch(replica -> replica.version() != target);
   }
 
-  /** Adds to a check that ranks on trial wait for their verdict, and fail by it. */
+  /**
+   * Amends a check: ranks on trial are unsettled until their verdict, and fail if it is negative.
+   */
   Check judge(Check check, Ranks verifying) {
     if (!compares()) {
       return check;
@@ -216,7 +220,7 @@ final class ReleaseMonitor implements Sampler.Monitor {
                 Comparator.comparing((Replica one) -> !one.onTrial())
                     .thenComparing(one -> !hosts.contains(one.host()))
                     .thenComparing(Replica::rank))
-            .limit(Math.max(MOST_SAMPLED, local))
+            .limit(Math.max(MAX_SAMPLED, local))
             .toList();
     DescribeProc question = new DescribeProc(false, true, shed);
     return sampler.sample(chosen, question, Duration.ZERO);
@@ -256,7 +260,7 @@ final class ReleaseMonitor implements Sampler.Monitor {
         service.replicas().stream()
             .filter(replica -> replica.version() == target)
             .sorted(Comparator.comparing(Replica::rank))
-            .limit(2 * MOST_SAMPLED)
+            .limit(2 * MAX_SAMPLED)
             .toList();
     Regression regression =
         current.regression.orElseGet(() -> new Regression(current.accepted, current.reference));

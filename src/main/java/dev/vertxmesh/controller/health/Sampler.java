@@ -118,7 +118,7 @@ final class Sampler {
 
   /**
    * The time of the latest tick. On this clock, two rounds are half a second apart whichever of
-   * them was answered faster, so a limit of so many rounds is not missed by a millisecond.
+   * them was answered faster, so a limit that spans whole rounds is not missed by a millisecond.
    */
   long time() {
     return Math.floorDiv(mesh.now(), TICK.toMillis()) * TICK.toMillis();

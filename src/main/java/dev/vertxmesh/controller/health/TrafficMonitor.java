@@ -19,8 +19,8 @@ import java.util.Optional;
  */
 final class TrafficMonitor implements Sampler.Monitor {
 
-  /** A report does not wait longer for a replica. */
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  /** How long a report waits for a replica. */
+  private static final Duration REPLICA_TIMEOUT = Duration.ofSeconds(1);
 
   /** An older answer would distort the rates. */
   private static final Duration SAME_ROUND = Duration.ofMillis(50);
@@ -67,7 +67,7 @@ final class TrafficMonitor implements Sampler.Monitor {
             .toList();
     return scope
         .scheduler()
-        .within(PATIENCE, "a sample", Future.join(answers))
+        .within(REPLICA_TIMEOUT, "a sample", Future.join(answers))
         .otherwiseEmpty()
         .map(over -> answers.stream().filter(Future::succeeded).map(Future::result).toList());
   }

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 /** Fills the {@link TrafficHistory} of a service with the states of its replicas. */
 public final class TrafficRecording {
 
-  /** A request that comes sooner after a sample takes no new one. */
+  /** A request reuses a sample that is younger than this. */
   private static final long FRESH_MS = 500;
 
   private final String service;

@@ -40,7 +40,7 @@ import org.slf4j.event.Level;
 public final class BeforeUpdateRunner {
 
   private static final Logger LOG = LoggerFactory.getLogger(BeforeUpdateRunner.class);
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration LONG_POLL_WAIT = Duration.ofSeconds(2);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Duration RETRY = Duration.ofSeconds(1);
 
@@ -93,7 +93,9 @@ public final class BeforeUpdateRunner {
     return !closed && mesh.phase() == Phase.RUNNING && mesh.isStored() && mesh.noQuorum().isEmpty();
   }
 
-  /** A stop ends the run. If this request is lost, its deadline does. */
+  /**
+   * Cancels the run when the service stops. If the request is lost, the run's deadline stops it.
+   */
   private void cancel(Desired desired) {
     if (!cancelled) {
       cancelled = true;
@@ -116,7 +118,7 @@ public final class BeforeUpdateRunner {
         .onComplete(
             done -> {
               if (done.failed()) {
-                LOG.debug("{}: {} is tried again", scope.mesh(), run, done.cause());
+                LOG.debug("{}: {} will be retried", scope.mesh(), run, done.cause());
               }
               if (!closed) {
                 timer = scope.after(done.failed() ? RETRY : Duration.ofMillis(1), this::resume);
@@ -129,7 +131,9 @@ public final class BeforeUpdateRunner {
     onPlan();
   }
 
-  /** Only a host that has just answered is stored, because a silent one must be waited out. */
+  /**
+   * Chooses only a host that has just replied: an unreachable one would block until the deadline.
+   */
   private Future<Void> chooseHost(Deployment waiting, BeforeUpdate run) {
     ServiceDefinition service = deployments.versionOf(waiting).service().orElseThrow();
     long limit = OptionTable.BEFORE_UPDATE_TIMEOUT.orDefault(service).toMillis();
@@ -153,7 +157,10 @@ public final class BeforeUpdateRunner {
                         }));
   }
 
-  /** A host with a replica has what the service needs; that of the controller has created it. */
+  /**
+   * Prefers hosts with a replica, which have what the service needs, and then the controller's
+   * host, which has created the service.
+   */
   private List<String> candidates(List<HostRecord> hosts, ServiceDefinition service) {
     List<String> withReplica =
         mesh.assignments().instances().stream()
@@ -248,7 +255,7 @@ public final class BeforeUpdateRunner {
   }
 
   private RunQuery query(BeforeUpdate run, Optional<Start> start) {
-    return new RunQuery(scope.mesh(), name(scope, run), start, false, PATIENCE);
+    return new RunQuery(scope.mesh(), name(scope, run), start, false, LONG_POLL_WAIT);
   }
 
   private Future<RunState> ask(String host, RunQuery query) {

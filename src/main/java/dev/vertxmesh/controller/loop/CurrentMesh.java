@@ -46,7 +46,7 @@ public final class CurrentMesh implements MeshView {
   private final LocalHealthMonitor health;
   private final Predicate<Member> lost;
 
-  /** Turns the time of this node into that of the mesh. */
+  /** The offset from this node's clock to the mesh's clock. */
   private final long clockOffset;
 
   final Map<String, Drain> drains = new LinkedHashMap<>();
@@ -77,10 +77,10 @@ public final class CurrentMesh implements MeshView {
   private boolean up;
   private boolean exhausted;
 
-  /** Whether only this controller has ended, and another one continues the mesh. */
+  /** Whether only this controller has stopped, and another one continues the mesh. */
   private boolean handedOver;
 
-  /** The mesh of a successor is running already. */
+  /** For a controller that takes over, the mesh is already running. */
   public CurrentMesh(
       ControllerContext scope,
       SavedMesh.State saved,
@@ -147,7 +147,7 @@ public final class CurrentMesh implements MeshView {
     exhausted = now;
   }
 
-  /** Ends this controller, but not its mesh. */
+  /** Stops this controller, but not its mesh. */
   public void handOver() {
     handedOver |= phase != Phase.ENDED;
     phase = Phase.ENDED;
@@ -164,7 +164,7 @@ public final class CurrentMesh implements MeshView {
     return ErrorCode.STALE_EPOCH.because("another host takes over mesh " + scope.mesh());
   }
 
-  /** Whether nothing runs, and nothing will unless somebody asks. */
+  /** Whether nothing runs, and nothing will start without a new command. */
   public boolean isIdle() {
     return !assignments.anyMatch(slot -> slot.current().isAlive() || slot.change().isPresent())
         && assignments.leftovers().stream()

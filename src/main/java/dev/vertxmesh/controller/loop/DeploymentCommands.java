@@ -34,7 +34,7 @@ import java.util.function.UnaryOperator;
 public record DeploymentCommands(
     MeshView mesh, PlanLoop loop, MeshCommands commands, MemberObserver observer) {
 
-  private static final Duration LONGEST_SCALING = Duration.ofHours(2);
+  private static final Duration MAX_SCALING = Duration.ofHours(2);
 
   public Future<ServiceState> onQuery(ServiceQuery query) {
     return loop.await(any -> state(query.deployment()).settled(), query.patience())
@@ -155,7 +155,7 @@ public record DeploymentCommands(
       throw ErrorCode.BAD_REQUEST.because(
           "a service scales by replicas, not by " + request.dimension().get());
     }
-    Duration deadline = Optional.ofNullable(request.deadline()).orElse(LONGEST_SCALING);
+    Duration deadline = Optional.ofNullable(request.deadline()).orElse(MAX_SCALING);
     return scale(request.size(), mesh.scope().now().plus(deadline));
   }
 
@@ -195,7 +195,7 @@ public record DeploymentCommands(
     return Duration.ofMillis(Math.max(1, until.minus(mesh.scope().now()).toMillis()));
   }
 
-  // What has become of a deployment
+  // The outcome of a deployment
 
   private Optional<Deployment> find(String id) {
     return mesh.desired().deployments().stream().filter(one -> one.id().equals(id)).findFirst();
@@ -245,8 +245,8 @@ public record DeploymentCommands(
   }
 
   /**
-   * It is over once the replicas that it has replaced, removed or taken back have exited, and the
-   * actor mesh has followed.
+   * A deployment is finished once the replicas that it has replaced, removed or rolled back have
+   * exited, and the actor mesh has followed.
    */
   private boolean isOver(Deployment deployment) {
     List<Deployment> all = mesh.desired().deployments();

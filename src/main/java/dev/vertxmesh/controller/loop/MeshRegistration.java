@@ -89,7 +89,7 @@ public final class MeshRegistration {
     return latest;
   }
 
-  /** Takes the name, also from a mesh that has ended; fails if a running mesh has it. */
+  /** Takes the name, also from a mesh that has terminated; fails if a running mesh has it. */
   public static Future<MeshRegistration> claim(
       ControllerContext scope, Shape shape, List<String> members) {
     MeshRecord first = record(scope, Phase.STARTING, shape, members, scope.spec(), Instant.now());
@@ -128,7 +128,10 @@ public final class MeshRegistration {
             put ->
                 put
                     ? Future.succeededFuture(new MeshRegistration(scope, ours))
-                    : Future.failedFuture("another host goes on with '" + scope.mesh() + "'"));
+                    : Future.failedFuture(
+                        "the controller of '"
+                            + scope.mesh()
+                            + "' has failed over to another host"));
   }
 
   private Future<Void> claimFromEnded() {
@@ -210,7 +213,7 @@ public final class MeshRegistration {
 
   /**
    * Whether the mesh continues under another controller, and was not replaced by a new one of the
-   * same name. True if this node cannot know that, because it is cut off.
+   * same name. True if this node cannot know that, because of a network partition.
    */
   public Future<Boolean> isTakenOver() {
     if (!scope.resident() || !scope.quorum().holds()) {
@@ -222,7 +225,7 @@ public final class MeshRegistration {
         .otherwise(true);
   }
 
-  /** Two sides of a cut may both have gone on with a mesh: then the merged registry decides. */
+  /** Both sides of a partition may have taken over a mesh; the merged registry then decides. */
   private boolean isLater(MeshRecord found) {
     int later = found.term().compareTo(scope.term());
     return later > 0 || (later == 0 && !found.node().equals(written.node()));
@@ -243,13 +246,14 @@ public final class MeshRegistration {
       return lastWrite;
     }
     latest = record;
-    // Also while the registry is gone: once it is back, this is what it gets.
+    // Remembered even while the registry is gone, so that it is written when the registry returns.
     lastWrite = lastWrite.onSuccess(before -> written = record);
-    return inTurn(() -> meshes.put(record), "the registry did not take '" + phase.text() + "'");
+    return enqueue(
+        () -> meshes.put(record), "cannot write the status '" + phase.text() + "' to the registry");
   }
 
-  /** One write after another: the registry may reorder calls that are under way. */
-  private Future<Void> inTurn(Supplier<Future<Boolean>> write, String otherwise) {
+  /** Serializes writes, because the registry may reorder concurrent calls. */
+  private Future<Void> enqueue(Supplier<Future<Boolean>> write, String otherwise) {
     lastWrite =
         lastWrite.compose(
             done ->
@@ -283,6 +287,6 @@ public final class MeshRegistration {
 
   public Future<Void> remove() {
     removed = true;
-    return inTurn(() -> meshes.remove(written), "the registry kept its entry");
+    return enqueue(() -> meshes.remove(written), "cannot remove its registry entry");
   }
 }

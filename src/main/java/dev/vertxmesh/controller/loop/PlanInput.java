@@ -18,7 +18,9 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** Collects what the next plan depends on, has that plan made, and keeps those who wait for it. */
+/**
+ * Collects the input of the next plan, triggers that plan, and tracks the callers that wait for it.
+ */
 public final class PlanInput implements PlanLoop {
 
   private final CurrentMesh mesh;
@@ -59,18 +61,18 @@ public final class PlanInput implements PlanLoop {
   }
 
   @Override
-  public void observe(List<Report> news) {
-    if (news.stream().anyMatch(report -> report.status().isTerminated())) {
+  public void observe(List<Report> observed) {
+    if (observed.stream().anyMatch(report -> report.status().isTerminated())) {
       mesh.terminations++;
     }
-    reports.addAll(news);
+    reports.addAll(observed);
     run();
   }
 
   @Override
-  public void verify(Predicate<Member> member, List<Report> news) {
+  public void verify(Predicate<Member> member, List<Report> observed) {
     markVerified(member);
-    observe(news);
+    observe(observed);
   }
 
   void markVerified(Predicate<Member> member) {
@@ -82,9 +84,9 @@ public final class PlanInput implements PlanLoop {
 
   /** Removes and returns what has been observed since the last plan. */
   List<Report> takeReports() {
-    List<Report> news = new ArrayList<>(reports);
+    List<Report> observed = new ArrayList<>(reports);
     reports.clear();
-    return news;
+    return observed;
   }
 
   @Override

@@ -34,7 +34,7 @@ public final class PlanRunner {
     /** A plan was made from the assignments and the rollout {@code before}. */
     void onPlan(Plan plan, Assignments before, Rollout rollout);
 
-    /** All that may be done about the plan is under way. */
+    /** Called once every permitted step of the plan has been started. */
     void onCarriedOut();
   }
 
@@ -122,12 +122,12 @@ public final class PlanRunner {
   }
 
   private Observed observed() {
-    List<Report> news = loop.takeReports();
-    news.addAll(lost.reports());
+    List<Report> reports = loop.takeReports();
+    reports.addAll(lost.reports());
     loop.markVerified(lost::contains);
     loop.endDrains((host, drain) -> drain.until() < mesh.now());
     return new Observed(
-        news,
+        reports,
         lost.nodes(),
         mesh.startObstacle.or(mesh::noQuorum),
         mesh.takeover,

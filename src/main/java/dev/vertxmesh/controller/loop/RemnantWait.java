@@ -67,7 +67,7 @@ public final class RemnantWait {
             });
   }
 
-  /** A mesh that has ended gives up its name even if its tombstone could not be written. */
+  /** A mesh that has terminated gives up its name even if its tombstone could not be written. */
   private List<Remnant> remnantsOf(ControllerRecord record) {
     SavedMesh saved = SavedMesh.of(record);
     ControllerContext.Order order =

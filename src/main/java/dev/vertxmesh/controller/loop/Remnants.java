@@ -19,12 +19,12 @@ import java.util.stream.Stream;
 /** Derives what a tombstone says about the instances that were not seen to stop. */
 final class Remnants {
 
-  /** How long instances count that no lease stops. */
+  /** How long instances without a lease are assumed to keep running. */
   private static final Duration WITHOUT_LEASE = Duration.ofHours(1);
 
   private Remnants() {}
 
-  /** The remnants of the mesh of {@code scope}, if it ends now with these instances. */
+  /** The remnants of the mesh of {@code scope}, if it terminates now with these instances. */
   static List<Remnant> of(ControllerContext scope, SpawnMesh spec, List<Placed> instances) {
     if (scope.kind() == Policy.Kind.EXTERNAL) {
       return List.of();
@@ -53,7 +53,7 @@ final class Remnants {
     return Remnant.after(Duration.ZERO, remnants);
   }
 
-  /** Whether the exit of the host on {@code node} proves that of its instances. */
+  /** Whether the exit of the host on {@code node} proves that its instances have exited. */
   static boolean hasExited(Quorum quorum, String node, boolean standalone) {
     return quorum.isDead(node) && (!standalone || quorum.isForgotten(node));
   }

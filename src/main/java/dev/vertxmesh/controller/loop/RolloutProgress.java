@@ -12,7 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Says how far the rolling update of a mesh is. */
+/** Describes the progress of a mesh's rolling update. */
 public record RolloutProgress(MeshView mesh) {
 
   /** As "half rolled: ranks 0-3 have class path v2, ranks 4-7 have class path v1". */

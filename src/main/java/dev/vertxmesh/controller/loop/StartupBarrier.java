@@ -26,10 +26,13 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Waits until all is prepared and every rank runs, or one has ended, or does not come up. */
+/**
+ * Waits until a spawn is prepared and every rank runs. Fails if a rank terminates or does not start
+ * in time.
+ */
 public final class StartupBarrier {
 
-  private static final int MOST_CAUSES = 10;
+  private static final int MAX_CAUSES = 10;
 
   private final CurrentMesh mesh;
   private final MemberSteps members;
@@ -98,9 +101,10 @@ public final class StartupBarrier {
   }
 
   /**
-   * Why the mesh did not come up: the causes of all ranks, if ranks or members failed.
+   * Explains why the mesh did not start, with the causes of all ranks if ranks or members failed.
    *
-   * @param failures of ranks, also of those that ended while the rest was stopped
+   * @param failures the rank failures, including those that occurred while the other ranks were
+   *     being stopped
    */
   public Throwable explain(Throwable reason, List<MeshEvent> failures) {
     List<MeshEvent> all = new ArrayList<>(refusals);
@@ -128,7 +132,7 @@ public final class StartupBarrier {
         .orElse("");
   }
 
-  /** Failures with the same message are one, with all their ranks. */
+  /** Merges the failures that have the same message. */
   static List<MeshEvent> together(List<MeshEvent> failures) {
     Map<String, MeshEvent> byMessage = new LinkedHashMap<>();
     failures.forEach(
@@ -152,10 +156,10 @@ public final class StartupBarrier {
   static String describe(List<MeshEvent> causes, Vocabulary vocabulary) {
     String text =
         causes.stream()
-            .limit(MOST_CAUSES)
+            .limit(MAX_CAUSES)
             .map(cause -> describe(cause, vocabulary))
             .collect(Collectors.joining("; "));
-    int more = causes.size() - MOST_CAUSES;
+    int more = causes.size() - MAX_CAUSES;
     return more > 0 ? text + "; and " + more + " more causes" : text;
   }
 

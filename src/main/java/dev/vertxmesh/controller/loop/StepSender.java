@@ -65,7 +65,7 @@ public final class StepSender {
     }
   }
 
-  /** The actors that start with one incarnation: some of them must come up in each interval. */
+  /** The actors that start with one incarnation. In each interval, some must finish starting. */
   private record Batch(int starting, long timer) {}
 
   public StepSender(MeshParts parts, MemberSteps members, Poller poller, StartupBarrier barrier) {
@@ -122,7 +122,8 @@ public final class StepSender {
       Placed placed = new Placed(unsent, instance);
       members
           .stop(placed)
-          .onComplete(news -> onStopped(placed, news), failure -> retry(step, placed, failure));
+          .onComplete(
+              observed -> onStopped(placed, observed), failure -> retry(step, placed, failure));
       return;
     }
     for (Ranks part : members.startedTogether(unsent)) {
@@ -140,7 +141,7 @@ public final class StepSender {
   }
 
   /** After a stop was acknowledged, a start can no longer arrive: a poll then shows the truth. */
-  private void onStopped(Placed placed, List<Report> news) {
+  private void onStopped(Placed placed, List<Report> observed) {
     Optional<Instance> known =
         mesh.assignments().instances().stream()
             .map(Placed::instance)
@@ -151,7 +152,7 @@ public final class StepSender {
       // Its termination was reported first, and the acknowledgment would look like a new instance.
       return;
     }
-    loop.observe(news);
+    loop.observe(observed);
     if (known.get().status() == Status.NOT_EXIST) {
       poller.pollNow(scope.addressOf(placed.instance().member())::equals);
     }
@@ -169,7 +170,8 @@ public final class StepSender {
     boolean answered = ErrorCode.of(failure).isPresent();
     boolean absent = EventBusClient.isNobodyThere(failure);
     if (ErrorCode.STALE_EPOCH.matches(failure)) {
-      lifecycle.onSuperseded(placed.instance().member().name() + " obeys a newer controller");
+      lifecycle.onSuperseded(
+          placed.instance().member().name() + " has accepted a newer controller");
     } else if (!answered
         && (!absent || step.unanswered)
         && (!isOverdue(step) || (!absent && isOnlyReplica(placed)))) {
@@ -193,8 +195,8 @@ public final class StepSender {
   }
 
   /**
-   * Whether it restarts a start-first replica. That may be serving while its member is silent, so
-   * silence is no reason to kill it.
+   * Whether the step restarts a start-first replica. It may be serving while its member is
+   * unreachable, so a missing reply is no reason to kill it.
    */
   private boolean isOnlyReplica(Placed placed) {
     return mesh.policy().keepsReplicas()
@@ -226,7 +228,7 @@ public final class StepSender {
             });
   }
 
-  // Actors that do not come up
+  // Start timeouts of actors
 
   /** Hosts limit the starts of procs themselves, and the startup barrier those of a spawn. */
   private void limitStarts() {

@@ -22,22 +22,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a controller has from the one before it, and leaves to the next. If there can be a next one,
- * a majority of the hosts stores what that needs; changes that follow each other closely are one
- * write.
+ * Stores the state that a controller passes to its successor. If the mesh can fail over, a majority
+ * of the hosts stores that state; changes in quick succession share one write.
  *
  * <p>A write that fails may have reached some hosts, where a successor would find it. So a refused
- * change is overwritten, and the end of the mesh is written, until a majority has confirmed that.
+ * change is overwritten, and the termination of the mesh is written, until a majority has confirmed
+ * that.
  */
 public final class Succession {
 
   private static final Logger LOG = LoggerFactory.getLogger(Succession.class);
   private static final Duration TOGETHER = Duration.ofMillis(100);
   private static final Duration FIRST_RETRY = Duration.ofMillis(500);
-  private static final Duration LONGEST_RETRY = Duration.ofSeconds(8);
+  private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(8);
   private static final String UNCHANGED = ". Nothing has changed";
 
-  /** Completes the state of the reconciler with that of the other parts. */
+  /** Adds the state of the other parts to that of the reconciler. */
   public interface Snapshot {
     SavedMesh with(long revision, SavedMesh.Plan plan);
   }
@@ -72,7 +72,7 @@ public final class Succession {
   /** Whether a spawn has begun to write, although the mesh is not up yet. */
   private boolean spawning;
 
-  /** Whether the mesh has ended, and only its deletion is left to write. */
+  /** Whether the mesh has terminated, and only its deletion is left to write. */
   private boolean ended;
 
   public Succession(
@@ -110,7 +110,7 @@ public final class Succession {
     if (!scope.resident()) {
       return Future.succeededFuture();
     }
-    return inTurn(
+    return enqueue(
         () ->
             withQuorum(
                     () -> {
@@ -124,7 +124,7 @@ public final class Succession {
                     }));
   }
 
-  /** Something has changed that a successor should know; completes once it would. */
+  /** Records a change that a successor needs, and completes once it is stored. */
   public Future<?> changed() {
     if (!isStored() || !mesh.isUp()) {
       return lastWrite;
@@ -137,7 +137,7 @@ public final class Succession {
               TOGETHER,
               () -> {
                 timer = Scheduler.NO_TIMER;
-                inTurn(() -> withQuorum(() -> put(mesh.save(), Durability.MEMORY)))
+                enqueue(() -> withQuorum(() -> put(mesh.save(), Durability.MEMORY)))
                     .onFailure(this::warn)
                     .onComplete(done -> next.tryComplete());
               });
@@ -155,18 +155,18 @@ public final class Succession {
     }
     boolean waits = !lastWrite.isComplete();
     Future<Void> written =
-        inTurn(
+        enqueue(
                 () -> {
                   queued = Optional.empty();
-                  return withQuorum(() -> putAnyhow(mesh::save));
+                  return withQuorum(() -> putWithFallback(mesh::save));
                 })
             .onFailure(this::warn);
     queued = Optional.of(written).filter(any -> waits);
     return written;
   }
 
-  /** If the disks of a persistent mesh fail, memory has to do: ranks must still be restarted. */
-  private Future<Void> putAnyhow(Supplier<SavedMesh.Plan> state) {
+  /** Falls back to memory if the disks of a persistent mesh fail: ranks must still be restarted. */
+  private Future<Void> putWithFallback(Supplier<SavedMesh.Plan> state) {
     return put(state.get(), Durability.DISK)
         .recover(
             failure -> {
@@ -188,7 +188,7 @@ public final class Succession {
    * the change is withdrawn.
    */
   Future<Void> commit(Supplier<SavedMesh.Plan> state, Runnable apply) {
-    return inTurn(
+    return enqueue(
         () -> {
           mesh.requireNotHandedOver();
           return (isStored() ? propose(state.get()) : Future.<Void>succeededFuture())
@@ -217,13 +217,15 @@ public final class Succession {
             });
   }
 
-  /** Even without quorum the first attempt helps: it overwrites the hosts that are in reach. */
+  /**
+   * Even without quorum the first attempt helps: it overwrites the state on the reachable hosts.
+   */
   private Future<Void> withdraw(Throwable failure) {
     if (isFinal(failure)) {
       return Future.failedFuture(failure);
     }
     unsettled = true;
-    return putAnyhow(mesh::save)
+    return putWithFallback(mesh::save)
         .transform(
             done -> {
               settleLater();
@@ -267,19 +269,19 @@ public final class Succession {
             () -> {
               retryTimer = Scheduler.NO_TIMER;
               if (ended) {
-                inTurn(this::delete);
+                enqueue(this::delete);
               } else if (isUnconfirmed()) {
                 write().onComplete(done -> settleLater());
               }
             });
-    retry = Collections.min(List.of(retry.multipliedBy(2), LONGEST_RETRY));
+    retry = Collections.min(List.of(retry.multipliedBy(2), MAX_RETRY_DELAY));
   }
 
   private Future<Void> withQuorum(Supplier<Future<Void>> write) {
     return scope.quorum().require().compose(holds -> write.get());
   }
 
-  private Future<Void> inTurn(Supplier<Future<Void>> write) {
+  private Future<Void> enqueue(Supplier<Future<Void>> write) {
     Promise<Void> done = Promise.promise();
     Future<?> before = lastWrite;
     Promise<Void> turn = Promise.promise();
@@ -322,7 +324,7 @@ public final class Succession {
 
   private void onDurable(SavedMesh.Plan plan, boolean isOfSpawn) {
     if (unsettled) {
-      LOG.info("mesh {}: the refused change is withdrawn for good", scope.mesh());
+      LOG.info("mesh {}: the refused change is permanently withdrawn", scope.mesh());
     }
     lineage = lineage.confirm();
     unsettled = false;
@@ -350,7 +352,7 @@ public final class Succession {
     failing = true;
   }
 
-  /** Stores that the mesh terminates, and then stops it. Completes once it has ended. */
+  /** Stores that the mesh terminates, and then stops it. Completes once it has terminated. */
   Future<Void> stop(Stop stop, boolean byOwner) {
     Promise<Void> stopped = Promise.promise();
     Runnable apply = () -> lifecycle.stop(stop, byOwner).onComplete(stopped);
@@ -368,7 +370,7 @@ public final class Succession {
         .compose(over -> awaitStopStored());
   }
 
-  /** A mesh that has ended by itself may return until that is stored. */
+  /** A mesh that has terminated by itself may return until that is stored. */
   private Future<Void> awaitStopStored() {
     Future<?> written = stopStored ? Future.succeededFuture() : lastWrite;
     return written.map(
@@ -399,12 +401,12 @@ public final class Succession {
     }
   }
 
-  /** The mesh has ended: nobody is to take it over. */
+  /** Deletes the state of a terminated mesh, so that no host takes it over. */
   public Future<?> remove() {
     if (isStored()) {
       ended = true;
       cancelChanged();
-      inTurn(this::delete);
+      enqueue(this::delete);
     }
     return lastWrite;
   }
@@ -414,15 +416,16 @@ public final class Succession {
    * spawn, all of whose records terminate the mesh.
    */
   private Future<Void> delete() {
-    Stop stop = new Stop("it has ended", mesh.stopDeadline().toMillis(), false, false);
+    Stop stop = new Stop("it has terminated", mesh.stopDeadline().toMillis(), false, false);
     Supplier<SavedMesh.Plan> last = () -> mesh.save(stop, true);
     stopStored |= !mesh.isUp();
-    return (stopStored ? Future.<Void>succeededFuture() : putAnyhow(last))
+    return (stopStored ? Future.<Void>succeededFuture() : putWithFallback(last))
         .compose(
             written ->
                 stopStored
                     ? scope.registry().controllers().remove(nextRecord(last.get()), remnants())
-                    : Future.failedFuture("the disks of a majority do not have its end"))
+                    : Future.failedFuture(
+                        "its termination is not stored on a majority of the hosts"))
         .onFailure(
             failure -> {
               warn(failure);

@@ -70,7 +70,7 @@ public final class Waiters {
     waiter.result().tryComplete(false);
   }
 
-  /** Also fails those that come later. */
+  /** Fails all current and future waiters. */
   public void failAll(Throwable cause) {
     referral = Optional.of(cause);
     List.copyOf(waiters).forEach(waiter -> waiter.result().tryFail(cause));

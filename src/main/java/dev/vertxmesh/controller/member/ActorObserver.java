@@ -130,7 +130,12 @@ final class ActorObserver implements MemberObserver {
     if (!proc.host().isEmpty() && streamed.add(proc)) {
       stream(proc.host())
           .onFailure(
-              failure -> LOG.debug("{}: {} does not report", scope.mesh(), proc.host(), failure));
+              failure ->
+                  LOG.debug(
+                      "{}: cannot subscribe to the reports of {}",
+                      scope.mesh(),
+                      proc.host(),
+                      failure));
     }
   }
 
@@ -247,7 +252,7 @@ final class ActorObserver implements MemberObserver {
         proc -> stopping.containsKey(proc) && stopping.get(proc).status().isTerminated(), reports);
   }
 
-  /** What a report of its host says about {@code proc}, also by not naming it. */
+  /** The state of {@code proc} that its host's report gives, or implies by omitting it. */
   private Optional<ResourceState> stateOf(Member proc, StateReport report, boolean polled) {
     if (report.known() && !report.isOf(procs.epoch())) {
       return Optional.of(vanished(proc, ProcWatcher.spawnedAgain(below)));
@@ -265,7 +270,8 @@ final class ActorObserver implements MemberObserver {
     if (states.stream().anyMatch(state -> state.incarnation() > proc.incarnation())) {
       return Optional.of(vanished(proc, "its process has exited and was started again"));
     }
-    return Optional.of(vanished(proc, "it exited some time ago: its host has forgotten it"))
+    return Optional.of(
+            vanished(proc, "it exited some time ago: its host no longer has a record of it"))
         .filter(state -> polled);
   }
 

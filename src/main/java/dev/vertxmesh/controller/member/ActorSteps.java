@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Has procs start and stop actors. */
+/** Sends procs the requests to start and stop actors. */
 final class ActorSteps extends AgentSteps {
 
   private final ProcWatcher procs;

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks the hosts how they are, when a placement needs to know. */
+/** Queries the state of the hosts when a placement needs it. */
 public final class HostSurvey {
 
   private static final Logger LOG = LoggerFactory.getLogger(HostSurvey.class);
@@ -83,12 +83,12 @@ public final class HostSurvey {
         .orElse(all);
   }
 
-  /** Takes hosts that were not asked, because there is nothing to choose. */
+  /** Uses these hosts without querying them, because there is no choice to make. */
   void assume(List<HostRecord> records) {
     hosts = records.stream().map(record -> unasked(record, true)).toList();
   }
 
-  /** What is known, or being asked, may be outdated. */
+  /** Marks the cached states, and any query in flight, as outdated. */
   void invalidate() {
     invalidations++;
     takenAt = Optional.empty();

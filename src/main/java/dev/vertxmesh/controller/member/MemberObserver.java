@@ -17,7 +17,7 @@ import java.util.Optional;
 /** What the reconciler learns about the members of a mesh. */
 public interface MemberObserver {
 
-  /** What a round asks the agents. */
+  /** The requests of one polling round. */
   List<PollRequest> polls();
 
   /** Reads the answer to a {@code poll}, or a report that an agent has sent by itself. */

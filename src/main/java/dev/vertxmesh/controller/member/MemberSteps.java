@@ -28,7 +28,7 @@ public interface MemberSteps {
   /** Whether a successor may send this start again, although it may have been carried out. */
   boolean isRepeatable(Placed placed);
 
-  /** What it means that {@code member} has certainly not started an instance. */
+  /** Classifies a failure which proves that {@code member} has not started an instance. */
   Evidence refusal(Member member, Throwable failure);
 
   /** How long a start may make no progress. */

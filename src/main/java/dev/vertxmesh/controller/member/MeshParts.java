@@ -6,7 +6,7 @@ import dev.vertxmesh.controller.port.MeshLifecycle;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.PlanLoop;
 
-/** What a part of a controller gets: the view of its mesh, and those who listen to it. */
+/** The dependencies of a controller's parts: the view of the mesh, and the listeners. */
 public record MeshParts(
     MeshView mesh,
     PlanLoop loop,

@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a round asks one agent.
+ * The request to one agent in a polling round.
  *
- * @param agent for people, as "proc NAME" or "host NAME"
+ * @param agent its display name, such as "proc NAME" or "host NAME"
  * @param states whether its answer has the states of ranks; otherwise only the fact that it answers
  *     counts
  * @param decides whether the ranks are unreachable if it does not answer; not for the host of a

@@ -24,21 +24,21 @@ record ProcDrains(MeshView mesh, PlanLoop loop, HostSurvey survey) {
       return Future.succeededFuture(Ack.YES);
     }
     // The host must have the answer before its own deadline.
-    Duration patience = request.deadline().minus(request.deadline().dividedBy(20));
+    Duration timeout = request.deadline().minus(request.deadline().dividedBy(20));
     long now = mesh.now();
     Drain drain =
         new Drain(
-            request.reason(), now, now + patience.toMillis(), request.stopDeadline().toMillis());
+            request.reason(), now, now + timeout.toMillis(), request.stopDeadline().toMillis());
     loop.beginDrain(request.host(), drain);
     survey.invalidate();
     return loop.await(
             failures ->
                 remaining(request.host()).minus(blocked(false)).isEmpty()
                     && !mayFindAgain(request.host()),
-            patience)
+            timeout)
         .map(
             over -> {
-              // A controller that is cut off takes the host for lost, although its ranks still run.
+              // A partitioned controller considers the host lost, although its ranks still run.
               if (mesh.noQuorum().isPresent() && hasLost(request.host())) {
                 throw ErrorCode.STALE_EPOCH.because(
                     "another host takes over mesh " + request.mesh());

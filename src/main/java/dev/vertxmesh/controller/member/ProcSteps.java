@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Has hosts start and stop procs. */
+/** Sends hosts the requests to start and stop procs. */
 final class ProcSteps extends AgentSteps {
 
   private final HostSurvey survey;
@@ -114,7 +114,7 @@ final class ProcSteps extends AgentSteps {
         .orElseGet(() -> sendStop(placed, action));
   }
 
-  /** A conflict is a host that is stopping or full. */
+  /** A conflict means that the host is stopping or full. */
   @Override
   public Evidence refusal(Member host, Throwable failure) {
     survey.invalidate();

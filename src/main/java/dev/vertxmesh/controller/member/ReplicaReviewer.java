@@ -27,8 +27,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds out when the replicas of a service that serve no rank are no longer needed. The reconciler
- * learns that of the replicas that it knows, and a host of those that only the host knows.
+ * Detects when a service's replicas that serve no rank are no longer needed. It notifies the
+ * reconciler about the replicas that it tracks, and a host about those that only the host knows.
  */
 final class ReplicaReviewer {
 
@@ -110,7 +110,7 @@ final class ReplicaReviewer {
         .filter(proc -> proc.isServing() && !mesh.isLost(proc.member()));
   }
 
-  /** Refused unless this controller could restart a replica: the host then does so itself. */
+  /** Refuses the review if this controller cannot restart replicas; the host then restarts them. */
   Future<Verdict> onReview(ReplicaReview review) {
     mesh.requireOwn(review.mesh(), Ranks.none());
     Optional<String> obstacle =

@@ -128,7 +128,7 @@ public final class ShapeFinder {
   private Future<Found> actorsOn(MeshRecord procMesh) {
     Region slice = lookup.slice(procMesh);
     Extent extent = slice.extent().concat(spec.extent());
-    String hint = "mesh '" + procMesh.name() + "' has lost it: spawn on others";
+    String hint = "mesh '" + procMesh.name() + "' has lost that proc: spawn on other procs";
     return lookup
         .procs(MemberLookup.membersIn(slice, procMesh), hint)
         .compose(records -> lookup.members(records, slice::baseRank))

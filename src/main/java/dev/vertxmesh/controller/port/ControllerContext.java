@@ -33,7 +33,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** What the parts of a controller share; {@code spec} is for what no update changes. */
+/**
+ * The shared context of a controller's parts. Read from {@code spec} only what updates never
+ * change.
+ */
 public record ControllerContext(
     ControllerNode node,
     Transport client,
@@ -46,7 +49,7 @@ public record ControllerContext(
     AgentMetrics.ControllerMetrics meters) {
 
   /**
-   * What is to be controlled.
+   * The specification and the settings of the mesh to control.
    *
    * @param resident whether the mesh outlives this node, because another host takes over
    */
@@ -73,7 +76,7 @@ public record ControllerContext(
     }
   }
 
-  /** For a mesh whose name is not claimed yet. */
+  /** Creates the context of a mesh whose name is not claimed yet. */
   public static ControllerContext of(ControllerNode node, Order order, Term term) {
     return new ControllerContext(
         node,
@@ -87,7 +90,7 @@ public record ControllerContext(
         AgentMetrics.ControllerMetrics.NONE);
   }
 
-  /** The same, counted by the meters of the node from now on. */
+  /** Returns a copy that records metrics on this node. */
   public ControllerContext counted() {
     return new ControllerContext(
         node,
@@ -156,10 +159,11 @@ public record ControllerContext(
   }
 
   /**
-   * The given time, but at most a third of the lease, so that one lost answer does not end a lease.
+   * The given time, but at most a third of the lease, so that one lost answer does not let a lease
+   * expire.
    */
   public Duration withinLease(Duration time) {
-    // Called for each question; Duration.dividedBy is slow.
+    // Called for each request, and Duration.dividedBy is slow.
     Duration third = Duration.ofNanos(lease().toNanos() / 3);
     return lease().isZero() || third.compareTo(time) > 0 ? time : third;
   }
@@ -204,7 +208,10 @@ public record ControllerContext(
     };
   }
 
-  /** The id of a proc of this mesh; a rank that has never started has that of its first. */
+  /**
+   * The id of a proc of this mesh; a rank that has never started gets the id of its first
+   * incarnation.
+   */
   public String procId(int rank, long incarnation) {
     return InternalNames.proc(mesh(), rank, epoch(), Math.max(1, incarnation));
   }
@@ -221,7 +228,9 @@ public record ControllerContext(
     return spec.kind() == MeshKind.HOSTS || kind() == Policy.Kind.PROCS;
   }
 
-  /** Whether the host of {@code member} has left: what answers under that name is another one. */
+  /**
+   * Whether the host of {@code member} has left, so that any host with its name is a new process.
+   */
   public boolean hasLeft(Member member) {
     return !member.host().isEmpty()
         && !member.node().isEmpty()

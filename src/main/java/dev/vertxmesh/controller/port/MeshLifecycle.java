@@ -5,12 +5,12 @@ import dev.vertxmesh.reconciler.Stop;
 import io.vertx.core.Future;
 import java.time.Duration;
 
-/** What the parts of a controller can ask of it beside plans. */
+/** The lifecycle operations that the parts of a controller can call. */
 public interface MeshLifecycle {
 
   /**
-   * Stops the mesh, and completes once it has ended. A second stop completes when the first has
-   * ended the mesh, or after its own deadline.
+   * Stops the mesh, and completes once it has terminated. A second stop completes with the first
+   * one, or at its own deadline.
    */
   Future<Void> stop(Stop stop, boolean byOwner);
 
@@ -18,7 +18,7 @@ public interface MeshLifecycle {
     return stop(new Stop(reason, deadline.toMillis(), false, false), true);
   }
 
-  /** Completes once the mesh has ended, and the registry has that. */
+  /** Completes once the mesh has terminated, and the registry shows that. */
   Future<Void> ended();
 
   /** Writes the registry entry if it has changed. */

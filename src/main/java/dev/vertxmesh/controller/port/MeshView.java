@@ -37,7 +37,7 @@ public interface MeshView {
 
   /**
    * Whether all ranks of a resident mesh are down, and some were given up. To its users it has
-   * ended, but it stays, so that a restart or an update can revive it.
+   * terminated, but it stays, so that a restart or an update can revive it.
    */
   boolean isExhausted();
 
@@ -94,7 +94,7 @@ public interface MeshView {
   /** Whether the node of {@code member} has left the cluster or lost its quorum. */
   boolean isLost(Member member);
 
-  /** Whether this node has run in time, so that silence counts as a failure. */
+  /** Whether this node has not been stalled, so that a missing reply counts as a failure. */
   boolean mayJudge();
 
   /** Why nothing may be started: the other side of a partition may take this mesh over. */
@@ -134,7 +134,7 @@ public interface MeshView {
         .reduce(Ranks.none(), Ranks::union);
   }
 
-  /** The ranks that do not serve now, and will. */
+  /** The ranks that are not serving yet, but are expected to. */
   default Ranks pending() {
     return phase() == Phase.ENDED ? Ranks.none() : ranks(Slot::isPending);
   }

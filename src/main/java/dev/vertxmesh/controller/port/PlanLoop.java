@@ -32,10 +32,10 @@ public interface PlanLoop {
   /** Makes a plan. Never re-entered: what a plan triggers is part of the next one. */
   void run();
 
-  void observe(List<Report> news);
+  void observe(List<Report> observed);
 
-  /** Observes all that {@code member} runs, or that it runs nothing any more. */
-  void verify(Predicate<Member> member, List<Report> news);
+  /** Observes the complete list of instances on {@code member}, which may be empty. */
+  void verify(Predicate<Member> member, List<Report> observed);
 
   /**
    * Stores a change of the desired state, and then applies it. It is applied to the state as it is
@@ -43,7 +43,7 @@ public interface PlanLoop {
    */
   Future<Void> edit(UnaryOperator<Intent> change);
 
-  /** Changes what is known about the versions; it is stored with the next plan that is. */
+  /** Changes the metadata of the versions. The change is saved with the next stored plan. */
   void annotate(UnaryOperator<Versions> change);
 
   /** Completes with true once {@code condition} holds, or with false at the deadline. */

@@ -16,7 +16,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Creates the reports about instances that no agent has written. */
+/** Creates the instance reports that the controller infers without an agent. */
 public final class Reports {
 
   private Reports() {}
@@ -45,14 +45,17 @@ public final class Reports {
     return of(placed, Status.STOPPED, Optional.of(end), Evidence.REPORTED);
   }
 
-  /** The instance is gone, and nobody saw how. That is no failure if it was asked to stop. */
+  /**
+   * The instance has disappeared for an unknown reason. That is a failure unless it was asked to
+   * stop.
+   */
   public static Report vanished(Placed placed, Subject subject, String message) {
     return placed.instance().stop().isPresent()
         ? stopped(placed, subject, placed.instance().stop().get().reason())
         : failed(placed, subject, Cause.of(DetectedBy.POLL, message), Evidence.REPORTED);
   }
 
-  /** The event of a termination, made up if the agent gave none; empty while the ranks run. */
+  /** The event of a termination, synthesized if the agent gave none; empty while the ranks run. */
   public static Optional<MeshEvent> end(ResourceState state, Supplier<Subject> subject) {
     Status status = state.status();
     if (!status.isTerminated() && status != Status.NOT_EXIST) {

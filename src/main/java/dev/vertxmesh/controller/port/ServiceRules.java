@@ -54,7 +54,7 @@ public record ServiceRules(Versions versions, Rollout rollout) {
         rollout.target(), rollout.hasControl() ? rollout.previous() : rollout.lastGood());
   }
 
-  /** Whether {@code proc} has a start-first version, which no lease ends. */
+  /** Whether {@code proc} has a start-first version, whose lease never expires. */
   public boolean isKept(Instance proc) {
     return versions.all().stream()
         .filter(version -> version.number() == proc.version())

@@ -4,10 +4,10 @@ import dev.vertxmesh.model.MeshEvent;
 import java.util.List;
 
 /**
- * The events that a successor goes on with.
+ * The event log from which a successor continues.
  *
- * @param ends of ranks that do not run
- * @param past in brief
+ * @param ends the terminations of the ranks that are down
+ * @param past the earlier events, abbreviated
  * @param sequence the number of the last notice
  */
 public record SavedLog(List<MeshEvent> ends, List<MeshEvent> past, long sequence) {}

@@ -61,7 +61,7 @@ public record SavedMesh(State state, List<Subscriber> subscribers, SavedLog even
    *
    * @param hosts the only hosts that procs may use; empty for all
    * @param targets where the blocks of ranks belong, unless they are procs that are started
-   * @param procEpoch of the proc mesh under actors
+   * @param procEpoch for an actor mesh, the epoch of its proc mesh
    */
   public record Members(List<String> hosts, List<Target> targets, long procEpoch) {}
 

@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /**
  * Copies a record to its twin in {@link Format2}, or back. Twins have the same components in the
- * same order, whatever their names, and the twin of a constant of the reconciler is its word.
+ * same order, whatever their names, and an enum constant of the reconciler is stored as a string.
  */
 final class Twins {
 

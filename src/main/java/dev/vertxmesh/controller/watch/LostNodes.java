@@ -40,15 +40,16 @@ import java.util.stream.Stream;
  * <p>Time in which this node was frozen or had no quorum does not count, because another controller
  * may have renewed the leases meanwhile.
  *
- * <p>No lease ends a start-first replica of a service, and a standalone replica can outlive its
- * host. For those the answer of the restarted host is the proof, or that it was forgotten.
+ * <p>The lease of a service's start-first replica never expires, and a standalone replica can
+ * outlive its host. Those count as terminated only when the restarted host says so, or the host is
+ * forgotten.
  */
 public final class LostNodes {
 
   /** How long it takes at most to learn who has taken over during a freeze. */
   private static final Duration AWAKE = Duration.ofSeconds(10);
 
-  /** One side of a partition notices it so much later at most, and its ranks need time to stop. */
+  /** Allows for one side noticing a partition later than the other, and for its ranks to stop. */
   private static final Duration MARGIN = Duration.ofSeconds(15);
 
   /** Start-first instances may keep serving; they are stopped if their host returns within this. */
@@ -104,7 +105,7 @@ public final class LostNodes {
     return since.containsKey(member.node());
   }
 
-  /** The nodes whose loss would mean that of ranks. */
+  /** The nodes on which ranks depend. */
   Stream<String> used() {
     return mesh.members(observer.targets()).map(Member::node).distinct();
   }
@@ -133,14 +134,16 @@ public final class LostNodes {
     return quorum.fencesItself(node) && quorum.fencedFor(node).isPresent();
   }
 
-  /** This node was frozen for so long until now. */
+  /** Records that this node has just been frozen for the given time. */
   void frozen(Duration late) {
     Duration wait = memory();
     Duration earliest = scope.now().minus(wait).plus(Collections.min(List.of(AWAKE, wait)));
     since.replaceAll((node, time) -> Collections.max(List.of(time.plus(late), earliest)));
   }
 
-  /** What follows for the instances on lost nodes, and for ranks that may have some there. */
+  /**
+   * The inferred reports for instances on lost nodes, and for ranks that may have instances there.
+   */
   public List<Report> reports() {
     if (since.isEmpty()) {
       return List.of();

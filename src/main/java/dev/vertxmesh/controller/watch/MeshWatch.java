@@ -171,7 +171,7 @@ public final class MeshWatch implements Poller.Listener, NodeMonitor.Listener {
     lifecycle.onSuperseded(why);
   }
 
-  /** The mesh has ended. Subscribers are still dropped when their nodes leave. */
+  /** The mesh has terminated. Subscribers are still dropped when their nodes leave. */
   public void stop() {
     poller.stop();
     health.stop();

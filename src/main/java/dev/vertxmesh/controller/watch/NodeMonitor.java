@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Detects that nodes of the cluster have ended. */
+/** Detects that nodes of the cluster have terminated. */
 final class NodeMonitor {
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeMonitor.class);
@@ -47,13 +47,13 @@ final class NodeMonitor {
   }
 
   /**
-   * Decides whether a node that left the cluster has ended. If this node was frozen or cut off, or
-   * more than half of the others leave at once, a node counts as ended only if it does not answer
-   * afterwards.
+   * Decides whether a node that left the cluster has terminated. If this node was frozen or
+   * partitioned, or more than half of the others leave at once, a node counts as terminated only if
+   * it then fails to answer a probe.
    */
   static final class Departures {
 
-    private final Set<String> inDoubt = new LinkedHashSet<>();
+    private final Set<String> suspects = new LinkedHashSet<>();
     private Set<String> members;
 
     public Departures(Set<String> members) {
@@ -61,40 +61,40 @@ final class NodeMonitor {
     }
 
     /**
-     * The observer sees other members than before.
+     * Applies a membership change.
      *
-     * @return the nodes that have ended
+     * @return the nodes that have terminated
      */
     public Set<String> update(Set<String> present, boolean trusted) {
       Set<String> gone = new TreeSet<>(members);
       gone.removeAll(present);
       int others = members.size() - 1;
       members = Set.copyOf(present);
-      inDoubt.removeAll(present);
+      suspects.removeAll(present);
       if (trusted && (gone.size() == 1 || 2 * gone.size() <= others)) {
         return gone;
       }
-      inDoubt.addAll(gone);
+      suspects.addAll(gone);
       return Set.of();
     }
 
-    /** A node is missing that was not seen to leave. */
+    /** Marks a node as suspect: it is missing, but was not seen to leave. */
     public void doubt(String node) {
-      inDoubt.add(node);
+      suspects.add(node);
     }
 
     /** The nodes to ask now whether they still run; none until this node is healthy again. */
     public Set<String> toAsk(boolean trusted) {
-      return trusted ? new LinkedHashSet<>(inDoubt) : Set.of();
+      return trusted ? new LinkedHashSet<>(suspects) : Set.of();
     }
 
     /**
      * A node did not answer.
      *
-     * @return whether it has ended: not if it is back, or this node is not healthy
+     * @return whether it has terminated: not if it is back, or this node is not healthy
      */
     public boolean unanswered(String node, boolean trusted) {
-      return trusted && inDoubt.remove(node);
+      return trusted && suspects.remove(node);
     }
   }
 
@@ -141,7 +141,7 @@ final class NodeMonitor {
     lost.used()
         .filter(node -> !lost.nodes().contains(node) && !membership.isPresent(node))
         .forEach(departures::doubt);
-    askThoseInDoubt();
+    probeSuspects();
   }
 
   private void onChange(MembershipChange change) {
@@ -165,7 +165,7 @@ final class NodeMonitor {
       listener.onNodeEnded(change.node());
     }
     departures.update(present, health.maySeeDepartures()).forEach(listener::onNodeEnded);
-    askThoseInDoubt();
+    probeSuspects();
     if (!Members.isAttached(change.node())) {
       observer.onMembership();
       review();
@@ -173,7 +173,7 @@ final class NodeMonitor {
   }
 
   /** Asks the agents of nodes that left while this node was not healthy, once it has recovered. */
-  private void askThoseInDoubt() {
+  private void probeSuspects() {
     for (String node : departures.toAsk(health.maySeeDepartures())) {
       membersOn(node)
           .findFirst()

@@ -7,16 +7,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The agents that a controller polls, and what is left of their leases. One that does not answer is
- * asked less often. Times are durations, from a clock that never goes back.
+ * The agents that a controller polls, and the time left on their leases. Polls of an unresponsive
+ * agent back off. Times are durations on a monotonic clock.
  */
 final class PolledAgents {
 
-  private static final int MOST_DOUBLINGS = 16;
+  private static final int MAX_DOUBLINGS = 16;
 
   private final Duration interval;
   private final Duration lease;
-  private final Duration longestWait;
+  private final Duration maxWait;
   private final Map<String, Agent> agents = new HashMap<>();
   private Duration firstLease = Duration.ZERO;
 
@@ -33,27 +33,27 @@ final class PolledAgents {
   }
 
   /**
-   * No agents yet.
+   * Creates an empty set of agents.
    *
-   * @param interval between two polls of an agent that answers
-   * @param lease that each poll renews; zero if it never lapses
+   * @param interval the time between two polls of an agent that answers
+   * @param lease the lease that each poll renews; zero if it never expires
    */
   PolledAgents(Duration interval, Duration lease) {
     this.interval = interval;
     this.lease = lease;
     Duration third = lease.isZero() ? Duration.ofDays(1) : lease.dividedBy(3);
-    this.longestWait = third.compareTo(interval) < 0 ? interval : third;
+    this.maxWait = third.compareTo(interval) < 0 ? interval : third;
   }
 
-  /**
-   * These agents have ranks now. Others get a first lease later, with the request to start ranks.
-   */
+  /** Retains the agents that have ranks now. Others get their first lease with a start request. */
   void begin(Set<String> names, Duration now) {
     agents.keySet().retainAll(names);
     firstLease = now;
   }
 
-  /** Whether to ask {@code name} now; if so, it counts as asked until it answers or misses. */
+  /**
+   * Whether to poll {@code name} now. If so, the poll is pending until it is answered or missed.
+   */
   boolean ask(String name, Duration now) {
     Agent agent = agents.computeIfAbsent(name, fresh -> new Agent(firstLease));
     boolean tooEarly = agent.notBefore.filter(earliest -> now.compareTo(earliest) < 0).isPresent();
@@ -64,7 +64,7 @@ final class PolledAgents {
     return true;
   }
 
-  /** It answered; true if it was unreachable until now. */
+  /** Records a reply, and returns whether the agent was unreachable until now. */
   boolean answered(String name) {
     Agent agent = agents.computeIfAbsent(name, fresh -> new Agent(firstLease));
     boolean wasUnreachable = agent.misses > 0;
@@ -76,12 +76,12 @@ final class PolledAgents {
   }
 
   /**
-   * It did not answer. That says nothing if it has answered since, or is to be asked anew.
+   * Records a missed poll, unless the agent has replied since or the poll was discarded.
    *
-   * @param askedAt when the question was asked
-   * @param gone whether its address has no handler: its host may be about to say why it ended, so
-   *     that counts only the second time
-   * @return whether it is unreachable since now
+   * @param askedAt when the poll was sent
+   * @param gone whether its address has no handler: its host may be about to report why it exited,
+   *     so that counts only the second time
+   * @return whether the agent has just become unreachable
    */
   boolean missed(String name, Duration askedAt, boolean gone, Duration now) {
     Agent agent = agents.get(name);
@@ -90,21 +90,21 @@ final class PolledAgents {
     }
     agent.misses++;
     agent.askedAt = Optional.empty();
-    Duration wait = interval.multipliedBy(1L << Math.min(agent.misses - 1, MOST_DOUBLINGS));
-    agent.notBefore = Optional.of(now.plus(wait.compareTo(longestWait) < 0 ? wait : longestWait));
-    boolean news = !agent.unreachable && (!gone || agent.misses > 1);
-    agent.unreachable |= news;
-    return news;
+    Duration wait = interval.multipliedBy(1L << Math.min(agent.misses - 1, MAX_DOUBLINGS));
+    agent.notBefore = Optional.of(now.plus(wait.compareTo(maxWait) < 0 ? wait : maxWait));
+    boolean newlyUnreachable = !agent.unreachable && (!gone || agent.misses > 1);
+    agent.unreachable |= newlyUnreachable;
+    return newlyUnreachable;
   }
 
-  /** It did not answer, perhaps because this node is late: it is asked again. */
+  /** Discards a missed poll that a stall of this node may have caused, so that it is repeated. */
   void excuse(String name) {
     Optional.ofNullable(agents.get(name)).ifPresent(agent -> agent.askedAt = Optional.empty());
   }
 
   /**
-   * The cluster has changed: all are asked again without further delay. What a node was asked while
-   * it was away may never be answered.
+   * Makes all agents due for a poll after a membership change: a request that was sent to an absent
+   * node may never be answered.
    */
   void retryAll() {
     for (Agent agent : agents.values()) {
@@ -113,21 +113,21 @@ final class PolledAgents {
     }
   }
 
-  /** It is asked again without further delay. */
+  /** Makes the agent due for a poll, without back-off. */
   void retry(String name) {
     excuse(name);
     Optional.ofNullable(agents.get(name)).ifPresent(agent -> agent.notBefore = Optional.empty());
   }
 
-  /** Whether it has missed a poll, or leaves one unanswered for longer than {@code patience}. */
-  boolean isSilent(String name, Duration patience, Duration now) {
+  /** Whether it has missed a poll, or leaves one unanswered for longer than {@code timeout}. */
+  boolean isSilent(String name, Duration timeout, Duration now) {
     Agent agent = agents.get(name);
     return agent != null
         && (agent.misses > 0
-            || agent.askedAt.filter(at -> now.minus(at).compareTo(patience) > 0).isPresent());
+            || agent.askedAt.filter(at -> now.minus(at).compareTo(timeout) > 0).isPresent());
   }
 
-  /** It confirmed the renewal that was sent to it at that time. */
+  /** Records that the agent has confirmed the renewal sent at {@code sentAt}. */
   void renewed(String name, Duration sentAt) {
     Agent agent = agents.computeIfAbsent(name, fresh -> new Agent(firstLease));
     if (sentAt.compareTo(agent.renewedAt) > 0) {
@@ -135,7 +135,7 @@ final class PolledAgents {
     }
   }
 
-  /** How much of its lease is left at least; zero once it may have lapsed. */
+  /** A lower bound of the time left on the agent's lease; zero once it may have expired. */
   Duration leaseLeft(String name, Duration now) {
     Duration since =
         Optional.ofNullable(agents.get(name)).map(agent -> agent.renewedAt).orElse(firstLease);

@@ -53,10 +53,10 @@ public final class Poller {
      */
     void onRound(Duration late);
 
-    /** The ranks that are known to have ended, as the agent that is asked numbers them. */
+    /** The ranks that are known to have terminated, as the agent that is asked numbers them. */
     Ranks ended(PollRequest request);
 
-    /** Called when a poll is sent; returns what reads its answer. */
+    /** Called when a poll is sent; returns the handler of its reply. */
     Consumer<StateReport> reader(PollRequest request);
 
     void onUnreachable(PollRequest request, Throwable failure);
@@ -87,7 +87,7 @@ public final class Poller {
     rounds.start();
   }
 
-  /** Begins with a round, and has the agents of an earlier controller report to this one. */
+  /** Polls at once, and redirects the agents' reports from the previous controller to this one. */
   public void resume() {
     Duration now = scope.now();
     start();
@@ -177,9 +177,9 @@ public final class Poller {
 
   private int silent(List<PollRequest> all, Duration now) {
     Duration late = health.limits().late();
-    Duration patience = late.compareTo(interval) > 0 ? late : interval;
+    Duration timeout = late.compareTo(interval) > 0 ? late : interval;
     return (int)
-        all.stream().filter(request -> agents.isSilent(request.agent(), patience, now)).count();
+        all.stream().filter(request -> agents.isSilent(request.agent(), timeout, now)).count();
   }
 
   private void ask(PollRequest request, Duration askedAt) {
@@ -220,20 +220,25 @@ public final class Poller {
     }
   }
 
-  /** It may no longer know that this controller wants its reports. */
+  /** Subscribes to the agent's reports again, because it may have dropped this controller. */
   private void streamAgain(PollRequest request) {
     StreamStates stream = new StreamStates(request.mesh(), scope.address());
     scope
         .client()
         .tell(request.address(), Action.STREAM_STATES, stream, request.timeout())
         .onFailure(
-            failure -> LOG.debug("{}: no reports of {}", scope.mesh(), request.agent(), failure));
+            failure ->
+                LOG.debug(
+                    "{}: cannot subscribe to the reports of {}",
+                    scope.mesh(),
+                    request.agent(),
+                    failure));
   }
 
   private void failed(PollRequest request, Throwable failure, long askedIn, Duration askedAt) {
     scope.meters().unanswered();
     if (ErrorCode.STALE_EPOCH.matches(failure)) {
-      listener.onSuperseded(request.agent() + " obeys a newer controller");
+      listener.onSuperseded(request.agent() + " has accepted a newer controller");
       return;
     }
     if (EventBusClient.isTimeout(failure) && !health.isInTime()) {

@@ -27,7 +27,7 @@ final class RestartedHosts {
   private final ControllerContext scope;
   private final Runnable onAnswer;
 
-  /** By the node of the earlier run. */
+  /** The replies, keyed by the node of the host's earlier run. */
   private final Map<String, Answer> answers = new HashMap<>();
 
   private final Set<String> asking = new HashSet<>();

@@ -49,7 +49,7 @@ public final class VertxHooks implements Hook.Receiver {
       case CONTEXT_EXCEPTION -> onException((Throwable) first);
       case DEPLOYMENT_REQUESTED -> replica.onVerticles();
       case DEPLOYMENT -> onDeployment((Future<?>) first);
-      default -> throw new IllegalArgumentException(hook + " is no hook of Vert.x");
+      default -> throw new IllegalArgumentException(hook + " is not a Vert.x hook");
     }
   }
 

@@ -385,7 +385,7 @@ public final class EventLoopMonitor implements AutoCloseable {
         executor.execute(() -> answer.set(ticker.now()));
         pings.pinged(now);
       } catch (RejectedExecutionException closed) {
-        LOG.debug("{} takes no more tasks: its Vertx is closed", name(), closed);
+        LOG.debug("{} accepts no more tasks: its Vertx is closed", name(), closed);
       }
     }
 

@@ -51,7 +51,8 @@ public final class OptionChecks {
     for (String option : words(field, options)) {
       if (!option.startsWith("-") || option.chars().anyMatch(LogText::breaks)) {
         throw new IllegalArgumentException(
-            "field 'jvm-options' takes one line each that begins with '-', as in -Dregion=eu or --add-opens=…");
+            "field 'jvm-options' takes single-line items that begin with '-', as in"
+                + " -Dregion=eu or --add-opens=…");
       }
       if (CHOOSES_PROGRAM.matcher(option).matches()) {
         throw new IllegalArgumentException(
@@ -72,7 +73,7 @@ public final class OptionChecks {
   public static List<String> words(String field, List<String> words) {
     if (words.stream().anyMatch(word -> word == null || word.indexOf(0) >= 0)) {
       throw new IllegalArgumentException(
-          "field '" + field + "' must be a list of texts without NUL characters");
+          "field '" + field + "' must be a list of strings without NUL characters");
     }
     requireFits("field '" + field + "'", String.join(" ", words));
     return List.copyOf(words);
