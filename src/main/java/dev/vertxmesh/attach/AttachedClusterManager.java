@@ -81,6 +81,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
   private final Set<Consumer<MembershipChange>> listeners = new CopyOnWriteArraySet<>();
   private VertxInternal vertx;
   private RegistrationListener addresses;
+  private volatile ConsumerLookups lookups;
   private volatile Optional<NodeListener> nodes = Optional.empty();
   private volatile Consumer<String> host = text -> {};
   private volatile Joined joined;
@@ -137,6 +138,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
   /** Begins on an event loop, whose thread keeps the JVM alive. */
   @Override
   public void join(Completable<Void> promise) {
+    lookups = new ConsumerLookups(Contexts.eventBus(vertx), addresses);
     Context context = vertx.getOrCreateContext();
     context.runOnContext(begin -> ask(Want.JOIN, "", 0).map(this::onJoined).onComplete(promise));
   }
@@ -178,9 +180,12 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
     return Members.memberOf(joined.node());
   }
 
+  /** Returns the members of the cluster and this proc, but no other procs. */
   @Override
   public List<String> getNodes() {
-    return view().nodes();
+    List<String> all = new ArrayList<>(view().nodes());
+    all.add(getNodeId());
+    return all;
   }
 
   @Override
@@ -217,7 +222,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
   public void addRegistration(String address, RegistrationInfo info, Completable<Void> promise) {
     if (info.localOnly()) {
       localOnly.computeIfAbsent(address, first -> ConcurrentHashMap.newKeySet()).add(info);
-      NodeLookups.forget(address, addresses);
+      lookups.invalidate(address);
       promise.succeed();
     } else {
       ask(Want.REGISTER, address, info.seq()).<Void>mapEmpty().onComplete(promise);
@@ -229,7 +234,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
     if (info.localOnly()) {
       localOnly.computeIfPresent(
           address, (same, infos) -> infos.remove(info) && infos.isEmpty() ? null : infos);
-      NodeLookups.forget(address, addresses);
+      lookups.invalidate(address);
       promise.succeed();
     } else {
       ask(Want.UNREGISTER, address, info.seq()).<Void>mapEmpty().onComplete(promise);
@@ -244,7 +249,14 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
       promise.succeed(List.of(new RegistrationInfo(hostNode(), 0, false)));
       return;
     }
-    ask(Want.LOOK_UP, address, localOnly.getOrDefault(address, Set.of()).size())
+    lookups.lookUp(
+        address,
+        () -> consumers(address),
+        NodeLookups.consumersOf(this, () -> lookups.invalidate(address), promise));
+  }
+
+  private Future<List<RegistrationInfo>> consumers(String address) {
+    return ask(Want.LOOK_UP, address, localOnly.getOrDefault(address, Set.of()).size())
         .map(
             answer -> {
               List<RegistrationInfo> all =
@@ -256,8 +268,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
                           all.addAll(
                               Collections.nCopies(count, new RegistrationInfo(node, 0, false))));
               return all;
-            })
-        .onComplete(NodeLookups.consumersOf(address, this, addresses, promise));
+            });
   }
 
   /**
@@ -281,7 +292,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
     JsonObject result = answer.result().orElseGet(JsonObject::new);
     if (answer.call() == 0) {
       News news = Json.readNews(News.class, result);
-      news.address().ifPresent(address -> NodeLookups.forget(address, addresses));
+      news.address().ifPresent(address -> lookups.invalidate(address));
       news.change().ifPresent(this::onChange);
       return;
     }

@@ -100,13 +100,14 @@ record AttachedMap<K, V>(SharedDataClient host, MapSerializer serializer, String
           done.compose(previous -> host.call(listing, name, number))
               .compose(reply -> reader.apply(reply.objects()));
     }
-    return done;
+    return host.onCallersContext(done);
   }
 
   private Future<Payload> call(Operation operation, long ttl, Object... objects) {
-    return serializer
-        .write(List.of(objects))
-        .compose(bytes -> host.call(operation, name, new Payload(List.of(ttl), bytes)));
+    return host.onCallersContext(
+        serializer
+            .write(List.of(objects))
+            .compose(bytes -> host.call(operation, name, new Payload(List.of(ttl), bytes))));
   }
 
   private Future<V> value(Payload reply) {

@@ -44,12 +44,17 @@ public final class NodeLookups {
       ClusterManager own,
       RegistrationListener addresses,
       Completable<List<RegistrationInfo>> promise) {
+    return consumersOf(own, () -> forget(address, addresses), promise);
+  }
+
+  static Completable<List<RegistrationInfo>> consumersOf(
+      ClusterManager own, Runnable forget, Completable<List<RegistrationInfo>> promise) {
     return (consumers, failure) -> {
       if (failure != null || !consumers.isEmpty()) {
         promise.complete(consumers, failure);
       } else {
         promise.succeed(List.of(new RegistrationInfo(own.getNodeId(), 0, true)));
-        forget(address, addresses);
+        forget.run();
       }
     };
   }

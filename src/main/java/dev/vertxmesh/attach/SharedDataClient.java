@@ -65,6 +65,16 @@ final class SharedDataClient {
     return call.reply().future().map(Payload::decode);
   }
 
+  /**
+   * Binds a future to the caller's context. A future without one runs its handlers on any thread,
+   * and reports their exceptions to nobody.
+   */
+  <T> Future<T> onCallersContext(Future<T> future) {
+    Promise<T> bound = Contexts.promise(vertx);
+    future.onComplete(bound);
+    return bound.future();
+  }
+
   private void sendWaiting() {
     while (slotsInUse < WINDOW && !waiting.isEmpty()) {
       send(waiting.remove());

@@ -61,6 +61,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -216,6 +217,54 @@ class AttachedClusterManagerTest {
     await(cluster.addLite().close());
     Awaitility.await().until(() -> news.contains("there"));
     assertThat(news).containsExactlyInAnyOrder("both", "there");
+  }
+
+  @Test
+  @DisplayName("completes the write of a message that it has sent to another node")
+  void write() {
+    Promise<String> received = Promise.promise();
+    consumers.add(other.eventBus().consumer("there", one -> received.complete(one.body())));
+    await(consumers.get(0).completion());
+
+    await(proc.eventBus().sender("there").write("hello"));
+
+    assertThat(await(received.future())).isEqualTo("hello");
+  }
+
+  @Test
+  @DisplayName("publishes in order while other consumers of the address come and go")
+  void publishOrder() {
+    BlockingQueue<Integer> received = new LinkedBlockingQueue<>();
+    consumers.add(
+        other.eventBus().consumer("numbers", one -> received.add(Integer.valueOf(one.body()))));
+    await(consumers.get(0).completion());
+    int count = 900;
+    AtomicInteger next = new AtomicInteger();
+    proc.setPeriodic(
+        1,
+        timer -> {
+          proc.eventBus().publish("numbers", String.valueOf(next.get()));
+          if (next.incrementAndGet() == count) {
+            proc.cancelTimer(timer);
+          }
+        });
+
+    while (next.get() < count) {
+      await(answer(host, "numbers", "").unregister());
+      await(proc.eventBus().localConsumer("numbers", Message::body).unregister());
+    }
+
+    Awaitility.await().until(() -> received.size() == count);
+    assertThat(List.copyOf(received)).isSorted();
+  }
+
+  @Test
+  @DisplayName("lists the members and itself as the nodes of the cluster")
+  void listsItself() {
+    assertThat(((VertxInternal) proc).clusterManager().getNodes())
+        .hasSize(3)
+        .containsAll(Registry.of(host).membership().nodes())
+        .contains(attachment.node());
   }
 
   @Test

@@ -42,6 +42,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -132,6 +133,58 @@ class SharedDataTest {
   private void assertExcluded(Vertx node) {
     assertThatThrownBy(() -> await(node.sharedData().getLockWithTimeout(name, 0)))
         .hasMessage("Timed out waiting to get lock " + name);
+  }
+
+  @Test
+  @DisplayName("each future reports exceptions to its caller's context, and times out on it")
+  void futuresHaveTheCallersContext() {
+    AsyncMap<Object, Object> map = map(proc);
+    Counter counter = await(proc.sharedData().getCounter(name));
+    List<Supplier<Future<?>>> calls =
+        List.of(
+            () -> map.get("key"),
+            () -> map.put("key", 1),
+            () -> map.put("key", 1, 60_000),
+            () -> map.put("not serializable", new ArrayList<>(List.of(Thread.currentThread()))),
+            () -> map.putIfAbsent("key", 1),
+            () -> map.replace("key", 2),
+            () -> map.replaceIfPresent("key", 2, 3),
+            () -> map.removeIfPresent("key", 2),
+            () -> map.remove("key"),
+            map::keys,
+            map::values,
+            map::entries,
+            map::size,
+            map::clear,
+            counter::get,
+            counter::getAndIncrement,
+            () -> counter.compareAndSet(1, 2),
+            () -> proc.sharedData().getAsyncMap(name),
+            () -> proc.sharedData().getCounter(name),
+            () -> lock(proc).onSuccess(Lock::release));
+    VertxInternal vertx = (VertxInternal) proc;
+    for (Context caller : List.of(vertx.createEventLoopContext(), vertx.createWorkerContext())) {
+      calls.forEach(call -> assertBelongsTo(caller, call));
+    }
+  }
+
+  private static void assertBelongsTo(Context caller, Supplier<Future<?>> call) {
+    Promise<Context> afterTimeout = Promise.promise();
+    Promise<Throwable> reported = Promise.promise();
+    caller.exceptionHandler(reported::tryComplete);
+    caller.runOnContext(
+        turn -> {
+          Future<?> result = call.get();
+          result
+              .timeout(1, TimeUnit.NANOSECONDS)
+              .onComplete(done -> afterTimeout.complete(Vertx.currentContext()));
+          result.onComplete(
+              done -> {
+                throw new IllegalStateException("planted");
+              });
+        });
+    assertThat(await(afterTimeout.future())).isSameAs(caller);
+    assertThat(await(reported.future())).hasMessage("planted");
   }
 
   @Test
