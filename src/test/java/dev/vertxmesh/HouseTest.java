@@ -74,7 +74,6 @@ class HouseTest {
           Map.entry("attach.MapSerializer", "attach.SharedDataTest"),
           Map.entry("node.MemberSearch", "node.MemberSearchTest"),
           Map.entry("node.SecureHazelcast", "node.StrangersTest"),
-          Map.entry("proc.watchdog.EventLoopMonitor", "proc.watchdog.EventLoopMonitorTest"),
           Map.entry("proc.intercept.ActorCodecs", "proc.intercept.PlainVerticlesTest"),
           Map.entry("proc.intercept.Caller", "proc.FailureTest"),
           Map.entry("proc.intercept.Prober", "proc.intercept.ServiceServersTest"),

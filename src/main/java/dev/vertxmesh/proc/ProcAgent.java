@@ -177,6 +177,7 @@ public final class ProcAgent extends AgentVerticle {
     EventBusClient client = new EventBusClient(vertx);
     loops =
         new EventLoopMonitor(
+            vertx,
             ticker,
             settings,
             proc(),

@@ -106,6 +106,7 @@ final class SupervisedActor implements Deployable, Caller {
   @Override
   public Future<?> startChild(Deployable child, Context childContext) throws Exception {
     adopt(childContext);
+    agent.loops().watchChild(childContext, context);
     return agent.forActors().start(child, childContext);
   }
 

@@ -9,11 +9,8 @@ import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
-import dev.vertxmesh.proc.watchdog.EventLoopMonitor.Assignments;
-import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.HostMessages.HangReport;
-import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryUsage;
@@ -37,40 +34,49 @@ import java.util.stream.Stream;
  * blocker is unknown, and all actors on the loop get a warning.
  *
  * @param actors all actors of that event loop
- * @param timeout the end of the blocker, if there is one
+ * @param timeout the event that fails the blocker, if one is known
  * @param message one sentence
  */
 record BlockedLoop(
-    Map<Assignments, Ranks> actors, Optional<Actor> blocker, MeshEvent timeout, String message) {
+    Map<WatchedSpawn, Ranks> actors, Optional<Actor> blocker, MeshEvent timeout, String message) {
 
   /** This many runs of ranks take less than half of the longest line of the control socket. */
-  private static final int MOST_RUNS = 2000;
+  private static final int MAX_RUNS = 2000;
 
   private static final double NEARLY_FULL = 0.95;
   private static final int TOP_FRAMES = 8;
   private static final int SHOWN_FRAMES = 24;
 
-  record Actor(Assignments spawn, int rank) {
+  record Actor(WatchedSpawn spawn, int rank) {
 
     private Subject subject() {
       return spawn.subject(rank);
     }
 
-    String holdsUp() {
-      return "blocked by rank " + rank + " of " + spawn.spawn().mesh();
+    Map<WatchedSpawn, Ranks> asRanks() {
+      return Map.of(spawn, Ranks.of(rank));
+    }
+
+    String blockedBy() {
+      return "blocked by rank " + rank + " of " + spawn.request().mesh();
     }
   }
 
   /** The report to a controller about its actors on an event loop. */
   record Notice(String controller, HangReport report) {}
 
-  /** Examines {@code thread}, which has been blocked for longer than {@code limit}. */
-  static BlockedLoop on(Thread thread, Map<Assignments, Ranks> actors, Duration limit) {
+  /**
+   * Examines {@code thread}, which has been blocked for longer than {@code limit}.
+   *
+   * @param running the actor on whose context it works, if that is known
+   */
+  static BlockedLoop on(
+      Thread thread, Optional<Actor> running, Map<WatchedSpawn, Ranks> actors, Duration limit) {
     StackTraceElement[] stack = thread.getStackTrace();
-    Optional<Actor> blocker = blocker(thread, stack, actors);
+    Optional<Actor> blocker = running.or(() -> onlyActorIn(stack, actors));
     TimeoutException evidence =
         new TimeoutException(thread.getName() + " is blocked (" + thread.getState() + ")");
-    evidence.setStackTrace(blocker.map(actor -> cut(stack, actor)).orElse(stack));
+    evidence.setStackTrace(blocker.map(actor -> shorten(stack, actor)).orElse(stack));
     Subject subject = blocker.map(Actor::subject).orElse(new Subject(Subject.Kind.PROC, "a proc"));
     String since = " for more than " + limit.toMillis() + " ms" + shortage(memory());
     Cause cause =
@@ -113,28 +119,14 @@ record BlockedLoop(
     return full.isEmpty() ? "" : " (the JVM lacks memory: " + full + " is full)";
   }
 
-  static Optional<Actor> blocker(
-      Thread thread, StackTraceElement[] stack, Map<Assignments, Ranks> actors) {
-    Optional<Actor> working =
-        EventLoopMonitor.contextOf(thread)
-            .flatMap(ActorAddress::of)
-            .flatMap(address -> all(actors).filter(one -> isAt(one, address)).findFirst());
-    return working.or(
-        () -> {
-          List<Actor> onStack =
-              all(actors).filter(actor -> frame(stack, actor) < stack.length).limit(2).toList();
-          return onStack.size() == 1 ? Optional.of(onStack.get(0)) : Optional.empty();
-        });
+  /** The actor whose class is in {@code stack}, unless several are. */
+  static Optional<Actor> onlyActorIn(StackTraceElement[] stack, Map<WatchedSpawn, Ranks> actors) {
+    List<Actor> found =
+        all(actors).filter(actor -> frame(stack, actor) < stack.length).limit(2).toList();
+    return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
   }
 
-  private static boolean isAt(Actor actor, Object address) {
-    SpawnActors spawn = actor.spawn().spawn();
-    return new ActorAddress(spawn.mesh(), actor.rank(), spawn.fencingToken(), spawn.extent())
-        .address()
-        .equals(address);
-  }
-
-  private static Stream<Actor> all(Map<Assignments, Ranks> actors) {
+  private static Stream<Actor> all(Map<WatchedSpawn, Ranks> actors) {
     return actors.entrySet().stream()
         .flatMap(
             entry -> entry.getValue().stream().mapToObj(rank -> new Actor(entry.getKey(), rank)));
@@ -142,7 +134,7 @@ record BlockedLoop(
 
   /** The innermost frame of the actor's class; the length of the stack if there is none. */
   private static int frame(StackTraceElement[] stack, Actor actor) {
-    String type = actor.spawn().spawn().type();
+    String type = actor.spawn().request().type();
     int at = 0;
     while (at < stack.length
         && !stack[at].getClassName().equals(type)
@@ -153,7 +145,7 @@ record BlockedLoop(
   }
 
   /** Leaves out the middle of a deep stack, so that the actor's own frames are among the first. */
-  private static StackTraceElement[] cut(StackTraceElement[] stack, Actor actor) {
+  private static StackTraceElement[] shorten(StackTraceElement[] stack, Actor actor) {
     int frame = frame(stack, actor);
     if (frame <= SHOWN_FRAMES || frame == stack.length) {
       return stack;
@@ -163,19 +155,19 @@ record BlockedLoop(
         .toArray(StackTraceElement[]::new);
   }
 
-  /** The end of the blocker first, then warnings; the last may ask for the end of this JVM. */
+  /** The failure of the blocker, then warnings. The last may ask the host to kill this JVM. */
   List<Notice> notices(String proc, boolean endProc) {
     List<Notice> notices = new ArrayList<>();
-    Map<Assignments, Ranks> others = new LinkedHashMap<>(actors);
+    Map<WatchedSpawn, Ranks> others = new LinkedHashMap<>(actors);
     if (blocker.isPresent()) {
       Ranks rank = Ranks.of(blocker.get().rank());
-      Assignments spawn = blocker.get().spawn();
+      WatchedSpawn spawn = blocker.get().spawn();
       notices.add(notice(proc, message, spawn, rank, ResourceState.LAST_GENERATION, timeout));
       others.computeIfPresent(spawn, (same, ranks) -> ranks.minus(rank));
     }
     Subject subject =
         blocker.map(Actor::subject).orElse(new Subject(Subject.Kind.PROC, "proc " + proc));
-    String who = blocker.map(Actor::holdsUp).orElse("blocked");
+    String who = blocker.map(Actor::blockedBy).orElse("blocked");
     Cause cause = timeout.cause().says(who + ": " + message);
     MeshEvent warning = new MeshEvent(Kind.STALLED, subject, Status.RUNNING, cause, timeout.time());
     others.forEach((spawn, ranks) -> notices.addAll(notices(proc, message, spawn, ranks, warning)));
@@ -187,7 +179,17 @@ record BlockedLoop(
     return notices;
   }
 
-  static List<Notice> recovered(String proc, String message, Map<Assignments, Ranks> actors) {
+  /** Reports the blocked thread and its stack, without failing an actor. */
+  List<Notice> warnings(String proc) {
+    MeshEvent warning =
+        new MeshEvent(
+            Kind.STALLED, timeout.subject(), Status.RUNNING, timeout.cause(), timeout.time());
+    List<Notice> notices = new ArrayList<>();
+    actors.forEach((spawn, ranks) -> notices.addAll(notices(proc, message, spawn, ranks, warning)));
+    return notices;
+  }
+
+  static List<Notice> recovered(String proc, String message, Map<WatchedSpawn, Ranks> actors) {
     Subject subject = new Subject(Subject.Kind.PROC, "proc " + proc);
     Cause cause = Cause.of(DetectedBy.PING, message);
     MeshEvent event =
@@ -197,14 +199,14 @@ record BlockedLoop(
     return notices;
   }
 
-  /** In pieces that fit a line each. */
+  /** Splits a report so that each part fits in one line of the control socket. */
   private static List<Notice> notices(
-      String proc, String message, Assignments spawn, Ranks ranks, MeshEvent event) {
+      String proc, String message, WatchedSpawn spawn, Ranks ranks, MeshEvent event) {
     List<Ranks.Run> runs = ranks.runs();
     List<Notice> notices = new ArrayList<>();
-    for (int from = 0; from < runs.size(); from += MOST_RUNS) {
+    for (int from = 0; from < runs.size(); from += MAX_RUNS) {
       Ranks.Builder piece = Ranks.builder();
-      runs.subList(from, Math.min(runs.size(), from + MOST_RUNS))
+      runs.subList(from, Math.min(runs.size(), from + MAX_RUNS))
           .forEach(run -> piece.addRange(run.start(), run.end()));
       notices.add(notice(proc, message, spawn, piece.build(), 0, event));
     }
@@ -214,15 +216,15 @@ record BlockedLoop(
   private static Notice notice(
       String proc,
       String message,
-      Assignments spawn,
+      WatchedSpawn spawn,
       Ranks ranks,
       long generation,
       MeshEvent event) {
     ResourceState state =
         new ResourceState(
-            event.status(), spawn.spawn().incarnation(), generation, Optional.of(event));
+            event.status(), spawn.request().incarnation(), generation, Optional.of(event));
     StateReport report =
-        new StateReport(spawn.spawn().mesh(), proc, true, List.of(new RankReport(ranks, state)));
-    return new Notice(spawn.spawn().controller(), new HangReport(message, false, report));
+        new StateReport(spawn.request().mesh(), proc, true, List.of(new RankReport(ranks, state)));
+    return new Notice(spawn.request().controller(), new HangReport(message, false, report));
   }
 }

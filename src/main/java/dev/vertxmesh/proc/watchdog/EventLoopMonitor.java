@@ -4,7 +4,11 @@ import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.platform.CloseHooks;
+import dev.vertxmesh.platform.VertxThreads;
+import dev.vertxmesh.proc.watchdog.BlockedLoop.Actor;
 import dev.vertxmesh.proc.watchdog.BlockedLoop.Notice;
+import dev.vertxmesh.proc.watchdog.BlockingTasks.Overdue;
 import dev.vertxmesh.proc.watchdog.Pings.Verdict;
 import dev.vertxmesh.protocol.HostMessages.HangReport;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
@@ -17,28 +21,27 @@ import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.MeshSettings.HangAction;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Context;
-import io.vertx.core.internal.ContextInternal;
-import java.lang.reflect.Field;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.slf4j.Logger;
 
 /**
- * Finds the event loops of this JVM that are blocked: a plain thread pings each that carries actors
- * at a quarter of the timeout. A worker context counts as blocked only while a thread works for it;
- * one that waits for a thread of the pool is logged. While the pinging thread is late itself, the
- * whole JVM was frozen, and no event loop is reported.
+ * Finds the threads that actors block. A plain thread pings each event loop and worker context of
+ * an actor or its children, four times per hang timeout, and looks for overdue blocking tasks. If
+ * that thread is late itself, the whole JVM was frozen, and nothing is reported.
  *
  * <p>Costs one task per event loop or worker context and ping: with 10,000 worker actors and a
  * timeout of 1 s, 40,000 tasks a second.
@@ -47,41 +50,59 @@ public final class EventLoopMonitor implements AutoCloseable {
 
   private static final Logger LOG = StderrLogging.logger(EventLoopMonitor.class);
 
+  private static final Duration DEFAULT_WORKER_LIMIT =
+      Duration.ofNanos(VertxOptions.DEFAULT_MAX_WORKER_EXECUTE_TIME);
+
+  private final Vertx vertx;
   private final Ticker ticker;
   private final Duration timeout;
+  private final Optional<Duration> explicitTimeout;
   private final LocalHealth.Limits limits;
   private final String proc;
   private final boolean endProc;
   private final BiConsumer<String, HangReport> reporter;
-  private final Map<Object, Loop> loops = new HashMap<>();
   private final WatchThreads threads = new WatchThreads();
   private final LoopWatch holds;
+
+  // Guarded by this.
+  private final Map<Executor, Loop> loops = new HashMap<>();
+  private final Map<Executor, Integer> verticleCounts = new HashMap<>();
+  private final Set<Assignments> spawns = new LinkedHashSet<>();
+  private final Map<Context, Context> actorsOfChildren = new HashMap<>();
   private boolean watchesHolds;
 
-  /** When the pinging thread, to which this is confined, should run next. */
-  private Optional<Duration> due = Optional.empty();
+  // Confined to the pinging thread.
+  private Map<Context, Overdue> overdueTasks = Map.of();
+  private Optional<Duration> nextCheck = Optional.empty();
 
   /**
    * Creates a monitor that is not started yet.
    *
    * @param reporter sends a report to a controller; called on the pinging thread
-   * @param recorders what records that a context holds its event loop
+   * @param recorders finds the recorder of the time for which a context blocks its event loop
    */
   public EventLoopMonitor(
+      Vertx vertx,
       Ticker ticker,
       Settings settings,
       String proc,
       BiConsumer<String, HangReport> reporter,
       Function<Context, Optional<Recorder>> recorders) {
+    this.vertx = vertx;
     this.ticker = ticker;
     this.timeout = settings.get(MeshSettings.HANG_TIMEOUT);
+    this.explicitTimeout =
+        Optional.of(timeout)
+            .filter(any -> settings.explicit().containsKey(MeshSettings.HANG_TIMEOUT.name()));
     this.limits = LocalHealth.Limits.of(settings);
     this.endProc = settings.get(MeshSettings.HANG_ACTION) == HangAction.END_PROC;
     this.proc = proc;
     this.reporter = reporter;
     this.holds =
         new LoopWatch(
-            loop -> contextOf(loop).flatMap(recorders), Duration.ZERO, (loop, stack) -> {});
+            loop -> VertxThreads.contextOf(loop).flatMap(recorders),
+            Duration.ZERO,
+            (loop, stack) -> {});
   }
 
   private boolean isOff() {
@@ -91,11 +112,11 @@ public final class EventLoopMonitor implements AutoCloseable {
   public void start() {
     if (!isOff()) {
       LocalHealth self = new LocalHealth(limits.lateAtMost(Pings.interval(timeout)));
-      threads.start("mesh-event-loop-monitor", () -> lookAtAll(self));
+      threads.start("mesh-event-loop-monitor", () -> checkAll(self));
     }
   }
 
-  /** Records short holds too from now on, which takes a dozen polls a second. */
+  /** Also records short blocks from now on, at the cost of a dozen polls a second. */
   public synchronized void watchHolds() {
     if (!watchesHolds) {
       watchesHolds = true;
@@ -103,7 +124,7 @@ public final class EventLoopMonitor implements AutoCloseable {
     }
   }
 
-  /** For how long the actors of {@code owner} have held an event loop, if for over a second. */
+  /** For how long the actors of {@code owner} have blocked an event loop, if for over a second. */
   public Optional<Duration> blocked(Recorder owner) {
     return holds.blocked(owner);
   }
@@ -114,54 +135,72 @@ public final class EventLoopMonitor implements AutoCloseable {
   }
 
   /**
-   * Which event loops will carry the actors of {@code spawn}.
+   * Prepares to watch the actors of {@code spawn}.
    *
-   * @param onHang called on the pinging thread when a rank has ended because it blocks its loop
+   * @param onHang called on the pinging thread when a rank has failed because it blocks its thread
    */
   public Assignments assignments(
       SpawnActors spawn, IntFunction<Subject> subjects, BiConsumer<Integer, MeshEvent> onHang) {
     return new Assignments(spawn, subjects, onHang);
   }
 
-  /**
-   * The context for which {@code thread} works at present, if that can be known. Vert.x shows it to
-   * the thread itself only, so it is read from the field in which Vert.x 5 keeps it. It is true
-   * only of a thread that is blocked, because the field is not guarded.
-   */
-  static Optional<Context> contextOf(Thread thread) {
-    try {
-      Field field = thread.getClass().getDeclaredField("context");
-      field.setAccessible(true);
-      return Optional.ofNullable((ContextInternal) field.get(thread)).map(ContextInternal::unwrap);
-    } catch (ReflectiveOperationException | RuntimeException hidden) {
-      return Optional.empty();
+  /** Watches a child verticle until it is undeployed. Must be called on the child's thread. */
+  public void watchChild(Context child, Context actor) {
+    if (!isOff()) {
+      synchronized (this) {
+        actorsOfChildren.put(child, actor);
+        watch(child, Optional.empty());
+      }
+      CloseHooks.onClose(child, () -> unwatchChild(child));
     }
   }
 
+  private synchronized void unwatchChild(Context child) {
+    actorsOfChildren.remove(child);
+    unwatch(child);
+  }
+
   /**
-   * For how long {@code thread} has worked on its present task. Empty if it works for no context,
-   * or Vert.x does not measure that.
+   * Watches the loop of a verticle that is starting on the current thread.
+   *
+   * @param workerLimit after which time a handler outside the event loops fails its actor; without
+   *     one, such a handler only causes a warning
    */
-  private static Optional<Duration> taskTime(Thread thread) {
-    try {
-      long start = (long) thread.getClass().getMethod("startTime").invoke(thread);
-      return start == 0
-          ? Optional.empty()
-          : Optional.of(Duration.ofNanos(System.nanoTime() - start));
-    } catch (ReflectiveOperationException | RuntimeException hidden) {
-      return Optional.empty();
+  private void watch(Context context, Optional<Duration> workerLimit) {
+    Optional<Duration> limit = context.isEventLoopContext() ? Optional.of(timeout) : workerLimit;
+    Executor key = VertxThreads.executorOf(context);
+    if (verticleCounts.merge(key, 1, Integer::sum) == 1) {
+      loops.put(
+          key, new Loop(ticker, context, limit.orElseGet(this::warningLimit), limit.isPresent()));
     }
   }
 
-  private Duration lookAtAll(LocalHealth self) {
+  private Duration warningLimit() {
+    return VertxThreads.maxExecuteTime(Thread.currentThread())
+        .or(() -> explicitTimeout)
+        .orElse(DEFAULT_WORKER_LIMIT);
+  }
+
+  private void unwatch(Context context) {
+    Executor key = VertxThreads.executorOf(context);
+    if (verticleCounts.merge(key, -1, Integer::sum) == 0) {
+      verticleCounts.remove(key);
+      loops.remove(key);
+    }
+  }
+
+  private Duration checkAll(LocalHealth self) {
     Duration now = ticker.now();
-    due.ifPresent(
+    nextCheck.ifPresent(
         time ->
             LocalHealthMonitor.log(
                 LOG, "event loop monitor of " + proc, self, self.timer(now.minus(time), now)));
     boolean excused = !self.mayJudge(now);
-    watched().forEach(loop -> look(loop, now, excused));
-    due = Optional.of(ticker.now().plus(Pings.interval(timeout)));
+    watched().forEach(loop -> check(loop, now, excused));
+    if (!excused) {
+      checkBlockingTasks();
+    }
+    nextCheck = Optional.of(ticker.now().plus(Pings.interval(timeout)));
     return Pings.interval(timeout);
   }
 
@@ -169,88 +208,180 @@ public final class EventLoopMonitor implements AutoCloseable {
     return List.copyOf(loops.values());
   }
 
-  private void look(Loop loop, Duration now, boolean excused) {
+  private void check(Loop loop, Duration now, boolean excused) {
     try {
-      Verdict verdict = loop.look(now, excused);
-      long silence = verdict.silence().toMillis();
+      Verdict verdict = loop.check(now, excused);
+      long delay = verdict.silence().toMillis();
       switch (verdict.finding()) {
         case NOTHING -> {}
-        case LATE -> LOG.warn("{}: {} was blocked for {} ms", proc, loop.name(), silence);
-        case BACK -> {
-          String message = "%s answers again, after %s ms".formatted(loop.name(), silence);
-          LOG.warn("{}: {}", proc, message);
-          report(BlockedLoop.recovered(proc, message, loop.actors()));
+        case LATE -> {
+          if (loop.isEventLoop()) {
+            LOG.warn("{}: {} was blocked for {} ms", proc, loop.name(), delay);
+          }
         }
-        case HANGS -> judge(loop, now, silence);
+        case BACK ->
+            onRecovered(
+                "%s answers again, after %s ms".formatted(loop.name(), delay), ranksOn(loop));
+        case HANGS ->
+            loop.confirmBlocked(now)
+                .ifPresentOrElse(
+                    thread -> onBlocked(loop, thread),
+                    () ->
+                        LOG.warn("{}: {} is {} ms behind with its work", proc, loop.name(), delay));
       }
     } catch (RuntimeException failure) {
       LOG.error("{}: cannot watch {}", proc, loop.name(), failure);
     }
   }
 
-  /** Blocked is a thread that has not ended its present task: many short ones only take longer. */
-  private void judge(Loop loop, Duration now, long silence) {
-    Optional<Thread> thread = loop.thread();
-    Duration task = thread.map(busy -> taskTime(busy).orElse(timeout)).orElse(Duration.ZERO);
-    if (task.compareTo(timeout) < 0) {
-      LOG.warn("{}: {} is {} ms behind with its work", proc, loop.name(), silence);
-      loop.pings.behind(now.minus(task));
+  private void onBlocked(Loop loop, Thread thread) {
+    Map<WatchedSpawn, Ranks> ranks = ranksOn(loop);
+    if (ranks.isEmpty()) {
       return;
     }
-    Map<Assignments, Ranks> actors = loop.actors();
-    if (!actors.isEmpty()) {
-      BlockedLoop blocked = BlockedLoop.on(thread.get(), actors, timeout);
-      LOG.warn("{}: {}", proc, blocked.message());
-      report(blocked.notices(proc, endProc && loop.eventLoop.isPresent()));
-      blocked
-          .blocker()
-          .ifPresent(actor -> actor.spawn().onHang.accept(actor.rank(), blocked.timeout()));
+    BlockedLoop blocked =
+        BlockedLoop.on(thread, loop.context().map(actors()::get), ranks, loop.limit());
+    if (!loop.failsActor()) {
+      warn(blocked);
+      return;
     }
+    LOG.warn("{}: {}", proc, blocked.message());
+    report(blocked.notices(proc, endProc && loop.isEventLoop()));
+    blocked.blocker().ifPresent(actor -> actor.spawn().onHang(actor.rank(), blocked.timeout()));
+  }
+
+  /** Vert.x lets a blocking task run for any time, so an overdue one is only a warning. */
+  private void checkBlockingTasks() {
+    Map<Context, Overdue> before = overdueTasks;
+    overdueTasks = BlockingTasks.overdue(vertx);
+    if (before.keySet().equals(overdueTasks.keySet())) {
+      return;
+    }
+    actors()
+        .forEach(
+            (context, actor) -> {
+              Overdue task = overdueTasks.get(context);
+              if (task != null && !before.containsKey(context)) {
+                warn(
+                    BlockedLoop.on(
+                        task.thread(), Optional.of(actor), actor.asRanks(), task.limit()));
+              } else if (task == null && before.containsKey(context)) {
+                String thread = before.get(context).thread().getName();
+                onRecovered("the blocking task on " + thread + " has finished", actor.asRanks());
+              }
+            });
+  }
+
+  private void warn(BlockedLoop blocked) {
+    LOG.warn("{}: {}", proc, blocked.message());
+    report(blocked.warnings(proc));
+  }
+
+  private void onRecovered(String message, Map<WatchedSpawn, Ranks> ranks) {
+    LOG.warn("{}: {}", proc, message);
+    report(BlockedLoop.recovered(proc, message, ranks));
   }
 
   private void report(List<Notice> notices) {
     notices.forEach(notice -> reporter.accept(notice.controller(), notice.report()));
   }
 
-  /**
-   * Which event loops carry the actors of one spawn. Costs a reference for each actor. For any
-   * thread; the monitor guards it.
-   */
-  public final class Assignments {
+  /** The actor of each watched context. This index is only built when something is blocked. */
+  private synchronized Map<Context, Actor> actors() {
+    Map<Context, Actor> actors = new LinkedHashMap<>();
+    spawns.forEach(spawn -> spawn.addActors(actors));
+    actorsOfChildren.forEach(
+        (child, actor) -> {
+          if (actors.containsKey(actor)) {
+            actors.put(child, actors.get(actor));
+          }
+        });
+    return actors;
+  }
 
-    private final SpawnActors spawn;
+  /** The actors that run on {@code loop}, or that have a child there. */
+  private synchronized Map<WatchedSpawn, Ranks> ranksOn(Loop loop) {
+    Map<WatchedSpawn, Ranks.Builder> ranks = new LinkedHashMap<>();
+    actors()
+        .forEach(
+            (context, actor) -> {
+              if (loopOf(context) == loop) {
+                ranks.computeIfAbsent(actor.spawn(), first -> Ranks.builder()).add(actor.rank());
+              }
+            });
+    return build(ranks);
+  }
+
+  private Loop loopOf(Context context) {
+    return loops.get(VertxThreads.executorOf(context));
+  }
+
+  private Optional<Actor> blockerOf(Loop loop) {
+    return loop.context()
+        .map(actors()::get)
+        .or(
+            () ->
+                loop.thread()
+                    .flatMap(
+                        thread -> BlockedLoop.onlyActorIn(thread.getStackTrace(), ranksOn(loop))));
+  }
+
+  private static <K> Map<K, Ranks> build(Map<K, Ranks.Builder> builders) {
+    Map<K, Ranks> built = new LinkedHashMap<>();
+    builders.forEach((key, builder) -> built.put(key, builder.build()));
+    return built;
+  }
+
+  /** The contexts of the actors of one spawn. Thread-safe: the monitor's lock guards it. */
+  public final class Assignments implements WatchedSpawn {
+
+    private final SpawnActors request;
     private final IntFunction<Subject> subjects;
     private final BiConsumer<Integer, MeshEvent> onHang;
     private final int first;
-    private final Loop[] assigned;
+    private final Context[] contexts;
     private final BitSet stopping = new BitSet();
+    private int assigned;
 
     private Assignments(
-        SpawnActors spawn, IntFunction<Subject> subjects, BiConsumer<Integer, MeshEvent> onHang) {
-      this.spawn = spawn;
+        SpawnActors request, IntFunction<Subject> subjects, BiConsumer<Integer, MeshEvent> onHang) {
+      this.request = request;
       this.subjects = subjects;
       this.onHang = onHang;
-      this.first = spawn.ranks().first();
-      this.assigned = new Loop[isOff() ? 0 : spawn.ranks().size()];
+      this.first = request.ranks().first();
+      this.contexts = new Context[isOff() ? 0 : request.ranks().size()];
     }
 
-    SpawnActors spawn() {
-      return spawn;
+    @Override
+    public SpawnActors request() {
+      return request;
     }
 
-    Subject subject(int rank) {
+    @Override
+    public Subject subject(int rank) {
       return subjects.apply(rank);
     }
 
-    /** The actor of that rank is about to start on {@code context}, on the present thread. */
+    @Override
+    public void onHang(int rank, MeshEvent event) {
+      onHang.accept(rank, event);
+    }
+
+    /** The actor of that rank is about to start on {@code context}, on the current thread. */
     public void assign(int rank, Context context) {
       if (!isOff()) {
         synchronized (EventLoopMonitor.this) {
-          Loop loop = loops.computeIfAbsent(Loop.key(context), key -> new Loop(key, context));
-          loop.actors.merge(this, 1, Integer::sum);
-          assigned[rank - first] = loop;
+          watch(context, workerLimit());
+          contexts[rank - first] = context;
+          assigned++;
+          spawns.add(this);
         }
       }
+    }
+
+    /** As in Vert.x, a virtual thread has no limit by default. */
+    private Optional<Duration> workerLimit() {
+      return VertxThreads.maxExecuteTime(Thread.currentThread()).map(explicitTimeout::orElse);
     }
 
     public void stopping(int rank) {
@@ -270,132 +401,49 @@ public final class EventLoopMonitor implements AutoCloseable {
     }
 
     private void release(int index) {
-      Loop loop = assigned[index];
-      if (loop != null) {
-        assigned[index] = null;
-        loop.actors.computeIfPresent(this, (same, count) -> count == 1 ? null : count - 1);
-        if (loop.actors.isEmpty()) {
-          loops.remove(loop.key, loop);
+      if (contexts[index] != null) {
+        unwatch(contexts[index]);
+        contexts[index] = null;
+        if (--assigned == 0) {
+          spawns.remove(this);
         }
       }
     }
 
     /**
-     * Why {@code ranks}, which were to stop, have not.
+     * Explains why {@code ranks} have not stopped.
      *
      * @return ranks by the actor that blocks their event loop, as in "blocked by rank 1 of scores";
-     *     under an empty text those that have begun to stop, or block the loop themselves
+     *     the key is empty for those that have begun to stop, or block the loop themselves
      */
     public Map<String, Ranks> blockers(Ranks ranks) {
-      Map<Loop, Optional<BlockedLoop.Actor>> blocked = new HashMap<>();
+      Map<Loop, Optional<Actor>> blocked = new HashMap<>();
       Map<String, Ranks.Builder> blockers = new LinkedHashMap<>();
       synchronized (EventLoopMonitor.this) {
         for (int rank : ranks.stream().toArray()) {
           boolean hadTurn = isOff() || stopping.get(rank - first);
           String text =
-              Optional.ofNullable(hadTurn ? null : assigned[rank - first])
-                  .flatMap(loop -> blocked.computeIfAbsent(loop, Loop::blocker))
-                  .filter(blocker -> blocker.spawn() != this || blocker.rank() != rank)
-                  .map(BlockedLoop.Actor::holdsUp)
+              Optional.ofNullable(hadTurn ? null : contexts[rank - first])
+                  .filter(Context::isEventLoopContext)
+                  .flatMap(
+                      context ->
+                          blocked.computeIfAbsent(
+                              loopOf(context), EventLoopMonitor.this::blockerOf))
+                  .filter(blocker -> !blocker.equals(new Actor(this, rank)))
+                  .map(Actor::blockedBy)
                   .orElse("");
           blockers.computeIfAbsent(text, fresh -> Ranks.builder()).add(rank);
         }
       }
-      Map<String, Ranks> built = new LinkedHashMap<>();
-      blockers.forEach((text, builder) -> built.put(text, builder.build()));
-      return built;
+      return build(blockers);
     }
 
-    /** Those that {@code loop} carries. Costs all ranks. */
-    private Ranks on(Loop loop) {
-      Ranks.Builder there = Ranks.builder();
-      for (int index = 0; index < assigned.length; index++) {
-        if (assigned[index] == loop) {
-          there.add(first + index);
+    private void addActors(Map<Context, Actor> actors) {
+      for (int index = 0; index < contexts.length; index++) {
+        if (contexts[index] != null) {
+          actors.put(contexts[index], new Actor(this, first + index));
         }
       }
-      return there.build();
-    }
-  }
-
-  /** One event loop that carries actors, or one worker context. */
-  private final class Loop {
-
-    private final Object key;
-    private final Executor executor;
-    private final Optional<Thread> eventLoop;
-    private final Pings pings = new Pings(timeout);
-    private final AtomicReference<Duration> answer = new AtomicReference<>();
-
-    /** How many actors of each spawn are there; guarded by the monitor. */
-    private final Map<Assignments, Integer> actors = new LinkedHashMap<>();
-
-    /** The loop of {@code context}, on whose thread this is called. */
-    Loop(Object key, Context context) {
-      boolean worker = key instanceof Context;
-      this.key = key;
-      this.executor =
-          worker
-              ? task -> context.runOnContext(turn -> task.run())
-              : ((ContextInternal) context).nettyEventLoop();
-      this.eventLoop = worker ? Optional.empty() : Optional.of(Thread.currentThread());
-    }
-
-    static Object key(Context context) {
-      ContextInternal known = ((ContextInternal) context).unwrap();
-      return known.isEventLoopContext() ? known.nettyEventLoop() : known;
-    }
-
-    String name() {
-      return eventLoop.map(Thread::getName).orElse("a worker context");
-    }
-
-    Map<Assignments, Ranks> actors() {
-      synchronized (EventLoopMonitor.this) {
-        Map<Assignments, Ranks> present = new LinkedHashMap<>();
-        actors.keySet().forEach(spawn -> present.put(spawn, spawn.on(this)));
-        return present;
-      }
-    }
-
-    Optional<BlockedLoop.Actor> blocker() {
-      return eventLoop.flatMap(
-          thread -> BlockedLoop.blocker(thread, thread.getStackTrace(), actors()));
-    }
-
-    /**
-     * Checks whether it has answered, and pings it again if so.
-     *
-     * @param excused whether silence does not count, because this JVM was frozen
-     */
-    Verdict look(Duration now, boolean excused) {
-      Duration answered = answer.getAndSet(null);
-      if (answered == null && excused) {
-        pings.excuse(now);
-      }
-      Verdict verdict = answered == null ? pings.look(now) : pings.answered(answered);
-      if (pings.isPingDue()) {
-        ping(now);
-      }
-      return verdict;
-    }
-
-    private void ping(Duration now) {
-      try {
-        executor.execute(() -> answer.set(ticker.now()));
-        pings.pinged(now);
-      } catch (RejectedExecutionException closed) {
-        LOG.debug("{} accepts no more tasks: its Vertx is closed", name(), closed);
-      }
-    }
-
-    /** The thread that works for it at present; a worker context may have none. */
-    Optional<Thread> thread() {
-      return eventLoop.or(
-          () ->
-              Thread.getAllStackTraces().keySet().stream()
-                  .filter(busy -> contextOf(busy).filter(key::equals).isPresent())
-                  .findFirst());
     }
   }
 }

@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Whether one event loop answers: it gets one ping at a time, and is checked four times per
- * timeout. Times are those of one monotonic clock.
+ * Decides whether one event loop is responsive. It gets one ping at a time, and is checked four
+ * times per timeout. Times are those of one monotonic clock.
  */
 final class Pings {
 
-  private static final int LOOKS_PER_TIMEOUT = 4;
+  private static final int CHECKS_PER_TIMEOUT = 4;
 
   enum LoopChange {
     NOTHING,
@@ -35,7 +35,7 @@ final class Pings {
 
   /** The time between two checks: a quarter of the timeout. */
   static Duration interval(Duration timeout) {
-    return timeout.dividedBy(LOOKS_PER_TIMEOUT);
+    return timeout.dividedBy(CHECKS_PER_TIMEOUT);
   }
 
   boolean isPingDue() {
@@ -67,7 +67,7 @@ final class Pings {
     waitingSince = waitingSince.map(since -> hangs ? since : now);
   }
 
-  /** It works, and has not come to the ping yet; its present task began then. */
+  /** The loop is busy but not blocked: the timeout restarts with its current task. */
   void behind(Duration since) {
     hangs = false;
     waitingSince = Optional.of(since);

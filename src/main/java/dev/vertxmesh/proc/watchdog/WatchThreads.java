@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-/** Daemon threads that poll until they are closed. An interrupt does not end them. */
+/** Daemon threads that poll until they are closed. An interrupt does not stop them. */
 final class WatchThreads {
 
   private volatile boolean closed;

@@ -9,6 +9,7 @@ import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.platform.VertxThreads;
 import dev.vertxmesh.proc.Blocking;
 import dev.vertxmesh.proc.ProcBench;
 import dev.vertxmesh.protocol.ActorAddress;
@@ -354,12 +355,12 @@ class EventLoopMonitorTest {
 
     Optional<Context> context =
         Thread.getAllStackTraces().keySet().stream()
-            .flatMap(thread -> EventLoopMonitor.contextOf(thread).stream())
+            .flatMap(thread -> VertxThreads.contextOf(thread).stream())
             .filter(
                 one -> inbox(spawn, ACTORS).equals(one.config().getString(ActorAddress.CONFIG_KEY)))
             .findFirst();
 
     assertThat(context).isPresent();
-    assertThat(EventLoopMonitor.contextOf(Thread.currentThread())).isEmpty();
+    assertThat(VertxThreads.contextOf(Thread.currentThread())).isEmpty();
   }
 }

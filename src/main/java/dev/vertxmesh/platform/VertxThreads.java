@@ -1,0 +1,87 @@
+package dev.vertxmesh.platform;
+
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.impl.TaskQueue;
+import io.vertx.core.impl.VertxThread;
+import io.vertx.core.impl.WorkerExecutor;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.internal.threadchecker.BlockedThreadChecker;
+import java.lang.reflect.Field;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+
+/**
+ * What the threads of Vert.x are working on. Vert.x does not guard these fields, so an answer is
+ * reliable only for a thread that is blocked.
+ */
+public final class VertxThreads {
+
+  private static final Field CONTEXT = PrivateMembers.field(VertxThread.class, "context");
+  private static final Field THREADS = PrivateMembers.field(BlockedThreadChecker.class, "threads");
+  private static final Field QUEUE = PrivateMembers.field(WorkerExecutor.class, "orderedTasks");
+  private static final Field CURRENT_THREAD =
+      PrivateMembers.field(TaskQueue.class, "currentThread");
+  private static final Field CURRENT_TASK = PrivateMembers.field(TaskQueue.class, "currentTask");
+
+  /** A running handler. Two values are equal if they are the same call. */
+  public record Task(Thread thread, Object call) {}
+
+  private VertxThreads() {}
+
+  /** The context, never a duplicate, whose task an event loop or a worker thread is running. */
+  public static Optional<Context> contextOf(Thread thread) {
+    return thread instanceof VertxThread
+            && PrivateMembers.read(CONTEXT, thread) instanceof ContextInternal context
+        ? Optional.of(context.unwrap())
+        : Optional.empty();
+  }
+
+  /** How long the current task of {@code thread} has run, if Vert.x measures that. */
+  public static Optional<Duration> taskTime(Thread thread) {
+    long start = thread instanceof VertxThread measured ? measured.startTime() : 0;
+    return start == 0 ? Optional.empty() : Optional.of(Duration.ofNanos(System.nanoTime() - start));
+  }
+
+  /** The maximum execute time of the pool of {@code thread}. A virtual thread has none. */
+  public static Optional<Duration> maxExecuteTime(Thread thread) {
+    return thread instanceof VertxThread pooled
+        ? Optional.of(Duration.ofNanos(pooled.maxExecTimeUnit().toNanos(pooled.maxExecTime())))
+        : Optional.empty();
+  }
+
+  /** The threads of all worker pools. */
+  public static List<Thread> workers(Vertx vertx) {
+    BlockedThreadChecker checker = ((VertxInternal) vertx).blockedThreadChecker();
+    synchronized (checker) {
+      Map<?, ?> threads = (Map<?, ?>) PrivateMembers.read(THREADS, checker);
+      return threads.keySet().stream()
+          .filter(thread -> thread instanceof VertxThread pooled && pooled.isWorker())
+          .map(Thread.class::cast)
+          .toList();
+    }
+  }
+
+  /**
+   * The handler that occupies a worker or virtual-thread context. Neither {@code executeBlocking}
+   * nor a handler that awaits a future does.
+   */
+  public static Optional<Task> runningHandler(Context context) {
+    if (!(((ContextInternal) context).executor() instanceof WorkerExecutor executor)) {
+      return Optional.empty();
+    }
+    Object queue = PrivateMembers.read(QUEUE, executor);
+    return Optional.ofNullable((Thread) PrivateMembers.read(CURRENT_THREAD, queue))
+        .map(thread -> new Task(thread, PrivateMembers.read(CURRENT_TASK, queue)));
+  }
+
+  /** What runs the handlers of {@code context}. All contexts of an event loop share it. */
+  public static Executor executorOf(Context context) {
+    ContextInternal internal = (ContextInternal) context;
+    return context.isEventLoopContext() ? internal.nettyEventLoop() : internal.executor();
+  }
+}
