@@ -47,14 +47,14 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 
 /**
- * What all handles need of their node. No call waits for an answer that cannot come: it fails as
- * soon as the node that was asked leaves the cluster, or no host is left.
+ * The client that all handles on a node share. A call fails as soon as its target node leaves the
+ * cluster or no host is left, instead of waiting for a reply that cannot come.
  */
 final class MeshClient {
 
   private static final Logger LOG = StderrLogging.logger(MeshClient.class);
 
-  private static final Duration SPAWN_LOOK = Duration.ofMillis(100);
+  private static final Duration SPAWN_RETRY_DELAY = Duration.ofMillis(100);
 
   /** Hosts that start many JVMs take a while. */
   private static final Duration RESIDENT_SPAWN_TIMEOUT = Duration.ofMinutes(2);
@@ -81,7 +81,7 @@ final class MeshClient {
   /**
    * A request to an agent or a controller.
    *
-   * @param what begins the message of a failure
+   * @param what the prefix of the error message
    */
   record Request<T>(String what, Action action, Object message, Class<T> reply, Duration timeout) {
     MeshException failed(Throwable cause) {
@@ -126,7 +126,7 @@ final class MeshClient {
     return outbox;
   }
 
-  /** Completes once the messages so far for {@code mesh}, and the meshes on it, have left. */
+  /** Completes once earlier messages for {@code mesh}, and the meshes on it, have been sent. */
   Future<?> flushed(String mesh) {
     return Future.join(
         meshes.values().stream()
@@ -173,13 +173,14 @@ final class MeshClient {
   private static MeshException clusterLost() {
     return new MeshException(
         FailureKind.UNREACHABLE,
-        "no host is left in the cluster; start one, then spawn again what depended on it");
+        "no host is left in the cluster; start one, then respawn the meshes that depended on it");
   }
 
   /**
    * Asks an agent or a controller.
    *
-   * @param node of the receiver; "" if that is not known. The request does not wait for it
+   * @param node the receiver's node, or "" if unknown. The request is sent without waiting for this
+   *     future
    */
   <T> Future<T> ask(String address, Future<String> node, Request<T> request) {
     Promise<T> promise = Promise.promise();
@@ -211,7 +212,7 @@ final class MeshClient {
         .recover(failure -> Future.failedFuture(request.failed(failure)));
   }
 
-  /** Asks the controller of a mesh, as {@link #ask}, also while another host takes it over. */
+  /** Asks the controller of a mesh, as {@link #ask}, and retries during a failover. */
   <T> Future<T> askController(MeshRecord mesh, Request<T> request) {
     String address = Addresses.controller(mesh.name());
     return registry.askController(
@@ -227,7 +228,7 @@ final class MeshClient {
     return failure.getCause() == null;
   }
 
-  /** What a controller has begun, and another one is asked for: a way back would turn round. */
+  /** Whether a request may be resent after a failover. A second rollback would undo the first. */
   private static boolean isRepeatable(Object message) {
     return !(message instanceof RollMesh roll && roll.back());
   }
@@ -249,7 +250,7 @@ final class MeshClient {
         .apply(spec.request(base.map(MeshHandle::name), slice));
   }
 
-  /** Spawns what {@code spec} says, on {@code base} if that is given. */
+  /** Spawns the mesh of {@code spec}, on {@code base} if present. */
   Future<MeshClientState> spawn(MeshSpec<?> spec, Optional<MeshHandle<?>> base) {
     SpawnMesh request = request(spec, base);
     Context caller = vertx.getOrCreateContext();
@@ -267,7 +268,7 @@ final class MeshClient {
         .recover(cause -> Future.failedFuture(notSpawned(spec.name, cause)));
   }
 
-  /** Spawns a resident mesh, unless it runs already: then that is the result. */
+  /** Spawns a resident mesh, or returns the existing one. */
   Future<MeshClientState> spawnOrFind(MeshSpec<?> spec, Optional<MeshHandle<?>> base) {
     return spawnOrFind(spec.resident(), base, System.nanoTime() + RESIDENT_SPAWN_TIMEOUT.toNanos());
   }
@@ -289,7 +290,7 @@ final class MeshClient {
                   failure ->
                       isTaken(failure) && System.nanoTime() - deadline < 0
                           ? vertx
-                              .timer(SPAWN_LOOK.toMillis())
+                              .timer(SPAWN_RETRY_DELAY.toMillis())
                               .compose(later -> spawnOrFind(spec, base, deadline))
                           : Future.failedFuture(failure));
             });
@@ -329,7 +330,7 @@ final class MeshClient {
     return new ControllerClient(vertx)
         .spawn(request, RESIDENT_SPAWN_TIMEOUT)
         .compose(spawned -> registry.meshes().get(request.mesh()))
-        .map(found -> found.orElseThrow(() -> new MeshException("it ended at once")));
+        .map(found -> found.orElseThrow(() -> new MeshException("it terminated immediately")));
   }
 
   private static MeshException notSpawned(String mesh, Throwable cause) {
@@ -338,11 +339,10 @@ final class MeshClient {
     }
     String reason = cause.getMessage();
     if (EventBusClient.isNobodyThere(cause)) {
-      reason = "no host of the cluster takes spawn requests; start one";
+      reason = "no host of the cluster accepts spawn requests; start one";
     } else if (EventBusClient.isTimeout(cause)) {
       reason =
-          "no answer within %s s; it may still come up"
-              .formatted(RESIDENT_SPAWN_TIMEOUT.toSeconds());
+          "no answer within %s s; it may still start".formatted(RESIDENT_SPAWN_TIMEOUT.toSeconds());
     }
     return new MeshException("mesh '" + mesh + "' was not spawned: " + reason, cause);
   }
@@ -366,18 +366,18 @@ final class MeshClient {
     return shared[0];
   }
 
-  /** Forgets a mesh that has ended; handles of it keep what they know. */
+  /** Drops a terminated mesh from the cache. Its handles keep their state. */
   void forget(MeshClientState mesh) {
     meshes.computeIfPresent(mesh.name(), (name, known) -> known.refersTo(mesh) ? null : known);
   }
 
-  /** How many meshes it remembers. */
+  /** The number of cached meshes. */
   int openMeshes() {
     meshes.values().removeIf(unused -> unused.refersTo(null));
     return meshes.size();
   }
 
-  /** The calls of a node that wait for an answer; they get the nodes that leave the cluster. */
+  /** The calls of this node that await a reply. They are notified of membership changes. */
   private static final class PendingCalls implements Shareable {
 
     private final Set<Consumer<MembershipChange>> calls = ConcurrentHashMap.newKeySet();

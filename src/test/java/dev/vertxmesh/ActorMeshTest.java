@@ -175,7 +175,7 @@ class ActorMeshTest extends MeshFixture {
     spawner.place("nowhere", "nowhere");
     ActorMesh lost = actors("lost");
     assertThatThrownBy(() -> await(lost.cast(0, "hello")))
-        .hasMessageStartingWith("proc nowhere is not there");
+        .hasMessageStartingWith("proc nowhere is unreachable: no handler");
   }
 
   @Test
@@ -217,7 +217,7 @@ class ActorMeshTest extends MeshFixture {
     ActorMesh actors = actors("scores");
     ValueMesh<Answer> answers = await(actors.ask("?"));
     assertThat(answers.get(0).orThrow()).isEqualTo("rank 0");
-    assertThat(answers.get(2).problem()).startsWith("proc nowhere is not there");
+    assertThat(answers.get(2).problem()).startsWith("proc nowhere is unreachable: no handler");
     CastResult cast = await(actors.cast("hello"));
     assertThat(cast.missed().get(0).ranks()).isEqualTo(Ranks.range(2, 4));
   }

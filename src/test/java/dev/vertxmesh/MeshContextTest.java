@@ -33,7 +33,7 @@ class MeshContextTest {
     Vertx vertx = Vertx.vertx();
     assertThatIllegalArgumentException()
         .isThrownBy(() -> MeshContext.of(vertx.getOrCreateContext()))
-        .withMessageContaining("'mesh' of the config()");
+        .withMessageContaining("'mesh' of its config()");
     TestCluster.await(vertx.close());
   }
 

@@ -215,7 +215,7 @@ class MeshTest extends MeshFixture {
   void resident() {
     assertFails(
         mesh.spawn(1, ProcSpec.named("workers").resident()),
-        "mesh 'workers' was not spawned: no host of the cluster takes spawn requests; start one");
+        "mesh 'workers' was not spawned: no host of the cluster accepts spawn requests; start one");
     ActionConsumer home =
         ActionConsumer.at(vertx, Addresses.spawn())
             .on(Action.SPAWN_MESH, SpawnMesh.class, spawner::atHome);

@@ -119,7 +119,7 @@ final class EndCommands {
           console.line("Terminated by force: " + what.members(Ranks.parse(forced)) + ".");
         }
         for (JsonObject mesh : meshes) {
-          console.line("Also stopped: the ranks there of mesh " + mesh.getString("mesh") + ".");
+          console.line("Also stopped: their actors in mesh " + mesh.getString("mesh") + ".");
         }
       }
       return ExitCode.OK;

@@ -169,7 +169,7 @@ final class MessageCommands {
       } else if (!delivered.isEmpty()) {
         console.line("Delivered to " + Target.named(delivered) + ".");
       }
-      return report(Json.rows(result, "missed"), "take it");
+      return report(Json.rows(result, "missed"), "receive it");
     }
   }
 }

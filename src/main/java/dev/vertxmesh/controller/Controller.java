@@ -44,7 +44,7 @@ final class Controller {
   private static final Logger LOG = LoggerFactory.getLogger(MeshController.class);
 
   /** A host that has just started gets its quorum within this time. */
-  private static final Duration QUORUM_PATIENCE = Duration.ofSeconds(10);
+  private static final Duration QUORUM_WAIT = Duration.ofSeconds(10);
 
   private static final Duration QUORUM_INTERVAL = Duration.ofMillis(100);
 
@@ -108,7 +108,7 @@ final class Controller {
 
   private Future<Void> spawnMesh() {
     InternalNames.requireMesh(order.spec().mesh());
-    return awaitQuorum(QUORUM_PATIENCE)
+    return awaitQuorum(QUORUM_WAIT)
         .compose(quorum -> nextEpoch())
         .map(epoch -> ControllerContext.of(node, order, new Term(epoch, 0)))
         .compose(scope -> new ShapeFinder(scope).find().compose(found -> claim(scope, found)))
@@ -117,13 +117,13 @@ final class Controller {
         .recover(failure -> close().transform(closed -> Future.failedFuture(failure)));
   }
 
-  /** The other side of a partition may have a mesh of this name, which the later one would end. */
-  private Future<Void> awaitQuorum(Duration patience) {
+  /** Waits for quorum: a new mesh would replace one of the same name beyond a partition. */
+  private Future<Void> awaitQuorum(Duration timeout) {
     Quorum quorum = node.quorum();
     if (!order.resident() || quorum.holds()) {
       return Future.succeededFuture();
     }
-    if (patience.isNegative()) {
+    if (timeout.isNegative()) {
       return Future.failedFuture(
           RequestOutcome.noQuorum(
               "cannot spawn '%s': no quorum, %s".formatted(order.spec().mesh(), quorum.reason())));
@@ -131,10 +131,10 @@ final class Controller {
     return node.scheduler()
         .delay(QUORUM_INTERVAL)
         .compose(due -> quorum.review())
-        .compose(reviewed -> awaitQuorum(patience.minus(QUORUM_INTERVAL)));
+        .compose(reviewed -> awaitQuorum(timeout.minus(QUORUM_INTERVAL)));
   }
 
-  /** After a restart the registry may lack a stored mesh of this name: finding it lists it. */
+  /** After a restart the registry may lack a stored mesh of this name; the lookup restores it. */
   private Future<Long> nextEpoch() {
     Future<?> found =
         order.resident()
@@ -182,23 +182,29 @@ final class Controller {
         .compose(open -> resume(before.mesh().node()));
   }
 
-  /** The entry is taken, so nobody else goes on with the mesh: its keeper tries again. */
+  /**
+   * Only logs the failure. This node holds the registry entry, so no other host takes over, and the
+   * {@link RegistrationKeeper} registers the address again.
+   */
   private Future<Void> onNotFound(Throwable failure) {
-    LOG.warn("mesh {}: no node finds its controller yet", order.spec().mesh(), failure);
+    LOG.warn(
+        "mesh {}: the address of its controller is not registered yet",
+        order.spec().mesh(),
+        failure);
     return Future.succeededFuture();
   }
 
   private Future<Void> resume(String lostNode) {
     Future<Void> registered = registered(controlled.resume(lostNode));
     if (mesh.desired().terminating()) {
-      controlled.stop("its controller was lost while it stopped", mesh.stopDeadline());
+      controlled.stop("its controller was lost while it was stopping", mesh.stopDeadline());
     }
     return registered;
   }
 
   /** Leaves the ranks running for a successor, or for this host after its restart. */
   private Future<Void> leave(String where) {
-    controlled.publisher().logPhase(Phase.RUNNING.text(), where, "this node shuts down");
+    controlled.publisher().logPhase(Phase.RUNNING.text(), where, "this node is shutting down");
     return consumer
         .close()
         .transform(
@@ -221,7 +227,9 @@ final class Controller {
     }
   }
 
-  /** Of two controllers of one mesh, the earlier one ends: with its mesh, unless that goes on. */
+  /**
+   * Stops this controller in favour of a newer one. The mesh stops too, unless it was taken over.
+   */
   private void onSuperseded(String why) {
     registration.isTakenOver().onSuccess(taken -> onSuperseded(why, taken));
   }
@@ -231,7 +239,9 @@ final class Controller {
       return;
     }
     if (taken) {
-      controlled.publisher().logLater(Level.WARN, "another host goes on with it: " + why);
+      controlled
+          .publisher()
+          .logLater(Level.WARN, "its controller fails over to another host: " + why);
       steppedDown = true;
       controlled.leave();
       undeploy();
@@ -247,7 +257,12 @@ final class Controller {
     keeper.ifPresent(RegistrationKeeper::end);
     consumer
         .close()
-        .onFailure(failure -> LOG.debug("{}: its address", order.spec().mesh(), failure));
+        .onFailure(
+            failure ->
+                LOG.debug(
+                    "{}: cannot unregister the controller's address",
+                    order.spec().mesh(),
+                    failure));
   }
 
   // Stopping
@@ -255,10 +270,10 @@ final class Controller {
   private Future<?> onRetire(MeshQuery query) {
     mesh.requireOwn(query.mesh(), Ranks.none());
     if (mesh.phase() != Phase.ENDED && !mesh.isExhausted()) {
-      throw ErrorCode.CONFLICT.because("mesh '" + query.mesh() + "' has not ended");
+      throw ErrorCode.CONFLICT.because("mesh '" + query.mesh() + "' has not terminated");
     }
     return controlled
-        .stop("its name is taken again", mesh.stopDeadline())
+        .stop("a new mesh reuses its name", mesh.stopDeadline())
         .compose(ended -> undeployment.get());
   }
 
@@ -269,7 +284,7 @@ final class Controller {
   }
 
   Future<?> stop() {
-    // The end of its node is no stop of the mesh: nobody may read that no rank is to run.
+    // A node shutdown does not stop the mesh, so the metrics must not show zero desired ranks.
     mesh.scope().meters().close();
     if (steppedDown) {
       // The records are the successor's, even if this side of a partition does not show that yet.
@@ -287,7 +302,7 @@ final class Controller {
             });
   }
 
-  /** By this host after its restart, or by the hosts from which it is cut off. */
+  /** Whether this host after a restart, or the hosts that it cannot reach, will resume the mesh. */
   private boolean isResumedLater() {
     return mesh.phase() == Phase.RUNNING
         && order.resident()
@@ -313,7 +328,7 @@ final class Controller {
 
   private Future<Void> close(List<Future<?>> lastWrites) {
     controlled.close();
-    // What ends only now is not retained.
+    // A mesh that terminates during the shutdown is not retained.
     node.controllers().release(this);
     keeper.ifPresent(RegistrationKeeper::end);
     return consumer
@@ -322,7 +337,7 @@ final class Controller {
         .compose(closed -> Future.join(lastWrites).<Void>mapEmpty());
   }
 
-  /** The node that can go on with the mesh when this one ends; none if the mesh ends as well. */
+  /** The node to which the controller can fail over; empty if the mesh stops with this node. */
   private Future<Optional<String>> successor() {
     if (!order.resident() || mesh.phase() != Phase.RUNNING) {
       return Future.succeededFuture(Optional.empty());
@@ -338,7 +353,7 @@ final class Controller {
         .otherwise(Optional.empty());
   }
 
-  /** Once this controller is quiet, and what it leaves is written. */
+  /** Asks the successor to take over, after this controller has stopped and stored its state. */
   private Future<Void> handOver(String successor) {
     String name = order.spec().mesh();
     Duration limit = order.settings().get(MeshSettings.CLEANUP_TIMEOUT);
@@ -348,7 +363,7 @@ final class Controller {
         .onFailure(
             failure ->
                 LOG.warn(
-                    "mesh {}: node {} does not go on with it yet: {}",
+                    "mesh {}: node {} has not taken over its controller yet: {}",
                     name,
                     successor,
                     EventBusClient.describe(failure)));

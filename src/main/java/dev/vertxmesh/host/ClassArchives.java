@@ -221,7 +221,7 @@ final class ClassArchives {
             exit ->
                 exit.isClean()
                     ? Future.succeededFuture()
-                    : Future.failedFuture("the JVM that was to write it " + exit));
+                    : Future.failedFuture("the JVM that writes the archive " + exit));
   }
 
   private void refuse(ReplicaArchive archive) {
@@ -338,7 +338,7 @@ final class ClassArchives {
 
   private static void requireRoom(Path directory) throws IOException {
     if (directory.toFile().getUsableSpace() < ROOM) {
-      throw new IOException("there is less than 500 MB of room in " + directory);
+      throw new IOException("there is less than 500 MB of free space in " + directory);
     }
   }
 
@@ -417,7 +417,7 @@ final class ClassArchives {
   private Path keep(Path part, String key, Exit exit) throws IOException {
     long size = Files.size(part);
     if (!exit.isClean() || size == 0) {
-      throw new IOException("the JVM that was to write it " + exit);
+      throw new IOException("the JVM that writes the archive " + exit);
     }
     AtomicFiles.sync(part);
     Path archive = directory.resolve(key + "." + size);

@@ -152,7 +152,7 @@ public final class HostAgent extends AgentVerticle {
             .end(options.settings().get(MeshSettings.LIFELINE_CLOSE_GRACE));
     if (!procs.isEmpty()) {
       LOG.warn(
-          "ended {} procs that an earlier run of a host had left in {}: {}",
+          "terminated {} procs that an earlier run of a host had left in {}: {}",
           procs.size(),
           options.directory(),
           String.join(", ", procs));
@@ -437,7 +437,7 @@ public final class HostAgent extends AgentVerticle {
                   directory::hasQuorum,
                   () -> usage.samples(context));
       LOG.info(
-          "host {}: starting → running: takes up to {} procs; their logs are in {}",
+          "host {}: starting → running: accepts up to {} procs; their logs are in {}",
           record.name(),
           record.maxProcs(),
           options.logs());
@@ -446,7 +446,8 @@ public final class HostAgent extends AgentVerticle {
     Future<Optional<String>> refusal() {
       return procs.isHostStopping()
           ? Future.succeededFuture(
-              Optional.of("host " + record.name() + " ends its procs, and takes none"))
+              Optional.of(
+                  "host " + record.name() + " is stopping its procs, and accepts no new ones"))
           : obstacle();
     }
 
@@ -508,7 +509,9 @@ public final class HostAgent extends AgentVerticle {
               forgotten -> {
                 if (!forgotten) {
                   throw ErrorCode.CONFLICT.because(
-                      "host '" + request.host() + "' is not silent: there is nothing to forget");
+                      "host '"
+                          + request.host()
+                          + "' is not listed as unreachable: there is nothing to forget");
                 }
                 return Ack.YES;
               });
@@ -573,7 +576,7 @@ public final class HostAgent extends AgentVerticle {
               .compose(
                   thawed -> requests.shutDown(new StopAll(GOODBYE, grace), limit, handover::stays));
       return Deadlines.within(
-              vertx, limit.plus(stopExtension), "ending the procs of " + record.name(), ends)
+              vertx, limit.plus(stopExtension), "stopping the procs of " + record.name(), ends)
           .<Void>mapEmpty()
           .recover(late -> killAll())
           .transform(done -> leave());

@@ -313,8 +313,7 @@ final class LaunchPlanner {
   private static void refuseForbidden(Map<String, String> asked) {
     for (String key : asked.keySet()) {
       if (OF_THE_HOST.stream().anyMatch(key::startsWith)) {
-        throw ErrorCode.FORBIDDEN.because(
-            "a spawn must not set " + key + ": the host decides on it");
+        throw ErrorCode.FORBIDDEN.because("a spawn must not set " + key + ": the host sets it");
       }
     }
     try {
@@ -350,10 +349,10 @@ final class LaunchPlanner {
         throw ErrorCode.BAD_REQUEST.because(
             onHost()
                 + "its class path lacks vertx-mesh, so no proc can start. Run the application by"
-                + " `java -cp` or as a flat jar, not by `mvn exec:java`, as a Spring Boot jar or on"
-                + " the module path; or name its class path as "
+                + " `java -cp` or as a flat jar, not by `mvn exec:java`, as a Spring Boot jar or"
+                + " on the module path; or configure its class path as "
                 + MeshSettings.HOST_CLASSPATH
-                + ", and that entry in the spawn");
+                + ", and name that entry in the spawn");
       }
     }
   }
@@ -361,7 +360,7 @@ final class LaunchPlanner {
   private void requirePath(String key, Path path) {
     if (!Files.exists(path)) {
       throw ErrorCode.BAD_REQUEST.because(
-          onHost() + "the path " + path + " does not exist, which " + key + " names");
+          onHost() + "the path " + path + " does not exist (configured in " + key + ")");
     }
   }
 

@@ -114,10 +114,14 @@ final class ProcReplacer {
 
   private Future<Void> giveBack(LaunchedProc present, LaunchedProc successor, Throwable failure) {
     return succeed(present, successor.isGone())
-        .onFailure(lost -> LOG.warn("{}: not all is back: {}", present.id(), lost.getMessage()))
+        .onFailure(
+            lost ->
+                LOG.warn(
+                    "{}: not all actors have migrated back: {}", present.id(), lost.getMessage()))
         .transform(
             back -> {
-              runner.end(List.of(successor), "what ran before goes on", grace);
+              runner.end(
+                  List.of(successor), "the proc that it was to replace keeps running", grace);
               return Future.failedFuture(failure);
             });
   }
@@ -208,7 +212,7 @@ final class ProcReplacer {
                   }));
     }
     return scheduler
-        .within(patience, "moving out", Future.join(moves))
+        .within(patience, "migrating the ranks", Future.join(moves))
         .transform(over -> Future.succeededFuture(new TreeMap<>(refusals)));
   }
 

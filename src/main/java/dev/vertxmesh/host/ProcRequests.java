@@ -222,7 +222,7 @@ final class ProcRequests {
   private Future<Ack> onStopProcs(StopRanks request) {
     runner
         .end(covered(request), request.reason(), request.deadline())
-        .onFailure(failure -> LOG.error("stopping {} went wrong", request.mesh(), failure));
+        .onFailure(failure -> LOG.error("cannot stop {}", request.mesh(), failure));
     return Future.succeededFuture(Ack.YES);
   }
 

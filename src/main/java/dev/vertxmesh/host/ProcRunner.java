@@ -349,13 +349,13 @@ final class ProcRunner implements ProcLauncher {
   }
 
   private Future<Void> awaitExit(LaunchedProc proc, LaunchedProcess process, Duration limit) {
-    return Deadlines.within(vertx, limit, "the end of " + proc.id(), process.ended())
+    return Deadlines.within(vertx, limit, "the exit of " + proc.id(), process.ended())
         .<Void>mapEmpty()
         .otherwiseEmpty();
   }
 
   private Future<Void> bounded(LaunchedProc proc, Duration limit, Future<Void> end) {
-    return Deadlines.within(vertx, limit.plus(AFTER_KILL), "the end of " + proc.id(), end)
+    return Deadlines.within(vertx, limit.plus(AFTER_KILL), "the exit of " + proc.id(), end)
         .onFailure(failure -> LOG.warn("{}", failure.getMessage()));
   }
 

@@ -89,7 +89,7 @@ final class ProcUsage {
       vertx
           .executeBlocking(() -> measure(pids), false)
           .onSuccess(this::take)
-          .onFailure(failure -> LOG.warn("the procs were not measured", failure))
+          .onFailure(failure -> LOG.warn("cannot measure the resource usage of the procs", failure))
           .onComplete(done -> busy = false);
     }
   }

@@ -77,7 +77,7 @@ public final class ActorMessenger {
   }
 
   /**
-   * Sends a cast or an ask. From any thread.
+   * Sends a cast or an ask. Thread-safe.
    *
    * @param target selects the ranks, once the size of the mesh is known
    * @return completed on the caller's context, with outcomes that name each rank once
@@ -125,7 +125,7 @@ public final class ActorMessenger {
     return headers.entries();
   }
 
-  /** Completes once earlier calls have left, or after a short time. From any thread. */
+  /** Completes once earlier calls have been sent, or after a short timeout. Thread-safe. */
   public Future<?> flushed() {
     return Contexts.on(
         context,
@@ -138,7 +138,7 @@ public final class ActorMessenger {
                     })));
   }
 
-  /** The mesh was spawned again, with other procs and another controller. From any thread. */
+  /** The mesh was spawned again, with other procs and another controller. Thread-safe. */
   public void reset() {
     context.runOnContext(
         turn -> {
@@ -168,11 +168,11 @@ public final class ActorMessenger {
     }
   }
 
-  private void drain(int most) {
+  private void drain(int maxCalls) {
     if (calls.isEmpty() || !prepare()) {
       return;
     }
-    for (int routed = 0; routed < most && !calls.isEmpty(); routed++) {
+    for (int routed = 0; routed < maxCalls && !calls.isEmpty(); routed++) {
       Call call = calls.remove();
       try {
         routes.route(call.begin(++sequence));

@@ -34,7 +34,7 @@ public final class Outbox implements Shareable {
     this.limit = limit;
   }
 
-  /** The outbox of this node, which may use a quarter of the heap. From any thread. */
+  /** The outbox of this node, which may use a quarter of the heap. Thread-safe. */
   public static Outbox of(Vertx vertx) {
     LocalMap<String, Outbox> all = vertx.sharedData().getLocalMap(Outbox.class.getName());
     return all.computeIfAbsent(
@@ -49,7 +49,7 @@ public final class Outbox implements Shareable {
     return context;
   }
 
-  /** Accounts for {@code call} until {@code done}, or refuses it. From any thread. */
+  /** Accounts for {@code call} until {@code done}, or refuses it. Thread-safe. */
   boolean admit(Call call, Future<?> done) {
     if (bytes.get() >= limit) {
       call.begin(0).settleAll(busy(limit));

@@ -161,7 +161,7 @@ final class ProcLink {
     opened.tryComplete();
   }
 
-  /** Completes once the proc has answered, and the first messages have left. */
+  /** Completes once the proc has answered, and the first messages have been sent. */
   Future<Void> opened() {
     return opened.future();
   }
@@ -335,7 +335,7 @@ final class ProcLink {
 
   private void onAbsent(Part part) {
     Outcome absent =
-        problem(FailureKind.UNREACHABLE, "is not there: no handler at " + Addresses.proc(proc));
+        problem(FailureKind.UNREACHABLE, "is unreachable: no handler at " + Addresses.proc(proc));
     if (part.absentAgain(proc)) {
       part.settleAll(absent);
     } else {

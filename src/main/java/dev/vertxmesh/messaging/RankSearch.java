@@ -14,15 +14,14 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Holds the messages for ranks whose location is unknown, and asks the controller for it. The
- * question is repeated, because one that reaches a controller during its handover is never
- * answered.
+ * Holds the messages for ranks whose location is unknown, and asks the controller for it. The query
+ * is repeated, because one that reaches a controller during its handover is never answered.
  */
 final class RankSearch {
 
   static final Duration TIMEOUT = Duration.ofSeconds(6);
 
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration LONG_POLL_WAIT = Duration.ofSeconds(1);
   private static final Outcome NOT_BACK =
       Outcome.failed(FailureKind.RANK_DOWN, "it is restarting, and did not run again in time");
 
@@ -48,7 +47,7 @@ final class RankSearch {
   /** The outcome of messages that expire while they wait. */
   private Outcome expired = NOT_BACK;
 
-  /** The questions under way: answered at once, and answered when ranks run. */
+  /** The queries in flight: {@code check} is answered at once, and {@code poll} when ranks run. */
   private Future<?> check = Future.succeededFuture();
 
   private Future<?> poll = Future.succeededFuture();
@@ -90,7 +89,7 @@ final class RankSearch {
     paused = true;
   }
 
-  /** Asks again, without waiting for the answers to earlier questions. */
+  /** Asks again, without waiting for the answers to earlier queries. */
   void askAgain() {
     check = Future.succeededFuture();
     poll = Future.succeededFuture();
@@ -101,7 +100,7 @@ final class RankSearch {
   void tick(long now) {
     paused = false;
     backlog.expire(now, expired);
-    if (now - askedAt > PATIENCE.toNanos()) {
+    if (now - askedAt > LONG_POLL_WAIT.toNanos()) {
       askAgain();
     } else {
       ask();
@@ -126,21 +125,21 @@ final class RankSearch {
       checkDue = false;
       check = ask(Duration.ZERO);
     } else if (poll.isComplete()) {
-      poll = ask(PATIENCE);
+      poll = ask(LONG_POLL_WAIT);
     }
   }
 
-  private Future<?> ask(Duration patience) {
+  private Future<?> ask(Duration maxWait) {
     long now = System.nanoTime();
     long calls = latestCall;
     // A proc may know of a termination before the controller does.
     long after = reason.returned() ? reason.end().map(MeshEvent::incarnation).orElse(0L) : 0;
     askedAt = now;
-    return mesh.find(new FindRanks(mesh.name(), ranks, after, gone, patience), TIMEOUT)
+    return mesh.find(new FindRanks(mesh.name(), ranks, after, gone, maxWait), TIMEOUT)
         .onComplete(
             found -> {
               boolean progress = onAnswer(found, calls);
-              if (progress || patience.isZero() || latestCall > calls) {
+              if (progress || maxWait.isZero() || latestCall > calls) {
                 ask();
               }
             },
@@ -152,14 +151,14 @@ final class RankSearch {
   }
 
   /**
-   * A slow failure is a lost question or a failover; a prompt one means that no controller is left.
+   * A slow failure is a lost query or a failover; a prompt one means that no controller is left.
    */
   private static boolean isFinal(Throwable failure, long afterNanos) {
     boolean busy = ErrorCode.UNAVAILABLE.matches(failure.getCause());
     return !busy && afterNanos < TIMEOUT.toNanos() / 2;
   }
 
-  /** Applies an answer, which can only fail calls that were made before the question. */
+  /** Applies an answer, which can only fail calls that were made before the query. */
   private boolean onAnswer(FoundRanks found, long calls) {
     expired =
         found

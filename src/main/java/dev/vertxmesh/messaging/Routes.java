@@ -206,7 +206,7 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
     return incarnations.tailMap(incarnation, false).values().stream().reduce(ranks, Ranks::minus);
   }
 
-  /** What has not answered never will; the controller knows why. */
+  /** Fails the messages in flight, which will never be answered, with the controller's causes. */
   private void onMeshEnded() {
     Outcome ended = Outcome.failed(FailureKind.RANK_DOWN, "its mesh has ended");
     List<Part> open = inFlight();
@@ -253,7 +253,7 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
 
   // Time
 
-  /** Expires messages and idle links, and repeats lost questions. */
+  /** Expires messages and idle links, and repeats lost queries. */
   void tick(long now) {
     links.forEach(link -> link.tick(now));
     links.removeIf(link -> link.retire(now));

@@ -24,7 +24,7 @@ public final class Checks {
     String text = require(field, value);
     if (text.length() > MOST_CHARACTERS) {
       throw new IllegalArgumentException(
-          "field '%s' has %s characters; the most is %s"
+          "field '%s' has %s characters; the maximum is %s"
               .formatted(field, text.length(), MOST_CHARACTERS));
     }
     if (text.chars().anyMatch(LogText::breaks)) {
@@ -41,7 +41,7 @@ public final class Checks {
   public static int atLeast(int least, String field, int value) {
     if (value < least) {
       throw new IllegalArgumentException(
-          "field '" + field + "' is " + value + "; the least is " + least);
+          "field '" + field + "' is " + value + "; the minimum is " + least);
     }
     return value;
   }

@@ -52,7 +52,7 @@ public final class HostNode {
   private static final Duration REST_LIMIT = Duration.ofSeconds(10);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(95);
 
-  /** How long another host takes to go on with a controller. */
+  /** How long another host needs to take over a controller. */
   private static final Duration TAKEOVER = Duration.ofSeconds(2);
 
   private final Vertx vertx;
@@ -70,7 +70,9 @@ public final class HostNode {
     Registry.hazelcast(vertx).getLifecycleService().addLifecycleListener(this::onLifecycle);
   }
 
-  /** A host that is no member any more would go on without being found. */
+  /**
+   * Detects a Hazelcast shutdown: the host would otherwise keep running, unreachable for others.
+   */
   private void onLifecycle(LifecycleEvent event) {
     if (event.getState() == LifecycleState.SHUTDOWN && !leaving) {
       String message =
@@ -81,7 +83,7 @@ public final class HostNode {
   }
 
   /**
-   * Tries whether a host would start: its member begins a cluster of its own, and leaves it.
+   * Checks whether a host would start, by forming a separate cluster and leaving it.
    *
    * @return where it listened for members; failed as {@link #start}
    */
@@ -102,7 +104,7 @@ public final class HostNode {
             });
   }
 
-  /** A number among the properties of Hazelcast, as a host with these settings has it. */
+  /** The value of a numeric Hazelcast property on a host with these settings. */
   public static int clusterProperty(Settings settings, String name, int byDefault) {
     Config config = HazelcastConfigs.load(ClusterOptions.host(settings));
     return new HazelcastProperties(config).getInteger(new HazelcastProperty(name, byDefault));
@@ -146,7 +148,7 @@ public final class HostNode {
     ApiServer.requireSafeWrites(settings);
   }
 
-  /** Ranks must not end by their lease before another host goes on with their controller. */
+  /** Checks that leases cannot expire before a controller has failed over. */
   static void requireTakeover(Settings settings, Config config) {
     HazelcastProperty silence = ClusterProperty.MAX_NO_HEARTBEAT_SECONDS;
     long lost = new HazelcastProperties(config).getSeconds(silence);
@@ -180,8 +182,8 @@ public final class HostNode {
   }
 
   /**
-   * Makes this JVM a host that listens on any free port, and joins no others than {@code members};
-   * without any it starts a cluster.
+   * Makes this JVM a host that listens on any free port, and joins only {@code members}; without
+   * any it starts a cluster.
    */
   public static Future<HostNode> start(Settings settings, List<String> members) {
     return start(settings, ClusterOptions.host(settings, members));
@@ -207,7 +209,7 @@ public final class HostNode {
             });
   }
 
-  /** The Future belongs to no context: those of a Vertx that is closed complete nothing. */
+  /** The result has no context, because the contexts of a closed Vertx run no handlers. */
   private static Future<HostNode> deploy(
       Vertx vertx, Settings settings, NodeApi api, int leftovers) {
     HostAgent agent = new HostAgent(ClusteredVertx.withKeys(vertx, settings), leftovers);
@@ -223,8 +225,8 @@ public final class HostNode {
   }
 
   /**
-   * What a host runs, in order; returns the deployment of the agent. The cleaner is first: the name
-   * of a host that has died must be free when it starts again.
+   * Deploys the verticles of a host in order, and returns the deployment of the agent. The cleaner
+   * is first: the name of a host that has died must be free when it starts again.
    */
   static Future<String> deploy(Vertx vertx, HostAgent agent, Settings settings, NodeApi api) {
     HazelcastConfigs.warnings(vertx).forEach(LOG::warn);
@@ -246,9 +248,7 @@ public final class HostNode {
                     .map(deployed));
   }
 
-  /**
-   * Does what the first deployment would wait for. That repeats and reports whatever fails here.
-   */
+  /** Warms up what the first deployment needs. That deployment retries and reports any failure. */
   private static Void prepareDeployments() throws IOException {
     JavaAgent.prepare();
     Json.prepare(SpawnMesh.class, SpawnProcs.class, StateReport.class);
@@ -271,12 +271,12 @@ public final class HostNode {
     return vertx;
   }
 
-  /** Where this node takes new members: {@code host:port}. */
+  /** The {@code host:port} address at which new members join this node. */
   public String memberAddress() {
     return Registry.of(vertx).membership().localAddress();
   }
 
-  /** Where its HTTP API is; empty if it serves none. */
+  /** The URL of the HTTP API; empty if this host serves none. */
   public Optional<String> url() {
     return api.url();
   }
@@ -291,7 +291,9 @@ public final class HostNode {
     return agent.enableReload(check);
   }
 
-  /** Ends the procs, and leaves the cluster in order; completed at its deadline at the latest. */
+  /**
+   * Stops the procs, and leaves the cluster gracefully. Completes by its deadline at the latest.
+   */
   public Future<Void> stop(String reason) {
     LOG.debug("host {} stops: {}", name(), reason);
     leaving = true;

@@ -135,8 +135,8 @@ public final class ActionConsumer implements Endpoint {
       return message.body();
     } catch (DecodeException broken) {
       throw ErrorCode.BAD_REQUEST.because(
-          "the body cannot be decoded: it is not JSON, or a text, a number or the nesting in it is"
-              + " too long");
+          "the body cannot be decoded: it is not JSON, or a string or number in it is too"
+              + " long, or it is nested too deeply");
     }
   }
 
@@ -274,7 +274,8 @@ public final class ActionConsumer implements Endpoint {
     }
     int code = refusal.orElse(ErrorCode.FAILED).code();
     if (message.isSend() && message.replyAddress() != null) {
-      String sentence = failure instanceof ReplyException ? "further on: " + text : text;
+      String sentence =
+          failure instanceof ReplyException ? "a downstream request failed: " + text : text;
       Refusal refused = new Refusal(code, LogText.cut(sentence, MAX_CHARACTERS));
       Optional<RequestOutcome> outcome = RequestOutcome.of(failure);
       if (outcome.isPresent() && message.headers().contains(Headers.OUTCOME)) {

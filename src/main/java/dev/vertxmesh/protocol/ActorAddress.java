@@ -73,9 +73,10 @@ public record ActorAddress(String mesh, int rank, long incarnation, Extent exten
     return new IllegalArgumentException(
         "'"
             + address
-            + "' is not the inbox of an actor, which is in the entry '"
+            + "' is not the inbox address of an actor; a verticle deployed by a mesh finds its"
+            + " address in the entry '"
             + CONFIG_KEY
-            + "' of the config() of a verticle that a mesh deployed");
+            + "' of its config()");
   }
 
   /** The inboxes of all ranks of one incarnation; the parts that they share are built once. */

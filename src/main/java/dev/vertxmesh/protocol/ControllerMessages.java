@@ -194,14 +194,17 @@ public final class ControllerMessages {
       deadline = Checks.orElse(deadline, Duration.ofHours(1));
       if (jar.filter(name -> !InternalNames.isUploadedJar(name)).isPresent()) {
         throw new IllegalArgumentException(
-            "field 'jar' is '" + jar.get() + "': name it as the host did that has taken it");
+            "field 'jar' is '"
+                + jar.get()
+                + "': use the name that the host returned for the upload");
       }
       boolean changes =
           Stream.of(classPath, jar, jvmOptions, type, config, service)
               .anyMatch(Optional::isPresent);
       if (back && changes) {
         throw new IllegalArgumentException(
-            "field 'back' returns to what the ranks had before: name no change beside it");
+            "field 'back' rolls back to the previous version, and cannot be combined with"
+                + " other changes");
       }
     }
 
@@ -423,7 +426,7 @@ public final class ControllerMessages {
               threading != SpawnActors.Threading.EVENT_LOOP));
       requireUse(
           starts && !actors,
-          "procs that are started",
+          "procs that the mesh starts",
           Map.of(
               "class-path",
               !classPath.isEmpty(),
@@ -439,7 +442,7 @@ public final class ControllerMessages {
               !settings.isEmpty()));
       requireUse(
           starts,
-          "procs and actors that are started",
+          "procs and actors that the mesh starts",
           Map.of(
               "on", on.isPresent(),
               "extent", !extent.equals(Extent.unity()),
@@ -451,7 +454,7 @@ public final class ControllerMessages {
           "a mesh without 'replicas'",
           Map.of("extent", !extent.equals(Extent.unity())));
       requireUse(
-          on.isPresent(), "a mesh that stands 'on' another", Map.of("slice", slice.isPresent()));
+          on.isPresent(), "a mesh that runs 'on' another", Map.of("slice", slice.isPresent()));
       requireUse(
           owner.isEmpty(),
           "a mesh without an 'owner'",
@@ -473,7 +476,7 @@ public final class ControllerMessages {
       }
       if (inbox.isPresent() && (!actors || inbox.get() < 1)) {
         throw new IllegalArgumentException(
-            "field 'inbox' is how many messages may wait for an actor: 1 or more, for actors only");
+            "field 'inbox' is the maximum queue depth of an actor: 1 or more, for actors only");
       }
     }
 

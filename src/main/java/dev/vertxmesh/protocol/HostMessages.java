@@ -283,11 +283,15 @@ public final class HostMessages {
       mostBytes = Checks.atLeast(1, "most-bytes", Checks.orElse(mostBytes, MOST_BYTES));
       if (mostBytes > MOST_BYTES) {
         throw new IllegalArgumentException(
-            "field 'most-bytes' is " + mostBytes + "; the most is " + MOST_BYTES);
+            "field 'most-bytes' is " + mostBytes + "; the maximum is " + MOST_BYTES);
       }
       if (from < TAIL) {
         throw new IllegalArgumentException(
-            "field 'from' is " + from + "; the least is 0, or " + TAIL + " for the end of the log");
+            "field 'from' is "
+                + from
+                + "; the minimum is 0, or "
+                + TAIL
+                + " for the end of the log");
       }
     }
 
@@ -307,7 +311,8 @@ public final class HostMessages {
 
     public ReadJar {
       if (!InternalNames.isUploadedJar(Checks.line("jar", jar))) {
-        throw new IllegalArgumentException("field 'jar' is '" + jar + "', which no host has named");
+        throw new IllegalArgumentException(
+            "field 'jar' is '" + jar + "', which is not the name of an uploaded jar");
       }
     }
   }

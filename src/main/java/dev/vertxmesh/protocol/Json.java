@@ -183,7 +183,7 @@ public final class Json {
     byte[] bytes = bytesOf(body);
     if (bytes.length > limit) {
       throw ErrorCode.BAD_REQUEST.because(
-          "the body has %s bytes; the most is %s (%s)"
+          "the body has %s bytes; the maximum is %s (%s)"
               .formatted(bytes.length, limit, MeshSettings.MESSAGE_LIMIT));
     }
     try {
@@ -317,7 +317,7 @@ public final class Json {
         return subject + (isNull(mismatch) ? " is missing" : " must be " + wanted(mismatch, path));
       }
       if (root instanceof InputCoercionException) {
-        return subject + " is out of the range of its kind of number";
+        return subject + " is out of range for its numeric type";
       }
       if (root instanceof JsonProcessingException syntax) {
         return BODY + " is not JSON: " + reasonOf(syntax);
@@ -374,7 +374,7 @@ public final class Json {
         return "true or false";
       }
       if (type == byte[].class) {
-        return "bytes in base64, with the alphabet for URLs";
+        return "bytes in URL-safe base64";
       }
       if (Collection.class.isAssignableFrom(type)) {
         return "a list";
@@ -387,7 +387,7 @@ public final class Json {
         return "it ends too early";
       }
       if (syntax instanceof StreamConstraintsException) {
-        return "a text, a number or the nesting in it is too long";
+        return "a string or number in it is too long, or it is nested too deeply";
       }
       return syntax.getOriginalMessage();
     }

@@ -194,12 +194,12 @@ final class JsonModule {
     long milliseconds = in.getLongValue();
     if (milliseconds < 0) {
       throw new IllegalArgumentException(
-          milliseconds + " is not a duration: the least is 0 milliseconds");
+          milliseconds + " is not a duration: the minimum is 0 milliseconds");
     }
     if (milliseconds > LONGEST.toMillis()) {
       throw new IllegalArgumentException(
           milliseconds
-              + " is too long: the most is a year, "
+              + " is too long: the maximum is a year, "
               + LONGEST.toMillis()
               + " milliseconds");
     }

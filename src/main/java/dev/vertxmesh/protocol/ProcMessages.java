@@ -74,7 +74,7 @@ public final class ProcMessages {
                 || body instanceof Boolean;
         if (!json) {
           throw new IllegalArgumentException(
-              "it replied a "
+              "it replied with a "
                   + body.getClass().getTypeName()
                   + "; an ask takes JSON, text, numbers, booleans and buffers");
         }

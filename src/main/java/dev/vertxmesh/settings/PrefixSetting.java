@@ -37,7 +37,8 @@ public record PrefixSetting(
     if (!options.isEmpty()
         && !Arrays.stream(options.split("\\s+")).allMatch(word -> word.startsWith("-"))) {
       throw new IllegalArgumentException(
-          "each JVM option begins with -, and blanks separate them: their values can have none");
+          "each JVM option must begin with -, and spaces separate the options, so a value"
+              + " cannot contain a space");
     }
     return options;
   }

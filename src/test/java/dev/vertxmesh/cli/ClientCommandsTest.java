@@ -375,7 +375,7 @@ final class ClientCommandsTest {
     api.answer("meshes/scores/cast", "{\"delivered\": \"0\", \"missed\": " + missed + "}");
     assertThat(api.run("cast", "scores", "hello")).isEqualTo(1);
     assertThat(api.stdout()).isEqualTo("Delivered to rank 0.\n");
-    assertThat(api.stderr()).isEqualTo("mesh: ranks 2-3 did not take it: they ended\n");
+    assertThat(api.stderr()).isEqualTo("mesh: ranks 2-3 did not receive it: they ended\n");
   }
 
   @Test
@@ -426,7 +426,7 @@ final class ClientCommandsTest {
     api.answer("meshes/workers/stop", "{\"left\": \"\", \"forced\": \"\"}");
     assertThat(api.run("stop", "workers")).isZero();
     assertThat(api.stdout())
-        .isEqualTo("Stopped mesh workers.\nAlso stopped: the ranks there of mesh scores.\n");
+        .isEqualTo("Stopped mesh workers.\nAlso stopped: their actors in mesh scores.\n");
   }
 
   @Test

@@ -73,7 +73,7 @@ class RetentionTest {
   void retire() {
     mesh.spawn(Order.actors("scores", "workers"));
     assertThatThrownBy(() -> mesh.ask("scores", Action.RETIRE, Object.class))
-        .hasMessageContaining("has not ended");
+        .hasMessageContaining("has not terminated");
 
     mesh.stop("scores");
     mesh.ask("scores", Action.RETIRE, Object.class);

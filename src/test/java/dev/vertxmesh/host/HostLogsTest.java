@@ -130,7 +130,7 @@ class HostLogsTest {
   void bounds() {
     host.start();
     assertThatThrownBy(() -> get(tryRead(Map.of("proc", "w", "most-bytes", 262_145))))
-        .hasMessageContaining("the most is 262144");
+        .hasMessageContaining("the maximum is 262144");
     assertThatThrownBy(() -> get(tryRead(Map.of("proc", "w", "from", -2))))
         .hasMessageContaining("'from' is -2");
     assertThatThrownBy(() -> get(tryRead(Map.of("proc", "w", "stream", "middle"))))

@@ -234,7 +234,7 @@ class LaunchPlannerTest {
   void badOptions() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> options(new JsonObject().put("mesh.host.jvm-options.x", "-Xmx1g big")))
-        .withMessageContainingAll("mesh.host.jvm-options.x", "begins with -");
+        .withMessageContainingAll("mesh.host.jvm-options.x", "must begin with -");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> options(new JsonObject().put("mesh.host.name", "x".repeat(96))))
         .withMessageContaining("96 characters; at most 95");

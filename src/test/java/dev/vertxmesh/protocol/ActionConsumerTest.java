@@ -277,7 +277,7 @@ class ActionConsumerTest {
     assertRefused(
         send(Json.toBuffer(QUERY), "get-state"),
         ErrorCode.BAD_REQUEST,
-        "the body has 17 bytes; the most is 5 (mesh.message.limit)");
+        "the body has 17 bytes; the maximum is 5 (mesh.message.limit)");
     assertThat(await(send(Json.toBuffer(QUERY), "notice"))).isNotNull();
   }
 
@@ -338,7 +338,10 @@ class ActionConsumerTest {
     open(
         query ->
             Future.failedFuture(new ReplyException(ReplyFailure.RECIPIENT_FAILURE, 404, "gone")));
-    assertRefused(send(Json.toJson(QUERY), "get-state"), ErrorCode.NOT_FOUND, "further on: gone");
+    assertRefused(
+        send(Json.toJson(QUERY), "get-state"),
+        ErrorCode.NOT_FOUND,
+        "a downstream request failed: gone");
   }
 
   @Test

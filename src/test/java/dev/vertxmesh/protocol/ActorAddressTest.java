@@ -63,8 +63,8 @@ class ActorAddressTest {
         .hasMessage(
             "'"
                 + address
-                + "' is not the inbox of an actor, which is in the entry 'mesh' of the config()"
-                + " of a verticle that a mesh deployed");
+                + "' is not the inbox address of an actor; a verticle deployed by a mesh finds its"
+                + " address in the entry 'mesh' of its config()");
   }
 
   static Stream<Object> bodies() {
@@ -107,7 +107,7 @@ class ActorAddressTest {
   void strangeReply() {
     assertThatThrownBy(() -> Reply.of(1, new Object()))
         .hasMessage(
-            "it replied a java.lang.Object; an ask takes JSON, text, numbers, booleans and"
+            "it replied with a java.lang.Object; an ask takes JSON, text, numbers, booleans and"
                 + " buffers");
   }
 

@@ -177,7 +177,7 @@ class JsonTest {
       delimiter = '|',
       textBlock =
           """
-          {"kind": "actors", "on": "p", "type": "T", "settings": {"mesh.x": "1"}, "class-path": ["lib"]} | 'class-path', 'settings' would have no effect: only for procs that are started
+          {"kind": "actors", "on": "p", "type": "T", "settings": {"mesh.x": "1"}, "class-path": ["lib"]} | 'class-path', 'settings' would have no effect: only for procs that the mesh starts
           {"kind": "actors", "on": "p", "type": "T", "jvm-options": "big"} | 'jvm-options' would
           {"kind": "actors", "on": "p", "type": "T", "members": ["a"]}     | 'members' would
           {"kind": "actors", "on": "p", "type": "T", "hosts": 2}           | 'hosts' would

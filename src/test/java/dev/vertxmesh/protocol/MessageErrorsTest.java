@@ -80,7 +80,7 @@ class MessageErrorsTest {
         Arguments.of(
             StopRanks.class,
             stopWith("epoch", "99999999999999999999"),
-            "field 'epoch' is out of the range of its kind of number"),
+            "field 'epoch' is out of range for its numeric type"),
         Arguments.of(
             StopRanks.class,
             stopWith("deadline-ms", "'5s'"),
@@ -88,11 +88,11 @@ class MessageErrorsTest {
         Arguments.of(
             StopRanks.class,
             stopWith("deadline-ms", "-5"),
-            "field 'deadline-ms': -5 is not a duration: the least is 0 milliseconds"),
+            "field 'deadline-ms': -5 is not a duration: the minimum is 0 milliseconds"),
         Arguments.of(
             StopRanks.class,
             stopWith("deadline-ms", "31536000001"),
-            "field 'deadline-ms': 31536000001 is too long: the most is a year, 31536000000"
+            "field 'deadline-ms': 31536000001 is too long: the maximum is a year, 31536000000"
                 + " milliseconds"),
         Arguments.of(
             StopMesh.class,
@@ -101,7 +101,7 @@ class MessageErrorsTest {
         Arguments.of(
             StopMesh.class,
             "{'mesh':'m','reason':'" + "r".repeat(1001) + "'}",
-            "field 'reason' has 1001 characters; the most is 1000"),
+            "field 'reason' has 1001 characters; the maximum is 1000"),
         Arguments.of(
             StopMesh.class,
             "{'mesh':'m','by-owner':'yes'}",
@@ -125,11 +125,11 @@ class MessageErrorsTest {
         Arguments.of(
             Subscribe.class,
             "{'mesh':'m','address':'a','handlers':0}",
-            "field 'handlers' is 0; the least is 1"),
+            "field 'handlers' is 0; the minimum is 1"),
         Arguments.of(
             AskReply.class,
             "{'replies':[{'ranks':'0','buffer':'?'}]}",
-            "field 'replies[0].buffer' must be bytes in base64, with the alphabet for URLs"));
+            "field 'replies[0].buffer' must be bytes in URL-safe base64"));
   }
 
   static Stream<Arguments> malformed() {
@@ -204,7 +204,7 @@ class MessageErrorsTest {
     for (Object form : List.of(body, body.toBuffer(), body.encode())) {
       assertThatThrownBy(() -> Json.read(MeshQuery.class, form, 11))
           .isInstanceOf(RequestRejectedException.class)
-          .hasMessage("the body has 12 bytes; the most is 11 (mesh.message.limit)");
+          .hasMessage("the body has 12 bytes; the maximum is 11 (mesh.message.limit)");
     }
   }
 
@@ -225,7 +225,7 @@ class MessageErrorsTest {
     assertRefused(
         SpawnActors.class,
         Buffer.buffer(deep),
-        "the body is not JSON: a text, a number or the nesting in it is too long");
+        "the body is not JSON: a string or number in it is too long, or it is nested too deeply");
     assertRefusedLike(
         StopRanks.class,
         Buffer.buffer(stopWith("ranks", "'3-1'").replace('\'', '"')),

@@ -228,7 +228,7 @@ class BadInputIT {
     return Stream.of(
         Arguments.of(
             spawn("x").put("extent", "a=1000000000"),
-            "has 1000000000 ranks; the most is 1000000 (mesh.spawn.max-ranks)"),
+            "has 1000000000 ranks; the maximum is 1000000 (mesh.spawn.max-ranks)"),
         Arguments.of(spawn("x").put("extent", "a=99999999999"), "field 'extent'"),
         Arguments.of(spawn("x").put("on", "nowhere"), "nowhere"),
         Arguments.of(spawn("x").put("type", "no.such.Type"), "no.such.Type"),
@@ -236,12 +236,12 @@ class BadInputIT {
         Arguments.of(spawn("x").put("type", "a\nb"), "field 'type' has a line break"),
         Arguments.of(
             spawn("x").put("type", "t".repeat(1_000_000)),
-            "field 'type' has 1000000 characters; the most is 1000"),
+            "field 'type' has 1000000 characters; the maximum is 1000"),
         Arguments.of(
             spawn("x").put("config", new JsonObject().put("a", "b".repeat(TEN_MEGABYTES))),
-            "bytes; the most is 8388608 (mesh.message.limit)"),
-        Arguments.of(spawn("x").put("lease-ms", -1), "the least is 0 milliseconds"),
-        Arguments.of(spawn("x").put("poll-ms", Long.MAX_VALUE), "the most is a year"),
+            "bytes; the maximum is 8388608 (mesh.message.limit)"),
+        Arguments.of(spawn("x").put("lease-ms", -1), "the minimum is 0 milliseconds"),
+        Arguments.of(spawn("x").put("poll-ms", Long.MAX_VALUE), "the maximum is a year"),
         Arguments.of(spawn("x").put("lease-ms", Double.NaN), "field 'lease-ms'"),
         Arguments.of(spawn("scores"), "is taken"),
         Arguments.of(

@@ -48,7 +48,7 @@ class LauncherIT {
   static void start() throws IOException {
     lines = new CommandLines(folder);
     host = lines.legacy("mesh:host", settings("legacy"));
-    eventually(() -> assertThat(host.output()).contains("takes up to"));
+    eventually(() -> assertThat(host.output()).contains("accepts up to"));
     misspelt = lines.legacy("mesh:host", new JsonObject().put("mesh.host.nmae", "x"));
     client = lines.client();
     mesh = Mesh.create(client.vertx(), new MeshOptions());

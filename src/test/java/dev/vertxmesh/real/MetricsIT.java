@@ -205,7 +205,8 @@ class MetricsIT {
         () -> {
           Answer ready = host.get("/health/ready");
           assertThat(ready.status()).as(ready.body()).isEqualTo(503);
-          assertThat(ready.body()).contains("host alpha ends its procs, and takes none");
+          assertThat(ready.body())
+              .contains("host alpha is stopping its procs, and accepts no new ones");
         });
     assertThat(host.get("/health/live").status()).isEqualTo(200);
     gate.open();

@@ -182,7 +182,7 @@ class ChangeScenariosTest extends ScriptedScenario {
     spawn(Spec.hosts("machines", 1));
 
     assertThat(failure(roll(SHOP, JsonObject.of("back", true))))
-        .hasMessageContaining("nothing to go back to");
+        .hasMessageContaining("no earlier version to roll back to");
     assertThat(failure(roll(SHOP, JsonObject.of("jvm-options", "big"))))
         .hasMessageContaining("roll 'pool'")
         .extracting(ErrorCode::of)

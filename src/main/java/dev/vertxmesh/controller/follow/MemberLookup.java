@@ -145,7 +145,7 @@ public final class MemberLookup {
     int maxRanks = scope.settings().get(MeshSettings.SPAWN_MAX_RANKS);
     if (extent.ranks() > maxRanks) {
       throw ErrorCode.BAD_REQUEST.because(
-          "a mesh of %s has %s ranks; the most is %s (%s)"
+          "a mesh of %s has %s ranks; the maximum is %s (%s)"
               .formatted(extent, extent.ranks(), maxRanks, MeshSettings.SPAWN_MAX_RANKS));
     }
   }

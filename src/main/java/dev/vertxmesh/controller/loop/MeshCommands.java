@@ -54,7 +54,7 @@ public record MeshCommands(
     EventPublisher publisher,
     Succession succession) {
 
-  private static final Duration LONGEST_SCALING = Duration.ofMinutes(10);
+  private static final Duration MAX_SCALING = Duration.ofMinutes(10);
   private static final Duration DEFAULT_WATCH = OptionTable.WATCH.byDefault().orElseThrow();
 
   private ControllerContext scope() {
@@ -130,7 +130,7 @@ public record MeshCommands(
       return succession.stop(stop, request.byOwner());
     }
     if (mesh.phase() == Phase.STARTING) {
-      throw refusal(ErrorCode.CONFLICT, "is still coming up; stop all of it, or wait");
+      throw refusal(ErrorCode.CONFLICT, "is still starting; stop the whole mesh, or wait");
     }
     requireQuorum();
     publisher.logLater(Level.INFO, ranks.named() + ": running → stopping: " + stop.reason());
@@ -195,7 +195,7 @@ public record MeshCommands(
     if (scope().spec().kind() == MeshKind.ACTORS && request.ofProcs()) {
       throw refusal(
           ErrorCode.BAD_REQUEST,
-          "consists of actors, which have the classes and the JVM of their procs: roll '%s', and they move along"
+          "consists of actors, which use the classes and the JVM of their procs: roll '%s', and the actors migrate with it"
               .formatted(scope().spec().on().orElse("")));
     }
     if (request.ofProcs() && mesh.spec().with(request).beforeUpdate().isPresent()) {
@@ -301,7 +301,8 @@ public record MeshCommands(
                   scope().vocabulary().choose("roll to that version", "use `mesh rollback`")));
     }
     if (rollout.backTarget() == 0) {
-      throw refusal(ErrorCode.CONFLICT, "was not rolled: there is nothing to go back to");
+      throw refusal(
+          ErrorCode.CONFLICT, "was not rolled: there is no earlier version to roll back to");
     }
   }
 
@@ -411,7 +412,7 @@ public record MeshCommands(
     requireStartable("start more");
     Shape present = mesh.desired().shape();
     Shape resized = resized(present, request.dimension(), request.size());
-    Duration deadline = Optional.ofNullable(request.deadline()).orElse(LONGEST_SCALING);
+    Duration deadline = Optional.ofNullable(request.deadline()).orElse(MAX_SCALING);
     Future<Void> stored =
         resized.size() == present.size()
             ? Future.succeededFuture()

@@ -21,11 +21,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Tells senders where ranks run; of those that are restarting, once they do. */
+/** Locates ranks for senders. For a restarting rank, the reply waits until it runs again. */
 public final class RankFinder {
 
-  /** So many asks may wait for the restart of a rank. */
-  private static final int MOST_WAITING = 1_000;
+  /** The maximum number of asks that wait for the restart of a rank. */
+  private static final int MAX_WAITING = 1_000;
 
   private final MeshView mesh;
   private final MemberShape shape;
@@ -37,7 +37,7 @@ public final class RankFinder {
     private final FindRanks query;
     private final Promise<FoundRanks> found = Promise.promise();
 
-    /** The agent that its sender does not reach, until this controller does. */
+    /** The agent that the sender could not reach; cleared once this controller reaches it. */
     private Optional<String> gone;
 
     Search(FindRanks query) {
@@ -56,15 +56,15 @@ public final class RankFinder {
   public Future<FoundRanks> find(FindRanks query) {
     mesh.requireOwn(query.mesh(), query.ranks());
     Search search = new Search(query);
-    Optional<FoundRanks> known = look(search);
+    Optional<FoundRanks> known = resultOf(search);
     if (known.isPresent() || query.patience().isZero()) {
       return Future.succeededFuture(known.orElseGet(() -> endsOf(query.ranks())));
     }
-    if (waiting(query.ranks()) >= MOST_WAITING) {
+    if (waiting(query.ranks()) >= MAX_WAITING) {
       throw ErrorCode.UNAVAILABLE.because("busy: too many asks wait for its restart");
     }
     searches.add(search);
-    search.gone.ifPresent(agent -> visit(search, agent));
+    search.gone.ifPresent(agent -> probe(search, agent));
     long timer =
         scope.after(query.patience(), () -> search.found.tryComplete(endsOf(query.ranks())));
     return search
@@ -81,8 +81,8 @@ public final class RankFinder {
     return searches.stream().filter(other -> other.query.ranks().intersects(ranks)).count();
   }
 
-  /** If it answers, its ranks are there, and the sender may try again. */
-  private void visit(Search search, String agent) {
+  /** Probes the agent. If it replies, its ranks are still there, and the sender may retry. */
+  private void probe(Search search, String agent) {
     scope
         .probe(Addresses.proc(agent), search.query.patience())
         .onSuccess(
@@ -94,12 +94,12 @@ public final class RankFinder {
 
   public void onChange() {
     for (Search search : List.copyOf(searches)) {
-      look(search).ifPresent(search.found::tryComplete);
+      resultOf(search).ifPresent(search.found::tryComplete);
     }
   }
 
-  /** What is known for certain of some ranks. */
-  private Optional<FoundRanks> look(Search search) {
+  /** The result of a search, if the state of some of its ranks is certain. */
+  private Optional<FoundRanks> resultOf(Search search) {
     List<Running> running = new ArrayList<>();
     Ranks asked = search.query.ranks();
     for (Assignment one : mesh.assignments().slots()) {
@@ -136,12 +136,12 @@ public final class RankFinder {
     return new FoundRanks(List.of(), log.ends(terminated(ranks)), coming(ranks), mesh.noQuorum());
   }
 
-  /** Whoever waits is to ask another host. */
+  /** Redirects the waiting senders to another host. */
   public void refer(Throwable elsewhere) {
     List.copyOf(searches).forEach(search -> search.found.tryFail(elsewhere));
   }
 
-  /** Senders need not wait any more. */
+  /** Releases the waiting senders. */
   public void close() {
     List.copyOf(searches).forEach(search -> search.found.tryComplete(endsOf(search.query.ranks())));
   }

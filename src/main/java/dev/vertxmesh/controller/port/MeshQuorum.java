@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The quorum as it applies to one controller. A host that is cut off may join a cluster that was
- * formed separately; the quorum of that one does not count for the meshes that it brings along.
+ * The quorum as it applies to one controller. A partitioned host may join a cluster that was formed
+ * separately; the quorum of that one does not count for the meshes that it brings along.
  */
 public final class MeshQuorum {
 

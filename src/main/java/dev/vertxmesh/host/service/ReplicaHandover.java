@@ -91,7 +91,10 @@ public final class ReplicaHandover {
                 deletions =
                     deletions
                         .transform(earlier -> vertx.executeBlocking(() -> delete(proc), false))
-                        .onFailure(why -> LOG.warn("the record of {} stays", proc.id(), why)));
+                        .onFailure(
+                            why ->
+                                LOG.warn(
+                                    "cannot delete the adoption record of {}", proc.id(), why)));
   }
 
   private Void delete(LaunchedProc proc) throws IOException {
@@ -112,7 +115,7 @@ public final class ReplicaHandover {
       boolean nameTaken, BiConsumer<LaunchedProc, LaunchedProcess> supervise) {
     return vertx
         .executeBlocking(() -> adoptable(nameTaken), false)
-        .onFailure(failure -> LOG.warn("no replica of an earlier run is adopted", failure))
+        .onFailure(failure -> LOG.warn("cannot adopt the replicas of an earlier run", failure))
         .otherwise(List.of())
         .compose(entries -> adopt(entries, supervise));
   }

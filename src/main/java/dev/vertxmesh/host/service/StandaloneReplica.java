@@ -167,7 +167,7 @@ public final class StandaloneReplica implements Replica {
             exit -> {
               leases.stop();
               registration.end();
-              consumer.close().onFailure(why -> LOG.debug("{} stays registered", proc.id(), why));
+              consumer.close().onFailure(why -> LOG.debug("cannot unregister {}", proc.id(), why));
             });
     Optional<Duration> limit = plan.startTimeout();
     limit

@@ -21,7 +21,7 @@ public record ExitClassifier(Status status, String message) {
   static ExitClassifier of(Exit exit, ExitEvidence found, boolean asked) {
     String how = exit.signal().isPresent() ? "was " + exit : exit.toString();
     if (asked) {
-      return new ExitClassifier(Status.STOPPED, found.who() + " was asked to end and " + how);
+      return new ExitClassifier(Status.STOPPED, found.who() + " was asked to stop and " + how);
     }
     Status status = exit.isClean() ? Status.STOPPED : Status.FAILED;
     return new ExitClassifier(status, found.who() + " " + how + found.aside());

@@ -192,7 +192,7 @@ public record HostAgentOptions(
       UserDirectory.make(directory.resolve("logs"));
       return directory;
     } catch (IOException e) {
-      String message = "Procs need a directory that this user may write to (%s): name one by %s";
+      String message = "Procs need a directory that this user may write to (%s): set one with %s";
       throw new UncheckedIOException(message.formatted(e, MeshSettings.HOST_DIRECTORY), e);
     }
   }

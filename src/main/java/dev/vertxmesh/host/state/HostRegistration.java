@@ -101,7 +101,7 @@ public final class HostRegistration {
                 host -> "process " + host.pid() + " on " + host.machine() + ", node " + host.node())
             .orElse("another host");
     String message =
-        "The host name '%s' is taken by %s: give this host another one by %s"
+        "The host name '%s' is taken by %s: give this host another name with %s"
             .formatted(record.name(), who, MeshSettings.HOST_NAME);
     return new IllegalStateException(message, ErrorCode.CONFLICT.because(message));
   }

@@ -318,7 +318,7 @@ public final class LaunchedProc {
      * @param unasked the status if it was not asked to end; else it is stopped
      */
     Optional<State> givenUp(Status unasked, Cause cause, Instant now) {
-      String asked = "the process was asked to end and failed: " + cause.message();
+      String asked = "the process was asked to stop and failed: " + cause.message();
       return isAsked() ? end(Status.STOPPED, cause.says(asked), now) : end(unasked, cause, now);
     }
 

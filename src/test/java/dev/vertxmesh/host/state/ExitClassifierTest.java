@@ -19,9 +19,9 @@ class ExitClassifierTest {
     "0,   false, STOPPED, the process exited cleanly",
     "1,   false, FAILED,  the process exited with non-zero code 1",
     "137, false, FAILED,  the process was killed by signal 9 (KILL)",
-    "0,   true,  STOPPED, the process was asked to end and exited cleanly",
-    "1,   true,  STOPPED, the process was asked to end and exited with non-zero code 1",
-    "143, true,  STOPPED, the process was asked to end and was killed by signal 15 (TERM)"
+    "0,   true,  STOPPED, the process was asked to stop and exited cleanly",
+    "1,   true,  STOPPED, the process was asked to stop and exited with non-zero code 1",
+    "143, true,  STOPPED, the process was asked to stop and was killed by signal 15 (TERM)"
   })
   @DisplayName("a process that ended: a failure unless clean or asked for")
   void ended(int code, boolean asked, Status status, String message) {

@@ -102,7 +102,7 @@ class LaunchedProcTest {
     assertThat(ended.state().status()).isEqualTo(Status.STOPPED);
     assertThat(ended.state().event().orElseThrow().cause().message())
         .startsWith("the process ")
-        .contains("was asked to end and ");
+        .contains("was asked to stop and ");
   }
 
   @Test

@@ -107,7 +107,7 @@ class CastTest {
         .containsExactly(
             new AskReply.Refused(Ranks.of(2), 77, "I would rather not", FailureKind.REFUSED, true));
     assertThat(ask(Ranks.of(2), "odd").refused().get(0).message())
-        .startsWith("it replied a java.lang.Character");
+        .startsWith("it replied with a java.lang.Character");
     AskReply silent =
         bench.deliver(Action.ASK, Ranks.of(2, 3), "silent", AskReply.class, Duration.ofMillis(50));
     assertThat(silent.refused())
