@@ -61,6 +61,7 @@
       <includes>
         <include>README.md</include>
         <include>CHANGELOG.md</include>
+        <include>.github/CONTRIBUTING.md</include>
         <include>LICENSE</include>
         <include>cluster-config/**</include>
         <include>docs/**</include>
