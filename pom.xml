@@ -885,6 +885,19 @@
               </execution>
             </executions>
           </plugin>
+          <plugin>
+            <artifactId>maven-invoker-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>standalone-applications</id>
+                <configuration>
+                  <profiles>
+                    <profile>full</profile>
+                  </profiles>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
         </plugins>
       </build>
     </profile>

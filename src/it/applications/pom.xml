@@ -11,15 +11,8 @@
   <packaging>pom</packaging>
 
   <modules>
-    <module>vertx4</module>
     <module>vertx5</module>
-    <module>generated</module>
-    <module>quarkus</module>
-    <module>spring-boot</module>
     <module>jetty</module>
-    <module>undertow</module>
-    <module>grpc-java</module>
-    <module>vertx-grpc</module>
   </modules>
 
   <properties>
@@ -81,4 +74,20 @@
       </plugins>
     </pluginManagement>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Only tests with the tag "full" deploy these. -->
+      <id>full</id>
+      <modules>
+        <module>vertx4</module>
+        <module>generated</module>
+        <module>quarkus</module>
+        <module>spring-boot</module>
+        <module>undertow</module>
+        <module>grpc-java</module>
+        <module>vertx-grpc</module>
+      </modules>
+    </profile>
+  </profiles>
 </project>

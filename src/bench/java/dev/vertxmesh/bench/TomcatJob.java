@@ -32,7 +32,7 @@ final class TomcatJob implements Job {
     Path jar = JAR.toAbsolutePath();
     if (!Files.exists(jar)) {
       throw new IllegalStateException(
-          JAR + " is missing: build it with mvn invoker:run@standalone-applications");
+          JAR + " is missing: build it with mvn -Pfull invoker:run@standalone-applications");
     }
     Peer host =
         run.cluster(

@@ -24,6 +24,7 @@ import org.awaitility.core.TimeoutEvent;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Standalone replicas outlive the JVM of their host, and its next run adopts them. */
@@ -101,6 +102,7 @@ final class AdoptionIT {
   }
 
   @Test
+  @Tag("full")
   void adoptsAReplicaThatWritesMuchWhileItsHostIsKilled() throws IOException {
     MeshProcess host = up(WAITS);
     String answer = deploy("first");
@@ -132,6 +134,7 @@ final class AdoptionIT {
   }
 
   @Test
+  @Tag("full")
   void recordsAndRestartsAReplicaThatHasExitedWithoutAHost() {
     MeshProcess host = up(WAITS);
     String answer = deploy("first");
@@ -177,6 +180,7 @@ final class AdoptionIT {
   }
 
   @Test
+  @Tag("full")
   void aReplicaExitsAfterTheDetachedTimeout() {
     String timeout = "mesh.host.detached-timeout=8s";
     MeshProcess host = up(timeout);
@@ -193,7 +197,8 @@ final class AdoptionIT {
   }
 
   @Test
-  void neverSignalsAStranger() throws IOException {
+  @Tag("full")
+  void neverSignalsAnUnrelatedProcessThatHasTheRecordedPid() throws IOException {
     MeshProcess host = up(WAITS);
     String answer = deploy("first");
 
@@ -236,6 +241,7 @@ final class AdoptionIT {
   }
 
   @Test
+  @Tag("full")
   void finishesAnUpdateDuringWhichItsHostWasKilled() throws IOException {
     MeshProcess host = up(WAITS);
     String answer = deploy("first");
@@ -260,6 +266,7 @@ final class AdoptionIT {
   }
 
   @Test
+  @Tag("full")
   void keepsServingWhileItsHostIsFrozenForTwoMinutes() {
     MeshProcess host = up();
     String answer = deploy("first");

@@ -15,10 +15,12 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 import net.jqwik.api.lifecycle.AfterProperty;
 import net.jqwik.api.lifecycle.BeforeProperty;
 
 /** The message of an exception reaches every view unchanged, even if it resembles our own words. */
+@Tag("full")
 final class ApplicationTextIT {
 
   private static final String SOURCE =
@@ -49,7 +51,7 @@ final class ApplicationTextIT {
   }
 
   @AfterProperty
-  void stop() throws IOException {
+  void stop() {
     cluster.close();
     webhook.close();
   }

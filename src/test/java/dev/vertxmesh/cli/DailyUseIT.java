@@ -11,12 +11,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a user sees of failed starts and crashes, for a service of each runtime on a real host. */
 final class DailyUseIT {
 
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final List<String> SERVICES = List.of("standalone", "clustered");
   private static final String SOURCE =
       """
@@ -67,7 +68,7 @@ final class DailyUseIT {
   private final Path folder = cluster.folder();
 
   @Test
-  void failuresAreExplainedAndFoundLater() throws IOException {
+  void failuresAreExplainedAndTheirLogsSurviveAReboot() throws IOException {
     cluster.up("alpha");
     String jar = jar();
     for (String service : SERVICES) {
@@ -77,7 +78,7 @@ final class DailyUseIT {
       assertInTermsOfReplicas(mesh(0, deploy + " --env=DATABASE=orders"));
 
       HttpLoad.once(port, "/crash");
-      await().atMost(PATIENCE).until(() -> mesh(0, "events " + service).contains("0 restarted"));
+      await().atMost(TIMEOUT).until(() -> mesh(0, "events " + service).contains("0 restarted"));
       assertThat(mesh(0, "logs " + service))
           .containsSubsequence(
               service + "/0: the cart is corrupt", "--- replica 0", "code 7", "opening orders");
@@ -94,7 +95,7 @@ final class DailyUseIT {
     UserDirectory.delete(folder.resolve("alpha/logs"));
     cluster.up("alpha");
     for (String service : SERVICES) {
-      await().atMost(PATIENCE).until(() -> mesh(0, "services --names").contains(service));
+      await().atMost(TIMEOUT).until(() -> mesh(0, "services --names").contains(service));
       assertThat(mesh(0, "logs " + service + " --since 1d"))
           .containsSubsequence("opening missing", "the cart is corrupt", "crashed at", "code 7");
       String previous = mesh(0, "logs " + service + " --previous");
@@ -104,8 +105,9 @@ final class DailyUseIT {
   }
 
   @Test
+  @Tag("full")
   void wrongHealthPathIsNamedLongBeforeTheTimeout() throws IOException {
-    cluster.up("alpha");
+    cluster.useSharedHost();
     String jar = jar();
     for (String service : SERVICES) {
       String deploy =
@@ -119,7 +121,7 @@ final class DailyUseIT {
 
   @Test
   void aServiceMayBeCreatedWithoutReplicas() throws IOException {
-    cluster.up("alpha");
+    cluster.useSharedHost();
     String jar = jar();
     for (String service : SERVICES) {
       int port = FreePorts.one();
@@ -137,7 +139,7 @@ final class DailyUseIT {
     String line = deploy + " --health=/helth --start-timeout=30m";
     try (MeshProcess command = cluster.launch(line.split(" "))) {
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .untilAsserted(
               () ->
                   assertThat(command.remarks())

@@ -12,10 +12,10 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The life of a deployed HTTP verticle that knows nothing of the mesh, on one real host. */
+/** The lifecycle of an HTTP verticle that does not use vertx-mesh, on one real host. */
 final class DeployIT {
 
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String SOURCE =
       """
       package com.acme;
@@ -80,7 +80,7 @@ final class DeployIT {
     String before = cluster.mesh(0, "procs", "--names");
     HttpLoad.once(port, "/quit");
     Awaitility.await("a fresh JVM")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> !cluster.mesh(0, "procs", "--names").equals(before));
     awaitAnswer("200 v2");
 
@@ -90,7 +90,7 @@ final class DeployIT {
 
   private void awaitAnswer(String answer) {
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(() -> assertThat(HttpLoad.once(port, "/")).isEqualTo(answer));
   }
 

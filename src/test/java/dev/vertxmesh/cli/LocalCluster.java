@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.vertxmesh.FreePorts;
 import dev.vertxmesh.node.ClientNode;
 import dev.vertxmesh.process.UserDirectory;
+import dev.vertxmesh.real.ProcessList;
 import dev.vertxmesh.real.RealCluster;
 import dev.vertxmesh.settings.Settings;
 import java.io.IOException;
@@ -29,10 +30,16 @@ import java.util.stream.Stream;
 /**
  * The hosts of one test, each a process of {@code mesh up}, in a cluster with a random name and
  * ports. Commands run in the test's JVM. Closing it kills all that it has started.
+ *
+ * <p>A test that neither harms nor configures its host calls {@link #useSharedHost} instead of
+ * starting one.
  */
 final class LocalCluster implements AutoCloseable {
 
   static final String LAUNCHER = Path.of("launcher/mesh").toAbsolutePath().toString();
+
+  /** Started by the first test that needs it, and killed when the JVM exits. */
+  private static LocalCluster shared;
 
   private final String name = "test-" + UUID.randomUUID().toString().substring(0, 8);
   private final Path folder;
@@ -41,6 +48,8 @@ final class LocalCluster implements AutoCloseable {
 
   /** The processes of a host that has exited are no longer its descendants. */
   private final Set<ProcessHandle> descendants = new LinkedHashSet<>();
+
+  private boolean usesSharedHost;
 
   /** Hosts that start at the same time must be named here, so that each lists the others. */
   LocalCluster(String... hosts) {
@@ -53,12 +62,35 @@ final class LocalCluster implements AutoCloseable {
   }
 
   String name() {
-    return name;
+    return usesSharedHost ? shared.name : name;
   }
 
   /** Holds the test's files, and a directory with the name of each host. */
   Path folder() {
     return folder;
+  }
+
+  /**
+   * Sends all commands to the host that the tests of this JVM share, which has default settings.
+   * Its services are stopped at {@link #close}. Their logs remain, so choose unique names.
+   */
+  void useSharedHost() {
+    startSharedHost();
+    usesSharedHost = true;
+  }
+
+  private static synchronized void startSharedHost() {
+    if (shared == null) {
+      LocalCluster cluster = new LocalCluster();
+      Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));
+      ProcessList.share(List.of(cluster.up("alpha").handle().pid()));
+      shared = cluster;
+    }
+  }
+
+  /** Leaves the hosts empty for the next test. */
+  void stopServices() {
+    mesh(0, "services", "--names").lines().forEach(service -> mesh(0, "stop", service));
   }
 
   /** Starts a host, and waits until it is up. A setting is given as {@code key=value}. */
@@ -158,15 +190,16 @@ final class LocalCluster implements AutoCloseable {
   /** Adds the cluster's name before the arguments of an application. */
   private List<String> addressed(String... arguments) {
     List<String> all = new ArrayList<>(List.of(arguments));
-    all.add(all.contains("--") ? all.indexOf("--") : all.size(), "--cluster=" + name);
+    all.add(all.contains("--") ? all.indexOf("--") : all.size(), "--cluster=" + name());
     return all;
   }
 
   /** All that the hosts and the launched commands have printed. */
   String logs() {
-    return processes.stream()
-        .map(process -> process.answers() + process.remarks())
-        .collect(Collectors.joining("\n"));
+    return (usesSharedHost ? shared.logs() : "")
+        + processes.stream()
+            .map(process -> process.answers() + process.remarks())
+            .collect(Collectors.joining("\n"));
   }
 
   /** Kills only the JVM of a host. */
@@ -199,8 +232,15 @@ final class LocalCluster implements AutoCloseable {
   }
 
   @Override
-  public void close() throws IOException {
+  public void close() {
     killAll();
-    UserDirectory.delete(folder);
+    if (usesSharedHost) {
+      stopServices();
+    }
+    try {
+      UserDirectory.delete(folder);
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
   }
 }

@@ -8,9 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The agent observes a Vert.x and a Netty that are named modules. */
+@Tag("full")
 final class ModulePathIT {
 
   private static final String LIBRARIES =
@@ -59,11 +61,10 @@ final class ModulePathIT {
   private final Path folder = cluster.folder();
 
   @Test
-  void aModuleIsComparedWithAVersionInALayerOfItsOwn() throws IOException {
-    MeshProcess host = cluster.start("alpha");
+  void measuresRoutesOnTheModulePathAndInACustomModuleLayer() throws IOException {
+    cluster.useSharedHost();
     String demo = build().toString();
     int port = FreePorts.one();
-    host.awaitUp();
 
     assertThat(cluster.transcript(0, "deploy", demo, "--main=demo/demo.App", "--env=PORT=" + port))
         .doesNotContain("The agent");

@@ -17,9 +17,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three real hosts with one webhook, and a clustered service, which has two controllers. */
+@Tag("full")
 final class NotificationsIT {
 
   private static final String SOURCE =

@@ -25,9 +25,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of a standalone service when hosts lose power, or each other. */
+/** A standalone service during power losses and network partitions. */
 final class OutagesIT {
 
   private static final Duration LEASE = Duration.ofSeconds(12);
@@ -94,7 +95,7 @@ final class OutagesIT {
   }
 
   @Test
-  void theFirstOfTwoHostsLosesPower() throws IOException {
+  void aHostWithoutQuorumKeepsAndRestartsItsReplica() throws IOException {
     Host a = up("a", LEASE).awaitUp();
     Host b = up("b", LEASE).awaitUp();
     awaitVoters(a, b);
@@ -112,7 +113,8 @@ final class OutagesIT {
   }
 
   @Test
-  void onlyHazelcastsPortIsCut() throws IOException {
+  @Tag("full")
+  void replicasKeepServingWhileTheHazelcastPortIsBlocked() throws IOException {
     Host a = up("a", LEASE).awaitUp();
     Host b = up("b", LEASE);
     Host c = up("c", LEASE);
@@ -136,7 +138,8 @@ final class OutagesIT {
   }
 
   @Test
-  void aStopReachesACutOffHostLate() throws IOException {
+  @Tag("full")
+  void aStopReachesAnIsolatedHostWhenThePartitionHeals() throws IOException {
     Host a = up("a", LEASE).awaitUp();
     Host b = up("b", LEASE);
     Host c = up("c", LEASE);
@@ -162,6 +165,7 @@ final class OutagesIT {
   }
 
   @Test
+  @Tag("full")
   void aStopFirstServiceThatIsStoppedAndDeployedInAPartitionRunsOnce() throws IOException {
     String lock = "--env=LOCK=" + folder.resolve("lock");
     Host a = up("a", LONG_LEASE).awaitUp();

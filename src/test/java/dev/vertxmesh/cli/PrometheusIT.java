@@ -14,9 +14,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A real Prometheus scrapes replicas that share their ports, on two hosts and in both runtimes. */
+@Tag("full")
 final class PrometheusIT {
 
   private static final Path PROMETHEUS = Path.of("/usr/bin/prometheus");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(600)
 final class ReleaseIT {
 
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   /** A file named after its version makes its requests throw; /sick fails its health path. */
   private static final String SOURCE =
@@ -51,11 +51,10 @@ final class ReleaseIT {
   void deployShop() throws IOException {
 
     port = FreePorts.one();
-    MeshProcess host = cluster.start("alpha");
+    cluster.useSharedHost();
     Path classes = folder.resolve("classes");
     UserJar.compile(folder.resolve("Shop.java"), SOURCE, classes);
     Path jar = UserJar.pack(classes, folder.resolve("shop.jar"));
-    host.awaitUp();
     String config = "{\"port\":%s,\"folder\":\"%s\"}".formatted(port, folder);
     cluster.mesh(
         0,
@@ -69,7 +68,7 @@ final class ReleaseIT {
   }
 
   @Test
-  void rollsBackWhatIsWorseAndReplacesWhatIsUnhealthy() throws IOException {
+  void rollsBackAWorseVersionAndReplacesAnUnhealthyReplica() throws IOException {
     String original = HttpLoad.once(port, "/pid");
     try (HttpLoad load = new HttpLoad(port)) {
       Files.createFile(folder.resolve("v2"));
@@ -82,7 +81,7 @@ final class ReleaseIT {
       assertThat(cluster.mesh(0, "describe", "shop")).contains("watched for another");
       Files.createFile(folder.resolve("v3"));
       Awaitility.await("the rollback by the watch")
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> cluster.mesh(0, "procs", "--names").lines().count() == 1 && serves("v1"));
       assertThat(load.answers()).contains("200 v1", "200 v3");
     }
@@ -90,7 +89,7 @@ final class ReleaseIT {
     String before = HttpLoad.once(port, "/pid");
     HttpLoad.once(port, "/sick");
     Awaitility.await("a fresh JVM")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> HttpLoad.once(port, "/pid"), now -> now.startsWith("200") && !now.equals(before));
     assertThat(cluster.mesh(0, "events", "shop", "--full"))

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** What the checks do with a real replica whose traffic they cannot read. */
 final class ReplicaChecksIT {
 
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   @AutoClose private final LocalCluster cluster = new LocalCluster();
   private final int port = FreePorts.one();
@@ -44,12 +44,12 @@ final class ReplicaChecksIT {
 
   @Test
   void anUpdateWarnsThatItIsNotMeasured() throws IOException {
-    cluster.up("alpha");
+    cluster.useSharedHost();
     Path jar = deploy("--min-healthy=3s");
 
     MeshProcess update = cluster.launch("deploy", jar.toString(), "--env=VERSION=2");
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(10))
         .ignoreExceptionsInstanceOf(IOException.class)
         .until(() -> !pid().isEmpty() && !update.handle().isAlive());
@@ -57,7 +57,7 @@ final class ReplicaChecksIT {
     assertThat(update.exitCode()).as(update::remarks).isZero();
     assertThat(update.remarks())
         .contains("the new version was not measured", "its server or protocol cannot be read");
-    assertThat(cluster.mesh(0, "describe", "shop")).contains("not measured");
+    assertThat(cluster.mesh(0, "describe", "opaque")).contains("not measured");
   }
 
   @Test
@@ -68,18 +68,18 @@ final class ReplicaChecksIT {
 
     assertThat(new ProcessBuilder("sh", "-c", "kill -STOP " + frozen).start().waitFor()).isZero();
 
-    await().atMost(PATIENCE).until(() -> ProcessHandle.of(Long.parseLong(frozen)).isEmpty());
+    await().atMost(TIMEOUT).until(() -> ProcessHandle.of(Long.parseLong(frozen)).isEmpty());
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .ignoreExceptionsInstanceOf(IOException.class)
         .until(() -> !pid().isEmpty());
-    assertThat(cluster.mesh(0, "events", "shop", "--full")).contains("the 3000 ms allowed");
+    assertThat(cluster.mesh(0, "events", "opaque", "--full")).contains("the 3000 ms allowed");
   }
 
   private Path deploy(String option) throws IOException {
     Path jar =
         Jars.write(
-            cluster.folder().resolve("shop.jar"),
+            cluster.folder().resolve("opaque.jar"),
             Jars.manifest("Main-Class: " + Server.class.getName()),
             Jars.entry(Server.class));
     cluster.mesh(0, "deploy", jar.toString(), "--env=PORT=" + port, option);
@@ -88,7 +88,7 @@ final class ReplicaChecksIT {
 
   private String pid() throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-      socket.setSoTimeout((int) PATIENCE.toMillis());
+      socket.setSoTimeout((int) TIMEOUT.toMillis());
       socket.getOutputStream().write(0);
       return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -145,6 +146,7 @@ class ReplicaEnvironmentIT {
   }
 
   @Test
+  @Tag("full")
   void servicesOfOneHostGetTheJavaThatTheirJarsNeed() throws IOException {
     assertThat(cluster.mesh(0, "hosts")).contains("17,25");
     deploy(0, "old", "red");

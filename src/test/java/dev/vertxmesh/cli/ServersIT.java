@@ -18,6 +18,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,11 +27,12 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Updates each kind of server under load: a good version fails no request, and a bad one is rolled
  * back. All share one host, which has a network namespace with the documented sysctl.
  */
+@Tag("full")
 final class ServersIT {
 
   private static final Path BUILT = Path.of("target/it-standalone/applications").toAbsolutePath();
   private static final Path NGINX = Path.of("/usr/sbin/nginx");
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final String ITEM = "/items/7";
 
   private static LocalCluster cluster;
@@ -58,7 +60,7 @@ final class ServersIT {
   }
 
   @AfterAll
-  static void killAll() throws IOException {
+  static void killAll() {
     if (lan != null) {
       cluster.close();
       lan.close();
@@ -87,7 +89,7 @@ final class ServersIT {
     int withoutKeepAlive = FreePorts.one();
     try (MeshProcess nginx = startNginx(withKeepAlive, withoutKeepAlive)) {
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .untilAsserted(() -> assertThat(folder.resolve("nginx.pid")).as(nginx::remarks).exists());
       update(http(port).andThen(http(withKeepAlive)).andThen(http(withoutKeepAlive)));
       rollBack(http(withKeepAlive), "GET /items/:id", "ShopServlet.doGet");
@@ -164,7 +166,7 @@ final class ServersIT {
 
   private static void awaitVersion(Callers callers, String version) {
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(callers.all())

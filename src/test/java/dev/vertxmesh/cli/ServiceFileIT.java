@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** A service file with a before-update is deployed to a real host over TLS. */
 class ServiceFileIT {
 
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String SOURCE =
       """
       package com.acme;
@@ -74,7 +74,7 @@ class ServiceFileIT {
   }
 
   @Test
-  void migratesOnceForEachVersionAndDiesWithItsHost() throws IOException {
+  void aMigrationRunsOnceForEachVersionAndExitsWithItsHost() throws IOException {
     assertThat(deploy(1, "broken", ""))
         .contains(
             "migrating to broken", "before-update failed", "Its last lines:", "no such column");
@@ -95,7 +95,7 @@ class ServiceFileIT {
 
     try (MeshProcess endless = launch("endless", "")) {
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(
               () ->
                   endless.remarks().contains("migrating to endless")
@@ -105,7 +105,7 @@ class ServiceFileIT {
           .anyMatch(child -> child.info().commandLine().orElse("").endsWith(" migrate"));
       cluster.crash(host);
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> started.stream().allMatch(child -> child.info().command().isEmpty()));
     }
     assertThat(journal()).hasContent("first second endless ");

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -52,7 +53,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ServiceVerbsIT {
 
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final Duration BRIEFLY = Duration.ofMillis(100);
   private static final List<String> HOSTS = List.of("alpha", "beta", "gamma");
 
@@ -144,9 +145,19 @@ final class ServiceVerbsIT {
   }
 
   @Order(1)
-  @ParameterizedTest
-  @EnumSource(ServiceRuntime.class)
-  void everyVerbWorksThroughEveryInterface(ServiceRuntime runtime) throws Exception {
+  @Test
+  void everyVerbWorksForAStandaloneService() throws Exception {
+    everyVerbWorksThroughEveryInterface(ServiceRuntime.STANDALONE);
+  }
+
+  @Order(0)
+  @Test
+  @Tag("full")
+  void everyVerbWorksForAClusteredService() throws Exception {
+    everyVerbWorksThroughEveryInterface(ServiceRuntime.CLUSTERED);
+  }
+
+  private void everyVerbWorksThroughEveryInterface(ServiceRuntime runtime) throws Exception {
     String how = UserText.of(runtime);
     int port = FreePorts.one();
     cluster.mesh(0, "deploy", jar("v1"), "--" + how, "--env=PORT=" + port, "--min-healthy=100ms");
@@ -201,7 +212,8 @@ final class ServiceVerbsIT {
 
   @Order(2)
   @Test
-  void deploymentsThroughTwoHostsTakeTurnsAndReportTheTruth() throws Exception {
+  @Tag("full")
+  void concurrentDeploymentsThroughTwoHostsRunInTurnAndReportTheirOwnOutcomes() throws Exception {
     int port = FreePorts.one();
     String bad = upload("bad");
     String good = upload("v2");
@@ -226,6 +238,7 @@ final class ServiceVerbsIT {
   @Order(3)
   @ParameterizedTest
   @EnumSource(ServiceRuntime.class)
+  @Tag("full")
   void aServiceWithAFileLockIsUpdatedStopFirst(ServiceRuntime runtime) throws Exception {
     String how = UserText.of(runtime);
     int port = FreePorts.one();
@@ -273,6 +286,7 @@ final class ServiceVerbsIT {
 
   @Order(5)
   @Test
+  @Tag("full")
   void aSuccessorCompletesADeploymentAndServicesSurviveAReboot() throws Exception {
     int port = FreePorts.one();
     int otherPort = FreePorts.one();
@@ -293,11 +307,11 @@ final class ServiceVerbsIT {
                 "replicas",
                 2,
                 "start-timeout-ms",
-                PATIENCE.toMillis(),
+                TIMEOUT.toMillis(),
                 "env",
                 JsonObject.of("GATE", gate.toString())));
     Awaitility.await("the update has begun")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> get(get(library.findProcs("bank-procs")).state()).roll().isPresent());
     cluster.kill(hosts.get(controls.get(true).get(0).name()));
     Files.createFile(gate);
@@ -307,7 +321,7 @@ final class ServiceVerbsIT {
     killHosts();
     startHosts();
     Awaitility.await("the services are back")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .ignoreExceptions()
         .untilAsserted(
             () -> {
@@ -325,7 +339,7 @@ final class ServiceVerbsIT {
 
   private static void assertServes(int port, String answer) {
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(() -> assertThat(HttpLoad.once(port, "/")).isEqualTo("200 " + answer));
   }
 
@@ -340,7 +354,7 @@ final class ServiceVerbsIT {
     assertThat(get(library.list()))
         .filteredOn(mesh -> mesh.name().startsWith(service))
         .allMatch(MeshRecord::hasEnded);
-    Awaitility.await().atMost(PATIENCE).until(() -> pids(service).isEmpty());
+    Awaitility.await().atMost(TIMEOUT).until(() -> pids(service).isEmpty());
   }
 
   private interface Verb {
@@ -407,7 +421,7 @@ final class ServiceVerbsIT {
 
   private Future<JsonObject> request(String address, String action, JsonObject body) {
     DeliveryOptions options =
-        new DeliveryOptions().addHeader("action", action).setSendTimeout(PATIENCE.toMillis());
+        new DeliveryOptions().addHeader("action", action).setSendTimeout(TIMEOUT.toMillis());
     return client
         .orElseThrow()
         .vertx()
@@ -417,7 +431,7 @@ final class ServiceVerbsIT {
   }
 
   private static <T> T get(Future<T> future) throws Exception {
-    return future.await(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    return future.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   // Hosts and jars
@@ -432,7 +446,7 @@ final class ServiceVerbsIT {
     hosts.values().forEach(MeshProcess::awaitUp);
     client = Optional.of(cluster.join());
     library = Mesh.create(client.get().vertx());
-    Awaitility.await().atMost(PATIENCE).until(() -> get(library.hostList()).size() == HOSTS.size());
+    Awaitility.await().atMost(TIMEOUT).until(() -> get(library.hostList()).size() == HOSTS.size());
   }
 
   private String jar(String version) {

@@ -11,12 +11,13 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a host does for a program that uses neither Vert.x nor a port. */
 final class StandaloneHostIT {
 
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String SOURCE =
       """
       package com.acme;
@@ -70,8 +71,7 @@ final class StandaloneHostIT {
   private String application;
 
   @BeforeEach
-  void start() throws IOException {
-    host = cluster.start("alpha", "mesh.orphan-timeout=15s", "mesh.supervision.poll-frequency=2s");
+  void build() throws IOException {
     Path classes =
         UserJar.compile(folder.resolve("Consumer.java"), SOURCE, folder.resolve("classes"));
     Files.writeString(
@@ -81,11 +81,15 @@ final class StandaloneHostIT {
     Files.writeString(conf.resolve("queue.txt"), "from orders");
     UserJar.pack(classes, conf.resolveSibling("orders.jar"));
     application = conf.getParent().toString();
-    host.awaitUp();
+  }
+
+  private void startHost() {
+    host = cluster.up("alpha", "mesh.orphan-timeout=15s", "mesh.supervision.poll-frequency=2s");
   }
 
   @Test
-  void startsRestartsAndReplacesItAndTakesItAlongInACrash() {
+  void aReplicaIsRestartedAndUpdatedAndExitsWhenItsHostCrashes() {
+    startHost();
     assertThat(cluster.mesh(1, "deploy", application, "--", "quit")).contains("nothing to do");
     String archive = "--jvm-option=-XX:+AutoCreateSharedArchive";
     assertThat(cluster.mesh(2, "deploy", application, archive)).contains("beside the Java agent");
@@ -107,7 +111,7 @@ final class StandaloneHostIT {
 
     ProcessHandle first = replica();
     first.destroyForcibly();
-    await().atMost(PATIENCE).until(() -> cluster.mesh(0, "events", "orders").contains("restarted"));
+    await().atMost(TIMEOUT).until(() -> cluster.mesh(0, "events", "orders").contains("restarted"));
     assertThat(cluster.mesh(0, "describe", "orders")).contains("KILL");
 
     assertThat(cluster.mesh(1, "deploy", "--name=orders", "--", "v2"))
@@ -117,11 +121,14 @@ final class StandaloneHostIT {
     assertThat(updated.info().arguments().orElseThrow()).endsWith("v2");
 
     cluster.crash(host);
-    await().atMost(PATIENCE).until(() -> !updated.isAlive());
+    await().atMost(TIMEOUT).until(() -> !updated.isAlive());
   }
 
   @Test
-  void renewsItsLeaseDuringALongStartButNotWhileFrozen() throws IOException, InterruptedException {
+  @Tag("full")
+  void aLeaseIsRenewedDuringALongStartAndExpiresWhenTheHostFreezes()
+      throws IOException, InterruptedException {
+    startHost();
     String port = String.valueOf(FreePorts.one());
     assertThat(
             cluster.mesh(
@@ -145,11 +152,13 @@ final class StandaloneHostIT {
             new ProcessBuilder("sh", "-c", "kill -STOP " + host.handle().pid()).start().waitFor())
         .isZero();
     // A frozen parent cannot reap its child, which keeps its pid and loses its command.
-    await().atMost(PATIENCE).until(() -> replica.info().command().isEmpty());
+    await().atMost(TIMEOUT).until(() -> replica.info().command().isEmpty());
   }
 
   @Test
-  void reportsThatItWasKilledInItsShutdownHook() {
+  @Tag("full")
+  void anUpdateReportsAReplicaThatWasKilledInItsShutdownHook() {
+    cluster.useSharedHost();
     cluster.mesh(0, "deploy", application, "--stop-timeout=1s", "--min-healthy=0s", "--", "stuck");
 
     assertThat(cluster.transcript(0, "deploy", "--name=orders", "--", "stuck", "v2"))

@@ -19,12 +19,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A host that stops leaves the requests of both runtimes their service's stop timeout. */
+/** When a host stops, open requests of both runtimes get their service's stop timeout to finish. */
 final class StopTimeoutIT {
 
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String SOURCE =
       """
       package com.acme;
@@ -76,7 +77,7 @@ final class StopTimeoutIT {
   }
 
   @Test
-  void sigtermToTheOnlyHost() {
+  void requestsFinishAfterSigtermToTheOnlyHost() {
     List<CompletableFuture<String>> requests = sendRequests(Duration.ofSeconds(15));
 
     assertThat(alpha.terminate().exitCode()).isZero();
@@ -85,7 +86,8 @@ final class StopTimeoutIT {
   }
 
   @Test
-  void sigtermWhileTheReplicasMigrate() {
+  @Tag("full")
+  void requestsFinishAfterSigtermWhileTheReplicasMigrate() {
     up("beta").awaitUp();
     List<CompletableFuture<String>> requests = sendRequests(Duration.ofSeconds(33));
 
@@ -95,7 +97,8 @@ final class StopTimeoutIT {
   }
 
   @Test
-  void drainWithoutADeadline() {
+  @Tag("full")
+  void requestsFinishDuringADrainWithoutADeadline() {
     up("beta").awaitUp();
     List<CompletableFuture<String>> requests = sendRequests(Duration.ofSeconds(22));
 
@@ -115,7 +118,7 @@ final class StopTimeoutIT {
               .formatted(port, duration.toMillis(), received);
       HttpRequest request =
           HttpRequest.newBuilder(URI.create(url))
-              .timeout(PATIENCE)
+              .timeout(TIMEOUT)
               .POST(HttpRequest.BodyPublishers.noBody())
               .build();
       responses.add(
@@ -123,7 +126,7 @@ final class StopTimeoutIT {
               .sendAsync(request, BodyHandlers.ofString())
               .thenApply(HttpResponse::body)
               .exceptionally(Throwable::toString));
-      await().atMost(PATIENCE).until(() -> Files.exists(received));
+      await().atMost(TIMEOUT).until(() -> Files.exists(received));
     }
     return responses;
   }

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 final class StoredStateIT {
 
   private static final Path GOLDEN = Path.of("src/test/resources/golden/state-c8a465ea");
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   @AutoClose private final LocalCluster cluster = new LocalCluster();
   private final Path folder = cluster.folder();
@@ -99,7 +99,7 @@ final class StoredStateIT {
 
   private void awaitAnswer(String address, String answer) {
     Awaitility.await(address)
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .ignoreExceptions()
         .untilAsserted(
             () ->
@@ -109,7 +109,7 @@ final class StoredStateIT {
 
   private void awaitDescription(String mesh, String pattern) {
     Awaitility.await(mesh)
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> assertThat(cluster.mesh(0, "describe", mesh)).containsPattern(pattern));
   }

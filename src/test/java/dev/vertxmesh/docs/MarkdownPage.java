@@ -46,7 +46,8 @@ public final class MarkdownPage {
   public static List<MarkdownPage> all() {
     try (Stream<Path> docs = Files.walk(Path.of("docs"))) {
       return Stream.concat(
-              Stream.of("README.md", "CHANGELOG.md", ".github/CONTRIBUTING.md"), docs.map(Path::toString).sorted())
+              Stream.of("README.md", "CHANGELOG.md", ".github/CONTRIBUTING.md"),
+              docs.map(Path::toString).sorted())
           .filter(file -> file.endsWith(".md"))
           .map(MarkdownPage::of)
           .toList();

@@ -29,6 +29,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,14 +51,19 @@ final class ServletsIT {
     trusting = KeyFile.context(null, store.getCertificate(store.aliases().nextElement()));
   }
 
+  @Test
+  void recordsShedsAndDrainsJettyWithTls(@TempDir Path directory) throws Exception {
+    recordsShedsAndDrains("jetty/target/jetty-fat.jar", true, "GET /slow/:id", directory);
+  }
+
   @ParameterizedTest(name = "{0}, TLS: {1}")
   @CsvSource({
     "spring-boot/target/spring-boot.jar, true, GET /slow/{millis}",
     "jetty/target/jetty-fat.jar, false, GET /slow/:id",
-    "jetty/target/jetty-fat.jar, true, GET /slow/:id",
     "undertow/target/undertow-fat.jar, false, GET /slow/:id",
     "undertow/target/undertow-fat.jar, true, GET /slow/:id"
   })
+  @Tag("full")
   void recordsShedsAndDrains(String jar, boolean tls, String slow, @TempDir Path directory)
       throws Exception {
     int port = FreePorts.one();

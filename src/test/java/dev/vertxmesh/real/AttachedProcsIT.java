@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -169,6 +170,7 @@ class AttachedProcsIT {
   @DisplayName(
       "a host that froze, was removed and merged: its living proc is found, its dead not, and the"
           + " controller on it lost no rank elsewhere")
+  @Tag("full")
   void frozenHost() {
     // Longer than mesh.observer.hold: a shorter freeze is no reason to doubt departures.
     Path config = RealCluster.quickConfiguration("loopback.xml", 8, directory);

@@ -20,6 +20,7 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,16 +34,24 @@ class ClassArchivesIT {
 
   @TempDir private Path directory;
 
-  /** Each Java with its default heap, and one with a heap too large for compressed pointers. */
+  /**
+   * Each other Java with its default heap, and one with a heap too large for compressed pointers.
+   */
   static Stream<Arguments> javas() {
     return Stream.concat(
-        LocalHosts.JAVAS.stream().map(java -> Arguments.of(java, "")),
+        LocalHosts.JAVAS.stream().skip(1).map(java -> Arguments.of(java, "")),
         Stream.of(Arguments.of(LocalHosts.JAVAS.get(0), " -Xmx40g")));
+  }
+
+  @Test
+  @DisplayName("an idle host makes one, the next procs use it, and a damaged one harms none")
+  void archiveOfThisJava() throws IOException {
+    archive(LocalHosts.JAVAS.get(0), "");
   }
 
   @ParameterizedTest
   @MethodSource("javas")
-  @DisplayName("an idle host makes one, the next procs use it, and a damaged one harms none")
+  @Tag("full")
   void archive(String java, String heap) throws IOException {
     String port = Integer.toString(FreePorts.one());
     Map<String, String> settings =
@@ -87,6 +96,7 @@ class ClassArchivesIT {
 
   @Test
   @DisplayName("two hosts make theirs at the same time, each once its proc is ready")
+  @Tag("full")
   void twoHosts() throws IOException {
     String cluster = "archives-" + UUID.randomUUID();
     String classPath = System.getProperty("java.class.path");

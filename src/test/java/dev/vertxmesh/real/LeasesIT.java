@@ -41,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -171,6 +172,7 @@ class LeasesIT {
 
   @Test
   @DisplayName("a bus healed before the lease lapses: one 'out of reach', no failure; after: ends")
+  @Tag("full")
   void partition() throws Exception {
     ClientNode client = CLUSTER.client();
     AtomicBoolean cut = new AtomicBoolean();

@@ -26,6 +26,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -121,6 +122,7 @@ class MaintenanceIT {
 
   @Test
   @DisplayName("a host is drained: what it ran goes on elsewhere, and no ask fails")
+  @Tag("full")
   void drain() {
     await(MESH.drain("leaver", "new kernel", LONG));
     assertMoved();

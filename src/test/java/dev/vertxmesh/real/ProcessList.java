@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** The processes that tests start, as an operator sees them. */
-final class ProcessList {
+public final class ProcessList {
 
   /** What tests share, and therefore do not end. */
   private static final Set<Long> SHARED = ConcurrentHashMap.newKeySet();
@@ -21,7 +21,7 @@ final class ProcessList {
   private ProcessList() {}
 
   /** These processes, and what they start, are no leftovers of the test that started them. */
-  static void share(List<Long> pids) {
+  public static void share(List<Long> pids) {
     SHARED.addAll(pids);
   }
 

@@ -192,6 +192,7 @@ class RestartIT {
   @Test
   @DisplayName(
       "a host stands still: its procs run on another host; when it goes on, the old ones end")
+  @Tag("full")
   void host() {
     Map<String, String> settings = new HashMap<>(CLUSTER.settings());
     settings.remove("mesh.cluster.members");

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -88,6 +89,7 @@ class SeparateClustersIT {
 
   @Test
   @DisplayName("persistent meshes on its own disk are a restored backup, and resume")
+  @Tag("full")
   void restoresABackup() {
     try (LanCluster cluster = LanCluster.start(1, directory)) {
       RealCluster.spawnAt(cluster.vertx(), HOST, procs.put("persistent", true));
@@ -110,6 +112,7 @@ class SeparateClustersIT {
 
   @Test
   @DisplayName("an application creates its singleton there only if it has seen the old one stop")
+  @Tag("full")
   void singletonIsNotCreatedTwice() {
     Logger keeper = (Logger) LoggerFactory.getLogger("dev.vertxmesh.SingletonKeeper");
     Messages log = new Messages();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.protocol.MeshState;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +56,7 @@ class PlacementScenariosTest extends Scenario {
   @ParameterizedTest
   @ValueSource(ints = {1_000, 1_000_000})
   @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  @Tag("slow")
   void scalingBeyondTheCapacityIsRefusedAtOnce(int size) {
     world.machine("a").capacity = 3;
     world.start("a");
