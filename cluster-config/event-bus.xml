@@ -18,10 +18,10 @@
   <properties>
     <!-- Listen on the chosen interface only. Hazelcast's default is every interface of the machine. -->
     <property name="hazelcast.socket.bind.any">false</property>
-    <!-- Tell nobody outside about this cluster. -->
+    <!-- Send no usage data to Hazelcast. -->
     <property name="hazelcast.phone.home.enabled">false</property>
-    <!-- Hazelcast's own metrics, for JMX and its Management Center: to collect them every 5 s is most of what an idle member
-         costs. Those of the mesh are served by its HTTP API. -->
+    <!-- Collecting Hazelcast's own metrics (for JMX and Management Center) every 5 s is most of an idle member's cost.
+         The mesh serves its metrics through the HTTP API. -->
     <property name="hazelcast.metrics.enabled">false</property>
 
     <!-- A closed socket is noticed within a second; a frozen machine or a cut cable only after
@@ -29,31 +29,32 @@
     <property name="hazelcast.heartbeat.interval.seconds">1</property>
     <property name="hazelcast.max.no.heartbeat.seconds">15</property>
 
-    <!-- Seconds that a starting member collects others before it joins. The default, 5, delays every start. Hosts that
-         start at the same moment may form two clusters at 0; they merge a few seconds later (below). -->
+    <!-- How many seconds a starting member waits for others before it joins. The default, 5, delays every start. With
+         0, hosts that start together may form two clusters, which merge a few seconds later (see below). -->
     <property name="hazelcast.wait.seconds.before.join">0</property>
     <!-- How many ports, from the first one on, are tried at a member that is listed without a port. -->
     <property name="hazelcast.tcp.join.port.try.count">20</property>
 
-    <!-- A joining member need not first be connected to every other: looking once a second whether it is costs each join in
-         a cluster of three or more a second. What asked too soon tries again after at most so long, for two minutes. -->
+    <!-- Do not wait until a joining member is connected to all others: that is checked once a second, which delays each
+         join in a cluster of three or more. An operation that comes too early is retried after at most this pause, for
+         two minutes. -->
     <property name="hazelcast.connect.all.wait.seconds">0</property>
     <property name="hazelcast.invocation.retry.pause.millis">50</property>
     <property name="hazelcast.invocation.max.retry.count">2500</property>
-    <!-- A member that joins in the moment when another comes or goes may miss that, and then waits for the next list of
-         members. The default is 60. Each list takes some 300 bytes a member, and goes to every member. -->
+    <!-- A member that joins while another joins or leaves may miss that change until the next member list is published.
+         The default is 60. Each list is about 300 bytes per member, and is sent to every member. -->
     <property name="hazelcast.member.list.publish.interval.seconds">10</property>
 
-    <!-- After a partition the smaller side looks for the larger one this soon and then this often. Default: 300 and 120.
+    <!-- The initial delay and the interval of the search for the larger side after a partition. Default: 300 and 120.
          Nodes of the mesh look everywhere at once; a plain Hazelcast waits for 5 s at each port where nobody listens. -->
     <property name="hazelcast.merge.first.run.delay.seconds">10</property>
     <property name="hazelcast.merge.next.run.delay.seconds">10</property>
 
-    <!-- Vert.x closes Hazelcast when it closes; a hook of Hazelcast's own would overtake it. -->
+    <!-- Vert.x shuts Hazelcast down when it closes. Hazelcast's own shutdown hook would race with that. -->
     <property name="hazelcast.shutdownhook.enabled">false</property>
   </properties>
 
-  <!-- The one endpoint is for members: clients of Hazelcast, its REST API and its Management Center find no port. -->
+  <!-- Only members have an endpoint. No port is opened for Hazelcast clients, the REST API or Management Center. -->
   <advanced-network enabled="true">
     <join>
       <auto-detection enabled="false"/>
@@ -89,8 +90,8 @@
     </java-serialization-filter>
   </serialization>
 
-  <!-- Maps of Vert.x, as its own default file has them. After a partition every node publishes its registrations
-       again, so what the larger side has may stay. -->
+  <!-- The maps of Vert.x, as in its default configuration. After a partition every node republishes its registrations,
+       so the larger side's entries can be kept. -->
   <multimap name="__vertx.subs">
     <backup-count>1</backup-count>
     <value-collection-type>SET</value-collection-type>

@@ -1,6 +1,6 @@
 <!--
-  What the mesh command logs, all of it on stderr: stdout belongs to its answers.
-  A running host takes over what is changed here within ten seconds.
+  The logging of the mesh command. It all goes to stderr, because stdout is reserved for results.
+  A running host applies changes to this file within ten seconds.
 -->
 <configuration scan="true" scanPeriod="10 seconds">
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
@@ -11,13 +11,13 @@
     </encoder>
   </appender>
   <include resource="dev/vertxmesh/logging/levels.xml"/>
-  <!-- The launcher sets the level: INFO on a host, less for the verbs that print their own lines. -->
+  <!-- The launcher sets the level: INFO on a host, and quieter for commands that print their own output. -->
   <logger name="dev.vertxmesh" level="${launcher.log.level:-INFO}"/>
   <logger name="io.vertx.core.eventbus.impl.MessageConsumerImpl" level="ERROR"/>
   <!-- The command itself says why a start failed. -->
   <logger name="io.vertx.core.impl.VertxImpl" level="OFF"/>
   <logger name="com.hazelcast.instance.AddressPicker" level="OFF"/>
-  <!-- It warns of each end that hands no data over. -->
+  <!-- This logger warns about every shutdown that does not migrate data. -->
   <logger name="com.hazelcast.instance.impl.Node" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="stderr"/>

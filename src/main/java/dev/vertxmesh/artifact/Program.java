@@ -76,7 +76,7 @@ public record Program(
     return Stream.of(words.get(1).split(File.pathSeparator)).map(Path::of).toList();
   }
 
-  /** Whether an upload holds the files of an application, and is no jar itself. Blocks. */
+  /** Whether an upload is an archive of application files rather than a jar. Blocks. */
   public static boolean isArchive(Path upload) throws IOException {
     return upload.toString().endsWith(ApplicationArchive.SUFFIX)
         && ApplicationJar.attribute(upload, MAIN_CLASS).isEmpty();
@@ -89,7 +89,7 @@ public record Program(
         .isPresent();
   }
 
-  /** Jars that the application has written to its directory are no part of the program. */
+  /** Jars that the application has written to its directory are not part of the program. */
   private static Program unpack(Path upload, Path directory, Optional<String> main)
       throws IOException {
     try (ZipFile zip = new ZipFile(upload.toFile())) {
@@ -107,7 +107,7 @@ public record Program(
     }
   }
 
-  /** Distributions of Gradle and Maven keep all their jars and more in one directory. */
+  /** Gradle and Maven distributions wrap their files in one top-level directory. */
   private static Optional<String> topDirectory(ZipFile zip) {
     List<String> names =
         zip.stream().map(ZipEntry::getName).filter(name -> !name.startsWith("__MACOSX/")).toList();
@@ -237,7 +237,10 @@ public record Program(
     }
   }
 
-  /** Finds what is in a class path without wildcards, and nothing else but the JDK. */
+  /**
+   * Creates a class loader that sees only the JDK and this class path, which must have no
+   * wildcards.
+   */
   public static URLClassLoader loader(List<Path> classPath) throws IOException {
     List<URL> places = new ArrayList<>();
     for (Path element : classPath) {

@@ -13,7 +13,7 @@ import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** What the command says about itself. */
+/** The commands that describe the {@code mesh} tool itself. */
 final class AboutCommands {
   private AboutCommands() {}
 
@@ -87,7 +87,7 @@ final class AboutCommands {
       })
   static final class CompletionCommand extends MeshCommand {
 
-    /** The script is the same for both. */
+    /** Both shells use the same script. */
     enum Shell {
       BASH,
       ZSH;

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Waits on the thread of a command. Ctrl-C and TERM end the wait: the command ends what it started,
- * and then this JVM ends with its exit code.
+ * Blocks the thread of a command. Ctrl-C and SIGTERM interrupt the wait: the command stops what it
+ * started, and the JVM then exits with the command's exit code.
  */
 final class Await {
   /** The longest that the HTTP API takes for one request. */
@@ -27,7 +27,7 @@ final class Await {
 
   private final Console console;
 
-  /** Completed when this JVM is to end. */
+  /** Completes when this JVM begins to shut down. */
   final CompletableFuture<Void> stopping = new CompletableFuture<>();
 
   private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
@@ -42,8 +42,8 @@ final class Await {
   }
 
   /**
-   * Lets the end of this JVM wait for the command, but no longer than this, or than its clean-ups
-   * may take.
+   * Delays JVM shutdown until the command finishes, for at most {@code limit} or the time that its
+   * clean-ups need.
    */
   void delayShutdown(Duration limit) {
     Runnable hook =
@@ -66,7 +66,7 @@ final class Await {
     return cleanUps.stream().mapToLong(one -> one.get().toSeconds() + SECONDS_AFTER_CLEAN_UP).sum();
   }
 
-  /** Has this JVM exit with a code that is none of {@link ExitCode}, unless the command fails. */
+  /** Has this JVM exit with a code outside {@link ExitCode}, unless the command fails. */
   void exitWith(int code) {
     ownCode = code;
   }
@@ -87,14 +87,14 @@ final class Await {
   /**
    * The result of a stage.
    *
-   * @param what the command does, for people: "joining the cluster"
-   * @throws CliException if the stage fails, the limit passes, or this JVM is to end before that
+   * @param what a description of the operation, such as "joining the cluster"
+   * @throws CliException if the stage fails or times out, or the JVM begins to shut down first
    */
   <T> T get(String what, Duration limit, CompletionStage<T> stage) {
     return get(what, limit, stage, console::remark);
   }
 
-  /** As {@link #get}, without remarks about the wait. */
+  /** Like {@link #get}, but prints no progress messages. */
   <T> T quietly(String what, Duration limit, CompletionStage<T> stage) {
     return get(what, limit, stage, remark -> {});
   }
@@ -109,7 +109,7 @@ final class Await {
     return result(wanted);
   }
 
-  /** As {@link #get}, also while this JVM is to end: for cleaning up. */
+  /** Like {@link #get}, but keeps waiting during JVM shutdown. Used for clean-up. */
   void finish(String what, Duration limit, Future<Void> future) {
     finish(what, () -> limit, future);
   }
@@ -122,13 +122,13 @@ final class Await {
     result(wanted);
   }
 
-  /** Waits silently for work that ends by itself within {@code limit} once this JVM is to end. */
+  /** Waits silently for work that finishes within {@code limit} after JVM shutdown begins. */
   <T> T outlast(Duration limit, CompletableFuture<T> work) {
     cleanUps.add(() -> limit);
     return result(work);
   }
 
-  /** Does what may block for ever, and would hold up Ctrl-C. */
+  /** Runs work on another thread, because it may block indefinitely and delay Ctrl-C. */
   static <T> CompletableFuture<T> start(Callable<T> work) {
     CompletableFuture<T> result = new CompletableFuture<>();
     Runnable task =
@@ -149,12 +149,12 @@ final class Await {
     CompletableFuture.anyOf(stage, stopping).handle((value, failure) -> null).join();
   }
 
-  /** Waits for a second; true if this JVM is to end. */
+  /** Waits for a second; true if this JVM is shutting down. */
   boolean pause() {
     return endsWithinSecond(stopping);
   }
 
-  /** Waits for a second; true if the stage has ended, or this JVM is to end. */
+  /** Waits for a second; true if the stage has completed, or this JVM is shutting down. */
   boolean pause(CompletableFuture<?> stage) {
     return endsWithinSecond(CompletableFuture.anyOf(stage, stopping));
   }

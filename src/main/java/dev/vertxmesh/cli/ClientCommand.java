@@ -37,7 +37,7 @@ abstract class ClientCommand extends MeshCommand {
   @Option(names = "--json", description = "Prints JSON.")
   boolean json;
 
-  /** The host that is asked; each call finds it anew. */
+  /** Connects to a host, which each call looks up again. */
   ClusterSession session() {
     ClusterAddress address = address();
     return address.api().isPresent()
@@ -92,7 +92,10 @@ abstract class ClientCommand extends MeshCommand {
     return console.program() + command + (namedFile().isPresent() ? address() : given()).options();
   }
 
-  /** For completion: closes the quotes around it in the script, which then asks a host. */
+  /**
+   * Completes names dynamically: breaks out of the quotes in the generated script, so that the
+   * shell queries a host.
+   */
   static final class MeshNames implements Iterable<String> {
     @Override
     public Iterator<String> iterator() {
@@ -102,7 +105,7 @@ abstract class ClientCommand extends MeshCommand {
     }
   }
 
-  /** An event, in a line for people. */
+  /** Formats an event as one readable line. */
   static String sentence(Console console, JsonObject event) {
     Colour colour = event.getString("event").equals("failed") ? Colour.RED : Colour.YELLOW;
     return console.paint(Colour.DIM, event.getString("time"))

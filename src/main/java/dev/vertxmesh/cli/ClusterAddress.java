@@ -34,7 +34,7 @@ record ClusterAddress(
     if (given.name.isPresent() && given.api.isEmpty()) {
       return given;
     }
-    // The token and the certificate of a file are not for another cluster than the one it names.
+    // A file's token and certificate must only be used for the cluster that it names.
     ClusterAddress written =
         Optional.of(file.get())
             .filter(one -> given.api.isEmpty() || one.api.isEmpty() || one.api.equals(given.api))
@@ -50,7 +50,7 @@ record ClusterAddress(
     return name.isPresent() || api.isPresent();
   }
 
-  /** The options that name it, each after a blank. */
+  /** The command-line options for this address, each preceded by a space. */
   String options() {
     return Stream.of(
             name.map(" --cluster "::concat),

@@ -51,7 +51,7 @@ import javax.net.ssl.SSLSocket;
 
 /**
  * The HTTP API of one host, with a connection for each request, in HTTP/1.0. The clients of Vert.x
- * and of the JDK take longer to start than all else that a command does.
+ * and of the JDK take longer to start than the rest of a command.
  */
 final class ClusterSession {
   private static final Duration READ_LIMIT = Duration.ofSeconds(30);
@@ -59,12 +59,12 @@ final class ClusterSession {
   /** After this another host of this machine is asked, if there is one. */
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
 
-  /** The answer to a long request comes at its deadline, and then has to arrive. */
+  /** Extra time for the response, which may be sent only at the request's deadline. */
   private static final Duration MARGIN = Duration.ofSeconds(30);
 
   private static final int MAX_TOKEN_BYTES = 64 * 1024;
   private static final String CLOSED = "the connection was closed";
-  private static final String IF_TAKEN = "Expect: 100-continue\r\n";
+  private static final String EXPECT_CONTINUE = "Expect: 100-continue\r\n";
 
   private final Await await;
   private final String address;
@@ -73,7 +73,10 @@ final class ClusterSession {
 
   private record Connection(Closeable socket, InputStream in, OutputStream out) {}
 
-  /** What a URL names. Names may have underscores, for which {@link java.net.URI} has no host. */
+  /**
+   * The server of a URL. Host names may contain underscores, which {@link java.net.URI} cannot
+   * parse.
+   */
   record Server(boolean tls, String host, int port) {
 
     static final Pattern URL =
@@ -82,7 +85,7 @@ final class ClusterSession {
     static Server parse(String url) {
       Matcher parts = URL.matcher(url);
       if (!parts.matches()) {
-        // It may have a password or the token.
+        // The URL may contain a password or the token.
         String shown =
             url.matches("(?s).*[@?#].*") || !url.contains(":") ? "--api" : "'" + url + "'";
         throw CliException.usage(shown + " is not an API URL, such as http://127.0.0.1:7080.");
@@ -101,7 +104,9 @@ final class ClusterSession {
     this.connector = connector;
   }
 
-  /** A host of this machine and user; of any cluster, if only one has hosts here. */
+  /**
+   * Connects to a local host of this user. The cluster may be omitted if only one has hosts here.
+   */
   static ClusterSession local(Await await, Optional<String> cluster) {
     List<Path> sockets = ApiSocket.find(cluster);
     if (sockets.isEmpty()) {
@@ -204,7 +209,7 @@ final class ClusterSession {
     return token;
   }
 
-  /** More than a line would be sent as headers of their own. */
+  /** Further lines would be sent as separate headers. */
   private static String token(String source, String text) {
     String token = text.strip();
     long lines = token.lines().count();
@@ -254,15 +259,15 @@ final class ClusterSession {
   }
 
   /**
-   * Reads something.
+   * Sends a GET request.
    *
-   * @param what is done, for people: "listing hosts"
+   * @param what a description of the operation, such as "listing hosts"
    */
   JsonObject get(String what, String path) {
     return await.get(what, READ_LIMIT, send("GET", path, ""));
   }
 
-  /** Reads what the command can do without, and so says nothing about waiting for it. */
+  /** Reads optional data, without progress messages. */
   JsonObject getQuietly(String path) {
     return await.quietly("reading " + path, READ_LIMIT, send("GET", path, ""));
   }
@@ -287,9 +292,10 @@ final class ClusterSession {
     return send("POST", path, Json.encode(body, false));
   }
 
-  /** Sends a file; a host that does not take it says so before it comes. */
+  /** Uploads a file. The host can refuse it before the body is sent. */
   CompletableFuture<JsonObject> upload(String path, Path file) {
-    String request = "POST /api/v1/" + path + " HTTP/1.1\r\nConnection: close\r\n" + IF_TAKEN;
+    String request =
+        "POST /api/v1/" + path + " HTTP/1.1\r\nConnection: close\r\n" + EXPECT_CONTINUE;
     return start(() -> object(open(request, Files.size(file), out -> Files.copy(file, out))));
   }
 
@@ -314,7 +320,7 @@ final class ClusterSession {
         });
   }
 
-  /** Reads a {@code text/event-stream} until the event that says that it ends. */
+  /** Reads a {@code text/event-stream} until its end event. */
   private void read(BufferedReader lines, Consumer<String> handler) throws IOException {
     String type = "";
     StringBuilder data = new StringBuilder();
@@ -387,7 +393,7 @@ final class ClusterSession {
     try {
       String type = "Content-Type: application/json\r\nContent-Length: " + length + "\r\n\r\n";
       connection.out().write((request + headers + type).getBytes(StandardCharsets.UTF_8));
-      Head head = request.endsWith(IF_TAKEN) ? Head.read(answer) : Head.TAKEN;
+      Head head = request.endsWith(EXPECT_CONTINUE) ? Head.read(answer) : Head.CONTINUE;
       if (head.status().contains(" 100 ")) {
         body.writeTo(connection.out());
         connection.out().flush();
@@ -404,10 +410,10 @@ final class ClusterSession {
     }
   }
 
-  /** What comes before the body of an answer, whose length may be unknown. */
+  /** The status and the content length of a response. The length may be unknown. */
   private record Head(String status, int length) {
 
-    private static final Head TAKEN = new Head("HTTP/1.1 100 Continue", 0);
+    private static final Head CONTINUE = new Head("HTTP/1.1 100 Continue", 0);
     private static final String LENGTH = "content-length:";
 
     static Head read(InputStream answer) throws IOException {

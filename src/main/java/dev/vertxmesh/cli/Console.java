@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 /**
  * Where commands print: answers to stdout, all else to stderr. Safe from any thread.
  *
- * @param program by what the user called this command, so that hints can be pasted
+ * @param program the name by which the user invoked this command, so that hints can be pasted
  */
 record Console(PrintWriter answers, PrintWriter remarks, boolean hasColours, String program) {
 
@@ -39,7 +39,7 @@ record Console(PrintWriter answers, PrintWriter remarks, boolean hasColours, Str
     }
   }
 
-  /** What moves a cursor or turns the order of letters; the colours of this command pass. */
+  /** Matches cursor controls and bidirectional overrides, but not this command's own colours. */
   private static final Pattern CONTROLS =
       Pattern.compile(
           "(?!\u001b\\[(?:0|1|2|31|32|33)m)" + "[\\p{Cc}\\u202a-\\u202e\\u2066-\\u2069&&[^\n\t]]");
@@ -75,17 +75,17 @@ record Console(PrintWriter answers, PrintWriter remarks, boolean hasColours, Str
     return Boolean.getBoolean("launcher.terminal");
   }
 
-  /** Has this JVM print a JSON object a line from now on, as its logs are, or text. */
+  /** Switches this JVM's output between text and one JSON object per line, to match its logs. */
   static void writeObjects(boolean wanted) {
     objects = wanted;
   }
 
-  /** Whether nobody takes what is printed: the reader of a pipe has gone, or the terminal. */
+  /** Whether the output has no reader, because the pipe or the terminal is closed. */
   boolean isClosed() {
     return answers.checkError() || (isTerminal() && isHungUp());
   }
 
-  /** A terminal that has gone cannot be opened again, also by those that no signal tells of it. */
+  /** Detects a closed terminal even without SIGHUP, because it cannot be reopened. */
   private static boolean isHungUp() {
     try {
       FileChannel.open(STDOUT, StandardOpenOption.WRITE).close();
@@ -120,7 +120,7 @@ record Console(PrintWriter answers, PrintWriter remarks, boolean hasColours, Str
     print(remarks, paint(Colour.DIM, plain(withProgram(text))));
   }
 
-  /** Prints a line of what explains an error. */
+  /** Prints one line of detail about an error. */
   void evidence(String text) {
     print(remarks, text);
   }
@@ -133,7 +133,9 @@ record Console(PrintWriter answers, PrintWriter remarks, boolean hasColours, Str
     line("\n" + paint(Colour.BOLD, title + ":"));
   }
 
-  /** A table under a heading, or nothing without rows; blanks separate the columns. */
+  /**
+   * Prints a table under a heading, or nothing without rows. {@code columns} is space-separated.
+   */
   void section(String title, List<JsonObject> rows, String columns) {
     if (!rows.isEmpty()) {
       heading(title);
@@ -175,17 +177,17 @@ record Console(PrintWriter answers, PrintWriter remarks, boolean hasColours, Str
     return hasColours && !objects ? "\u001b[" + colour.code + "m" + text + "\u001b[0m" : text;
   }
 
-  /** A text of others without its colours; printing escapes the other control characters. */
+  /** Strips the colours from untrusted text; printing escapes the other control characters. */
   static String plain(String text) {
     return COLOURS.matcher(text).replaceAll("").replace("\u001b", "\\u001b");
   }
 
-  /** Commands in backticks can be pasted. */
+  /** Inserts the program name, so that commands in backticks can be pasted. */
   private String withProgram(String text) {
     return text.replace("`mesh ", "`" + program + " ");
   }
 
-  /** Texts of exceptions, logs and names are written by others. */
+  /** Escapes control characters, because exception messages, logs and names are untrusted. */
   private static void print(PrintWriter writer, String text) {
     if (!objects) {
       printRaw(writer, escaped(text));

@@ -113,7 +113,7 @@ final class DemoCommand extends MeshCommand.NodeCommand {
     host.print(event, event.toString());
   }
 
-  /** Prints what the darts of all ranks say about pi, once a second. */
+  /** Prints the estimate of pi from all ranks, once a second. */
   private void estimate(ActorMesh actors, int times) {
     for (int time = 0; time < times && !await.pause(); time++) {
       ValueMesh<Answer> answers = await.get("asking the actors", actors.ask("tally"));
@@ -166,7 +166,7 @@ final class DemoCommand extends MeshCommand.NodeCommand {
     return Ranks.range(proc.rank() * ACTORS_PER_PROC, (proc.rank() + 1) * ACTORS_PER_PROC);
   }
 
-  /** A process that has ended is seen until its parent has reaped it. */
+  /** An exited process remains visible until its parent has reaped it. */
   private static boolean lives(ProcessHandle process) {
     return process
         .onExit()

@@ -32,10 +32,13 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
   private static final long MIN_MEBIBYTES = 500;
 
   /** Files and sockets, with room for clients. */
-  private static final int FILES_OF_HOST = 300;
+  private static final int FILES_PER_HOST = 300;
 
-  /** Its control socket and its event bus, and what its start takes. */
-  private static final int FILES_OF_PROC = 5;
+  /**
+   * The file descriptors per proc: its control socket, its event bus, and those needed to launch
+   * it.
+   */
+  private static final int FILES_PER_PROC = 5;
 
   private static final Path MIGRATE_REQUESTS = Path.of("/proc/sys/net/ipv4/tcp_migrate_req");
 
@@ -49,7 +52,7 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
         List.of(
             check("start", () -> start(settings)),
             check("members", () -> members(settings)),
-            check("files", () -> files(mostFiles(), settings.get(MeshSettings.HOST_MAX_PROCS))),
+            check("files", () -> files(maxOpenFiles(), settings.get(MeshSettings.HOST_MAX_PROCS))),
             check("directory", () -> directory(settings)),
             state(settings),
             replicas(settings),
@@ -65,7 +68,7 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
         : ExitCode.FAILED;
   }
 
-  /** A check returns what it found, or throws what is wrong and what to do. */
+  /** A check returns its finding, or throws an exception with the problem and a remedy. */
   private static JsonObject check(String name, Supplier<String> check) {
     JsonObject finding = new JsonObject().put("check", name);
     try {
@@ -103,14 +106,14 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
   }
 
   /** How many files a process of this user may have open: procs have the same limit. */
-  private static long mostFiles() {
+  private static long maxOpenFiles() {
     return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
         ? system.getMaxFileDescriptorCount()
         : Long.MAX_VALUE;
   }
 
   static String files(long most, int procs) {
-    long needed = FILES_OF_HOST + (long) FILES_OF_PROC * procs;
+    long needed = FILES_PER_HOST + (long) FILES_PER_PROC * procs;
     if (most >= needed) {
       return "a process may open " + most + " files";
     }
@@ -130,7 +133,7 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
         : finding;
   }
 
-  /** They keep serving, and the next host adopts them, so they are only a warning. */
+  /** Detached replicas keep serving, and the next host adopts them, so they are only a warning. */
   private static JsonObject replicas(Settings settings) {
     String none = "no replica runs without a host";
     JsonObject finding =

@@ -19,7 +19,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code mesh drill}: has a host cause a fault, and measures until the event comes. */
+/**
+ * {@code mesh drill}: injects a fault through a host, and measures the time until its event
+ * arrives.
+ */
 @Command(
     name = "drill",
     description = {
@@ -74,12 +77,12 @@ final class DrillCommand extends ClientCommand {
     }
     String events = what.path() + "/events";
     List<JsonObject> earlier = Json.rows(session.get("asking " + what, events), "events");
-    CompletableFuture<JsonObject> heard = new CompletableFuture<>();
+    CompletableFuture<JsonObject> received = new CompletableFuture<>();
     Consumer<String> listener =
         data -> {
           JsonObject event = Json.object(data);
           if (!earlier.contains(event) && isFailureOf(rank, event)) {
-            heard.complete(event);
+            received.complete(event);
           }
         };
     CompletableFuture<Void> stream =
@@ -88,20 +91,20 @@ final class DrillCommand extends ClientCommand {
     if (fault == Fault.FREEZE) {
       order.put("for", (time == null ? bound.within() : time).toMillis() + "ms");
     }
-    Duration patience = bound.within().multipliedBy(2);
+    Duration waitLimit = bound.within().multipliedBy(2);
     long start = System.nanoTime();
     CompletableFuture<Duration> measured =
-        heard
+        received
             .thenApply(event -> Duration.ofNanos(System.nanoTime() - start))
-            .completeOnTimeout(patience, patience.toMillis(), TimeUnit.MILLISECONDS);
+            .completeOnTimeout(waitLimit, waitLimit.toMillis(), TimeUnit.MILLISECONDS);
     String path = what.path() + "/drill";
     JsonObject drill = session.post("requesting the " + fault, Duration.ZERO, path, order);
     String proc = drill.getString("proc") + ", pid " + drill.getLong("pid");
     String due = DurationText.spoken(bound.within());
     console.remark(fault + " " + proc + "; the event is due within " + due + ".");
     CompletableFuture<Object> either = CompletableFuture.anyOf(measured, stream);
-    await.get("waiting for the event", patience.plusMinutes(1), either);
-    return report(what, bound, measured.getNow(patience), heard);
+    await.get("waiting for the event", waitLimit.plusMinutes(1), either);
+    return report(what, bound, measured.getNow(waitLimit), received);
   }
 
   private static Settings settings(ClusterSession session) {
@@ -121,8 +124,8 @@ final class DrillCommand extends ClientCommand {
   }
 
   private ExitCode report(
-      Target what, Bound bound, Duration after, CompletableFuture<JsonObject> heard) {
-    JsonObject event = heard.getNow(null);
+      Target what, Bound bound, Duration after, CompletableFuture<JsonObject> received) {
+    JsonObject event = received.getNow(null);
     if (json) {
       JsonObject result = what.body().put("mesh", what.mesh()).put("fault", fault.toString());
       result.put("within-ms", bound.within().toMillis()).put("measured-ms", after.toMillis());

@@ -3,7 +3,7 @@ package dev.vertxmesh.cli;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** How a verb ended, for scripts. The numbers are a contract; {@code --help} lists them. */
+/** The exit codes of the command. The numbers are a contract; {@code --help} lists them. */
 enum ExitCode {
   OK(0, "success"),
   FAILED(1, "the operation failed, or a watched mesh has failed"),

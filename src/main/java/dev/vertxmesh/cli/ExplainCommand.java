@@ -26,22 +26,22 @@ import picocli.CommandLine.Option;
     },
     footer = "  ${COMMAND-FULL-NAME} --set mesh.hang-timeout=5s")
 final class ExplainCommand extends MeshCommand.NodeCommand {
-  /** What messages and their handling may take on machines and networks that keep up. */
-  private static final Duration TRAVEL = Duration.ofSeconds(1);
+  /** The allowance for delivering and handling messages on healthy machines and networks. */
+  private static final Duration MESSAGE_DELAY = Duration.ofSeconds(1);
 
   @Option(names = "--json", description = "Prints JSON.")
   private boolean json;
 
   /**
-   * How late a fault is known at worst.
+   * The worst-case detection time of a fault.
    *
-   * @param within zero if a setting is off, so that it is never known
-   * @param formula what it is the sum of, by the names of the settings
+   * @param within zero if a setting disables the detection
+   * @param formula the sum, in terms of setting names
    */
   record Bound(String fault, Duration within, String formula, String how) {
 
     private static Bound of(String fault, Duration silence, String formula, String how) {
-      Duration within = silence.isZero() ? silence : silence.plus(TRAVEL);
+      Duration within = silence.isZero() ? silence : silence.plus(MESSAGE_DELAY);
       return new Bound(fault, within, formula + " + 1s for messages", how);
     }
 
@@ -95,7 +95,7 @@ final class ExplainCommand extends MeshCommand.NodeCommand {
         : Bound.of(fault, third, "1/3 of " + written(ORPHAN_TIMEOUT, settings), how);
   }
 
-  /** Of an event loop that is blocked, or a proc that is frozen. */
+  /** The bound for a blocked event loop or a frozen proc. */
   static Bound ofLoop(Settings settings) {
     Duration silence = settings.get(HANG_TIMEOUT).multipliedBy(3).dividedBy(2);
     String how = "Its proc finds the blocked loop, and names the actor with its stack.";
@@ -120,7 +120,7 @@ final class ExplainCommand extends MeshCommand.NodeCommand {
     Duration expired = Voter.fencedAfter(timeout).plus(Voter.heartbeatInterval(timeout));
     return new Bound(
         "its singletons and controllers start elsewhere",
-        Collections.max(List.of(expired.plus(TRAVEL), ofHost(settings).within())),
+        Collections.max(List.of(expired.plus(MESSAGE_DELAY), ofHost(settings).within())),
         "the later of 'a host is lost' and 6/5 of "
             + written(QUORUM_TIMEOUT, settings)
             + " + a heartbeat + 1s for messages",

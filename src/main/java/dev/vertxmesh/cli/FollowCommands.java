@@ -23,11 +23,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Commands that print the past and follow the present. */
+/** The commands that print events and logs, and can follow them. */
 final class FollowCommands {
   private FollowCommands() {}
 
-  /** Prints what there is, or also what follows, until the mesh has ended or Ctrl-C. */
+  /**
+   * Prints existing output, and optionally follows it until the mesh terminates or Ctrl-C is
+   * pressed.
+   */
   private abstract static class FollowCommand extends ClientCommand {
     @Option(
         names = {"-f", "--follow"},
@@ -37,9 +40,9 @@ final class FollowCommands {
     final List<CompletableFuture<Void>> streams = new ArrayList<>();
 
     /**
-     * Waits until the streams have ended, Ctrl-C, or nobody reads what is printed.
+     * Waits until the streams end, Ctrl-C is pressed, or the output is closed.
      *
-     * @param more asked each second, may add streams; whether more may come
+     * @param more called each second; may add streams, and returns whether more may follow
      */
     ExitCode untilEnd(String what, BooleanSupplier more) {
       console.remark("Following " + what + "; Ctrl-C stops it.");
@@ -140,7 +143,7 @@ final class FollowCommands {
         "  ${COMMAND-FULL-NAME} shop/1 --since 2d --lines 20"
       })
   static final class LogsCommand extends FollowCommand {
-    /** The most that a host takes: all of the log. */
+    /** The largest line count that a host accepts, used to read the whole log. */
     private static final int MAX_LINES = 100_000;
 
     private static final String READING = "reading a log";
@@ -318,7 +321,7 @@ final class FollowCommands {
       }
     }
 
-    /** Reads the logs of procs that took the place of others; false if no more can. */
+    /** Reads the logs of replacement procs. Returns false if there can be no further ones. */
     private boolean readNext(ClusterSession session, Target wanted) {
       try {
         if (service.isPresent() || streams.stream().anyMatch(CompletableFuture::isDone)) {

@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 final class Json {
   private static final JacksonCodec CODEC = new JacksonCodec();
 
-  /** More than any host takes. */
-  private static final int MOST_BYTES = 64 << 20;
+  /** Exceeds the request size that any host accepts. */
+  private static final int MAX_BYTES = 64 << 20;
 
   private Json() {}
 
@@ -69,7 +69,7 @@ final class Json {
     return rows;
   }
 
-  /** The JSON object of {@code --conf}: in place, or in a file, with or without an {@code @}. */
+  /** The JSON object of {@code --conf}: inline, or in a file, with or without an {@code @}. */
   static JsonObject configuration(String given) {
     boolean isJson = given.stripLeading().startsWith("{");
     String text = isJson ? given : file("--conf is JSON that begins with {, or a file", given);
@@ -89,6 +89,6 @@ final class Json {
     String name = given.startsWith("@") ? given.substring(1) : given;
     return CliException.reading(
         "%s: cannot read file %s: ".formatted(what, name),
-        () -> UserText.read(Path.of(UserText.path(name)), MOST_BYTES));
+        () -> UserText.read(Path.of(UserText.path(name)), MAX_BYTES));
   }
 }

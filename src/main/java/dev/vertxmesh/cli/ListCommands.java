@@ -12,14 +12,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** What there is in a cluster. */
+/** The commands that list the contents of a cluster. */
 final class ListCommands {
   private static final String CURVE = "▁▂▃▄▅▆▇█";
   private static final int WHOLE_PROCESSOR = 100;
 
   private ListCommands() {}
 
-  /** Adds what a proc uses, as texts: {@code cpu}, {@code memory}, {@code threads}, a curve. */
+  /** Adds a proc's usage as text: {@code cpu}, {@code memory}, {@code threads} and a sparkline. */
   static void showUsage(JsonObject proc) {
     JsonObject usage = proc.getJsonObject("usage");
     if (usage == null) {
@@ -35,7 +35,7 @@ final class ListCommands {
         .put("cpu of 3 min", curve(cpu));
   }
 
-  /** A sign for three values: the greatest of them. */
+  /** Draws a sparkline in which each character shows the maximum of three values. */
   private static String curve(List<Integer> percents) {
     int top = Math.max(WHOLE_PROCESSOR, Collections.max(percents));
     StringBuilder curve = new StringBuilder();
@@ -52,14 +52,14 @@ final class ListCommands {
     boolean names;
 
     /**
-     * Prints a list; its columns are separated by blanks, and the first has the names.
+     * Prints a list. The column names are space-separated, and the first column identifies a row.
      *
-     * @param cells adds what the table shows of a row beside its fields
+     * @param cells adds computed cells to a row
      */
     ExitCode print(List<JsonObject> rows, Consumer<JsonObject> cells, String none, String columns) {
       String[] keys = columns.split(" ");
       if (names) {
-        // The shell evaluates what completion gives it.
+        // The shell evaluates completion candidates, so print only valid names.
         rows.stream()
             .map(row -> row.getString(keys[0]))
             .filter(NameRules::isLegal)
@@ -83,7 +83,7 @@ final class ListCommands {
       footer = "  ${COMMAND-FULL-NAME} --json")
   static final class ServicesCommand extends ListCommand {
 
-    /** A host needs half a second to measure the rates of each. */
+    /** A host needs half a second to measure the rates of each service. */
     private static final int AT_A_TIME = 8;
 
     @Override
@@ -154,7 +154,7 @@ final class ListCommands {
       String columns = "host machine pid procs max-procs started version java";
       ExitCode code = print(session().list("hosts"), HostsCommand::showVersion, none, columns);
       JsonObject cluster = session().get("looking for unreachable hosts", "cluster");
-      // Hosts of the first version do not tell.
+      // Hosts of release 0.1 omit this field.
       JsonArray silent = cluster.getJsonArray("silent", new JsonArray());
       if (!silent.isEmpty()) {
         console.remark(

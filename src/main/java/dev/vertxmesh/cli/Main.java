@@ -36,7 +36,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "  ${COMMAND-FULL-NAME} logs shop --follow"
     })
 public final class Main {
-  /** Longer than a host takes to end its procs by force. */
+  /** Longer than a host takes to kill its procs. */
   private static final Duration STOP_LIMIT = Duration.ofSeconds(100);
 
   private static final int WIDTH = 100;
@@ -112,7 +112,7 @@ public final class Main {
   }
 
   static int run(Console console, Await await, String... arguments) {
-    // To examine one command takes picocli less time than to examine all.
+    // picocli starts faster if it inspects only the requested command.
     Optional<String> wanted =
         Arrays.stream(arguments).filter(argument -> !argument.startsWith("-")).findFirst();
     boolean one =

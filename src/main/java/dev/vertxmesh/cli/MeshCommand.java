@@ -53,7 +53,7 @@ abstract class MeshCommand implements Callable<Integer> {
     @Option(names = "--members", description = "Short for --set mesh.cluster.members=.")
     private String members;
 
-    /** Whether it goes on until it is told to end, so that what it prints is a log. */
+    /** Whether the command runs until it is stopped, so that its output is a log. */
     boolean isService() {
       return false;
     }

@@ -95,7 +95,10 @@ abstract class OptionFlags {
         .map(value -> value instanceof Enum<?> choice ? UserText.of(choice) : value.toString());
   }
 
-  /** Zero turns a check off. For a timeout it would restore the default, so only none does that. */
+  /**
+   * Zero turns a check off. For a timeout it would restore the default, so a timeout requires
+   * "none" for that.
+   */
   private static Duration duration(ServiceOption<?> option, String text) {
     try {
       if (!option.isReset(Duration.ZERO)) {
@@ -127,7 +130,7 @@ abstract class OptionFlags {
     return files;
   }
 
-  /** Takes the next word as it is, also one that is an option of this command. */
+  /** Consumes the next argument verbatim, even if it is an option of this command. */
   private static void takeWord(Stack<String> words, ArgSpec flag, CommandSpec command) {
     if (words.isEmpty()) {
       throw new ParameterException(
@@ -140,7 +143,7 @@ abstract class OptionFlags {
     flag.setValue(all);
   }
 
-  /** Adds the flags that were given to {@code request}. Items follow those that it has. */
+  /** Adds the flags that were given to {@code request}. List items are appended. */
   JsonObject addTo(JsonObject request) {
     flags.forEach(
         (option, flag) -> {

@@ -21,8 +21,9 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * This JVM as a host, for as long as a command runs: of a cluster of its own, unless the settings
- * name members to join. What runs on it ends with the command, and its logs are deleted.
+ * Runs a host in this JVM for the duration of a command. It forms its own cluster unless the
+ * settings name members to join. When the command finishes, its procs stop and their logs are
+ * deleted.
  */
 final class OwnHost implements AutoCloseable {
 
@@ -78,10 +79,12 @@ final class OwnHost implements AutoCloseable {
     return ClusteredVertx.clusterName(node.vertx());
   }
 
-  /** For the owner of a mesh that also subscribes to it: each event is printed once. */
+  /**
+   * A no-op failure handler for an owner that also subscribes, so that each event is printed once.
+   */
   static void ignore(MeshEvent event) {}
 
-  /** Prints an event in a line, unless everything ends because the command does. */
+  /** Prints an event on one line, unless the command is shutting down. */
   void print(MeshEvent event, String sentence) {
     if (!ending) {
       JsonObject line =

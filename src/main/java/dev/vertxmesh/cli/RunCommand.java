@@ -230,7 +230,7 @@ final class RunCommand extends MeshCommand.NodeCommand {
     }
   }
 
-  /** The class path for other directories; refused if the verticle cannot be loaded from it. */
+  /** Makes the class path absolute, and refuses it if the verticle cannot be loaded from it. */
   private String absoluteClassPath() {
     List<String> paths = new ArrayList<>();
     List<URL> urls = new ArrayList<>();

@@ -50,8 +50,8 @@ final class ServiceFile {
   /** Keys that only hold anchors, as in Compose files. */
   private static final String EXTENSION = "x-";
 
-  /** What takes the place of a key of Docker Compose. */
-  private static final Map<String, String> OF_COMPOSE =
+  /** Advice for keys that belong to Docker Compose. */
+  private static final Map<String, String> COMPOSE_HINTS =
       Map.of(
           "ports", "remove it, because the application opens its ports itself",
           "command",
@@ -80,7 +80,7 @@ final class ServiceFile {
     this.top = explained(() -> outline(YamlNode.parse(UserText.read(file, MAX_BYTES))));
   }
 
-  /** The cluster that a file names. Only a file that may do so loads the YAML library. */
+  /** The cluster that a file names. The YAML library is loaded only if the file might name one. */
   static ClusterAddress clusterOf(Path file) {
     if (!Files.isRegularFile(file)) {
       return ClusterAddress.NONE;
@@ -183,7 +183,7 @@ final class ServiceFile {
     return entries;
   }
 
-  /** A key that looks like no key is not quoted, because it may be a misplaced secret. */
+  /** An implausible key is not quoted, because it may be a misplaced secret. */
   private static String unknown(String name, List<String> keys, String owner) {
     if (!name.matches("[A-Za-z_. -]{1,30}")) {
       return "%s has no such key; it takes %s".formatted(owner, String.join(", ", keys));
@@ -192,8 +192,8 @@ final class ServiceFile {
       return "the token does not belong in this file: use 'token-file' of 'cluster', or set "
           + ClusterAddress.TOKEN_VARIABLE;
     }
-    if (keys.equals(SERVICE_KEYS) && OF_COMPOSE.containsKey(name)) {
-      return "'%s' is a key of Docker Compose: %s".formatted(name, OF_COMPOSE.get(name));
+    if (keys.equals(SERVICE_KEYS) && COMPOSE_HINTS.containsKey(name)) {
+      return "'%s' is a key of Docker Compose: %s".formatted(name, COMPOSE_HINTS.get(name));
     }
     String typed = name.toLowerCase(Locale.ROOT);
     Function<String, Integer> distance =

@@ -24,9 +24,9 @@ import java.util.regex.Pattern;
  */
 record ServiceReport(ClientCommand command, JsonObject details) {
 
-  private static final int MOST_ROWS = 5;
-  private static final int MOST_EVENTS = 10;
-  private static final int LONGEST_CELL = 200;
+  private static final int MAX_ROWS = 5;
+  private static final int MAX_EVENTS = 10;
+  private static final int MAX_CELL_LENGTH = 200;
 
   void print(List<JsonObject> procs, ExitedReplicas exits) {
     console().line(LogText.escape(name() + ": " + details.getString("sentence")) + "\n");
@@ -197,7 +197,7 @@ record ServiceReport(ClientCommand command, JsonObject details) {
     return rows.stream()
         .filter(row -> score.applyAsDouble(row) > 0)
         .sorted(Comparator.comparingDouble(score).reversed())
-        .limit(MOST_ROWS)
+        .limit(MAX_ROWS)
         .toList();
   }
 
@@ -212,7 +212,7 @@ record ServiceReport(ClientCommand command, JsonObject details) {
       crash.put("jar", VerdictText.jar(crash.getString("jar")));
       crash.put("cause", cell(crash.getString("cause")));
     }
-    console().section("Crashes", last(crashes, MOST_ROWS), "time replica host jar cause");
+    console().section("Crashes", last(crashes, MAX_ROWS), "time replica host jar cause");
     if (!crashes.isEmpty()) {
       String logs = " logs " + name();
       console()
@@ -237,7 +237,7 @@ record ServiceReport(ClientCommand command, JsonObject details) {
           JsonObject.of("time", seconds(event.getString("time")), "text", text, "times", times)
               .put("event", cell(text) + (times == 1 ? "" : " (" + times + " times)")));
     }
-    console().section("Events", last(rows, MOST_EVENTS), "time event");
+    console().section("Events", last(rows, MAX_EVENTS), "time event");
     if (!rows.isEmpty()) {
       String all = command.hint(" events " + name() + " --full");
       console().line(console().paint(Colour.DIM, "With stack traces and dumps:  " + all));
@@ -249,7 +249,7 @@ record ServiceReport(ClientCommand command, JsonObject details) {
   }
 
   private static String cell(String text) {
-    return LogText.cut(text.lines().findFirst().orElse(""), LONGEST_CELL);
+    return LogText.cut(text.lines().findFirst().orElse(""), MAX_CELL_LENGTH);
   }
 
   static String seconds(String time) {

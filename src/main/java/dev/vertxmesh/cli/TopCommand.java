@@ -32,7 +32,7 @@ final class TopCommand extends ClientCommand {
 
   private record Size(int rows, int columns) {
 
-    /** That of the terminal at stdin; if it does not say, 24 lines of 80 characters. */
+    /** The size of the terminal on stdin, or 24 lines of 80 characters if it is unknown. */
     static Size ofTerminal() {
       try {
         String[] size = ProcessLauncher.output("stty", "size").strip().split(" ", 2);
@@ -57,7 +57,7 @@ final class TopCommand extends ClientCommand {
     return ExitCode.OK;
   }
 
-  /** Goes on through another host when the one that was asked is gone. */
+  /** Switches to another host if the current one becomes unavailable. */
   private void showLive(JsonObject first) {
     JsonObject picture = first;
     String problem = "";
@@ -98,7 +98,10 @@ final class TopCommand extends ClientCommand {
         .put("events", events.stream().limit(MAX_EVENTS).toList());
   }
 
-  /** A mesh of the list in full; as the list has it if its controller does not answer. */
+  /**
+   * Fetches the details of a mesh, or falls back to its list entry if its controller does not
+   * answer.
+   */
   private static Optional<JsonObject> describe(ClusterSession session, JsonObject mesh) {
     try {
       String path = ClusterSession.path("meshes", mesh.getString("mesh"));

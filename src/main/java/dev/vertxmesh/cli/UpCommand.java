@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code mesh up}: keeps this JVM a host until it is to end. */
+/** {@code mesh up}: runs this JVM as a host until it is stopped. */
 @Command(
     name = "up",
     description = {
@@ -69,7 +69,9 @@ final class UpCommand extends MeshCommand.NodeCommand {
     return lost.isDone() ? ExitCode.FAILED : ExitCode.OK;
   }
 
-  /** Whoever kills the process that they have started expects the host to be gone. */
+  /**
+   * Exits with the supervisor: a user who kills the process they started expects the host to stop.
+   */
   private static void exitWith(ProcessHandle supervisor) {
     Future.fromCompletionStage(supervisor.onExit())
         .onSuccess(gone -> Runtime.getRuntime().halt(ExitCode.FAILED.number()));

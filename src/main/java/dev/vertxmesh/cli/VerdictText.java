@@ -141,7 +141,7 @@ record VerdictText(JsonObject version, Optional<JsonObject> before) {
     return new Finding(finding.getString("subject"), "", "").exemption().map(prefix::concat);
   }
 
-  /** How a release passes that means to behave so. */
+  /** Explains how to deploy a release whose change of behaviour is intended. */
   String remedy() {
     List<Optional<String>> exemptions =
         Json.rows(verdict(), "findings").stream().map(VerdictText::exemption).distinct().toList();

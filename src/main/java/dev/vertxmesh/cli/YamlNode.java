@@ -51,7 +51,7 @@ sealed interface YamlNode {
     return this instanceof Text scalar && scalar.plain() && scalar.text().isEmpty();
   }
 
-  /** Whether it is empty, or one of the words by which YAML says so. */
+  /** Whether it is empty, or a YAML null literal. */
   default boolean isNull() {
     return this instanceof Text scalar
         && scalar.plain()

@@ -24,7 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class CompatibleClient extends EventBusClient {
 
-  private static final int MOST_REMEMBERED = 1000;
+  private static final int MAX_REMEMBERED = 1000;
 
   private final Vertx vertx;
 
@@ -57,7 +57,7 @@ public final class CompatibleClient extends EventBusClient {
   private Future<?> askOlder(
       String address, Action action, Object message, Duration timeout, Throwable refusal) {
     if (message instanceof DescribeProc query && (query.evidence() || query.shed() > 0)) {
-      if (withoutEvidence.size() >= MOST_REMEMBERED) {
+      if (withoutEvidence.size() >= MAX_REMEMBERED) {
         withoutEvidence.clear();
       }
       withoutEvidence.add(address);
@@ -81,7 +81,7 @@ public final class CompatibleClient extends EventBusClient {
             "an older version of vertx-mesh runs there: " + refusal.getMessage()));
   }
 
-  /** An agent of the first two releases takes a stop only for all incarnations. */
+  /** An agent of the first two releases can only stop all incarnations at once. */
   @Override
   public Future<Void> tell(String address, Action action, Object message, Duration timeout) {
     Future<Void> told = super.tell(address, action, message, timeout);

@@ -28,7 +28,7 @@ import java.util.Optional;
 /** Moves the actors of controllers that know no {@link ProcListing}, as their hosts would. */
 public final class OlderActorControllers {
 
-  private static final Duration LONGEST_MOVE = Duration.ofMinutes(5);
+  private static final Duration MIGRATION_TIMEOUT = Duration.ofMinutes(5);
 
   private final Transport client;
   private final Duration stateTimeout;
@@ -78,8 +78,10 @@ public final class OlderActorControllers {
         Optional.of(new LeaveHost.Successor(to.name(), to.rank(), to.incarnation(), ended))
             .filter(same -> to.host().equals(move.from().host()));
     LeaveHost leave =
-        new LeaveHost(procs, move.from().host(), "its proc is replaced", LONGEST_MOVE, successor);
-    return client.tell(Addresses.controller(move.actors()), Action.LEAVE_HOST, leave, LONGEST_MOVE);
+        new LeaveHost(
+            procs, move.from().host(), "its proc is replaced", MIGRATION_TIMEOUT, successor);
+    return client.tell(
+        Addresses.controller(move.actors()), Action.LEAVE_HOST, leave, MIGRATION_TIMEOUT);
   }
 
   private ProcListing.Progress progress(List<Move> due, MeshState state) {

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Answers, from the state of its mesh, what a controller of release 0.1 is asked and does not know.
+ * Emulates requests that a controller of release 0.1 does not support, using the state of its mesh.
  */
 final class OlderControllers {
 
@@ -67,7 +67,7 @@ final class OlderControllers {
             });
   }
 
-  /** It names no incarnations: what runs counts as the life after the last known one. */
+  /** That release reports no incarnations, so a running rank is assumed to be the next one. */
   private static FoundRanks found(FindRanks query, MeshState state) {
     Ranks running = Ranks.none();
     Ranks over = Ranks.none();

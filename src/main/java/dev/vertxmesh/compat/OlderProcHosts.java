@@ -10,7 +10,7 @@ import java.time.Duration;
 public final class OlderProcHosts {
 
   /** Such a host starts a JVM and moves its actors within one request. */
-  private static final Duration LONGEST_REPLACEMENT = Duration.ofMinutes(10);
+  private static final Duration REPLACEMENT_TIMEOUT = Duration.ofMinutes(10);
 
   private OlderProcHosts() {}
 
@@ -25,7 +25,7 @@ public final class OlderProcHosts {
                 return Future.failedFuture(failure);
               }
               return sameHost
-                  ? client.tell(host, Action.REPLACE_PROCS, request, LONGEST_REPLACEMENT)
+                  ? client.tell(host, Action.REPLACE_PROCS, request, REPLACEMENT_TIMEOUT)
                   : client.tell(host, Action.SPAWN_PROCS, request, timeout);
             });
   }

@@ -7,7 +7,7 @@ import java.util.Set;
 
 /**
  * Knows whether a host may take over a mesh from the registry, without fencing and reading a
- * majority first. Any may, until its store has answered with a roster.
+ * majority first. This is assumed of every host until its store has answered with a roster.
  */
 public final class OlderReplicas {
 

@@ -29,8 +29,8 @@ public final class OlderServiceHosts {
   }
 
   /**
-   * Leaves out the Java that the jar needs if a host cannot read that field, or if it is all that
-   * differs from what an earlier release has {@code stored} for the same jar.
+   * Omits the jar's required Java version if a host cannot read that field, or if it is the only
+   * difference from the definition that an earlier release has {@code stored}.
    */
   public static ServiceDefinition storable(
       ServiceDefinition definition, Optional<ServiceDefinition> stored, List<Integer> protocols) {

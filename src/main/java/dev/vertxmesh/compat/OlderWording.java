@@ -23,7 +23,7 @@ public final class OlderWording {
     return RequestOutcome.of(failure).or(() -> outcome(String.valueOf(failure.getMessage())));
   }
 
-  /** The outcome that the message of a refusal without one describes. */
+  /** Infers the outcome from the message of a refusal that has no outcome field. */
   public static Optional<RequestOutcome> outcome(String message) {
     if (message.startsWith("the update was rolled back")) {
       return Optional.of(RequestOutcome.ROLLED_BACK);

@@ -45,7 +45,7 @@ public record ReleasedState(
     Restarts restarts,
     Ranks released) {
 
-  /** Such a controller may have used so many incarnations since its last write. */
+  /** Such a controller may have used this many incarnations since its last write. */
   private static final long UNSAVED_INCARNATIONS = 1_000;
 
   /** What format 1 says, in the terms of the reconciler. */
@@ -63,7 +63,10 @@ public record ReleasedState(
 
   record Part(Version version, Ranks ranks) {}
 
-  /** {@code incarnations} are by rank for procs, and those of their procs by member for actors. */
+  /**
+   * For procs, {@code incarnations} is keyed by rank. For actors, it has those of their procs,
+   * keyed by member.
+   */
   record Where(Placement placement, Map<Integer, Long> incarnations, Ranks ended, long below) {}
 
   record Placement(Extent extent, List<Holder> members, List<Ranks> held) {}

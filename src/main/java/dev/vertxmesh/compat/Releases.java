@@ -3,8 +3,8 @@ package dev.vertxmesh.compat;
 import dev.vertxmesh.protocol.ErrorCode;
 
 /**
- * Recognizes the nodes of the releases that announce no protocol number. Those recognize this
- * version by the same signs, so it has to keep giving them.
+ * Recognizes the nodes of the releases that announce no protocol number. They apply the same checks
+ * to this version, so the checked behaviour must not change.
  */
 public final class Releases {
 

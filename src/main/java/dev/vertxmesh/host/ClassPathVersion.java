@@ -17,10 +17,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * What an entry of class paths stands for at present: a proc keeps it, whatever happens to links
- * and directories while it runs.
+ * A snapshot of a configured class path entry. A proc keeps using it even if links or directories
+ * change while it runs.
  *
- * @param elements with the targets of links, and the jars that wildcards stand for
+ * @param elements the paths, with links resolved and wildcards expanded
  */
 record ClassPathVersion(String entry, List<String> elements) {
 
@@ -29,7 +29,7 @@ record ClassPathVersion(String entry, List<String> elements) {
   /**
    * Follows the links in a class path, which may not exist. Blocks.
    *
-   * @param elements absolute
+   * @param elements absolute paths
    */
   static ClassPathVersion of(String entry, List<String> elements) throws IOException {
     List<String> found = new ArrayList<>();
@@ -54,8 +54,9 @@ record ClassPathVersion(String entry, List<String> elements) {
   }
 
   /**
-   * For people: the entry, its newest file, and a hash of all its files, as {@code scores:
-   * v2/scores.jar of …, sha256 …}. Reproducible builds give all versions the same time. Blocks.
+   * Describes the entry by its name, its newest file, and a hash of all its files, as {@code
+   * scores: v2/scores.jar of …, sha256 …}. The hash is needed because reproducible builds give all
+   * versions the same time. Blocks.
    *
    * @param hashes the last hash of each entry, so that a restart does not read the files again
    */
@@ -95,7 +96,7 @@ record ClassPathVersion(String entry, List<String> elements) {
   /** A hash, valid while the files have these attributes; no copy preserves their change time. */
   record Hash(List<Map<String, Object>> stamps, String digits) {}
 
-  /** With the directory that the element lies in: releases often have one each. */
+  /** Includes the element's parent directory, which often identifies the release. */
   private static String nameOf(Path element, Path file) {
     Path parent = element.getParent();
     Path above = parent == null ? null : parent.getParent();

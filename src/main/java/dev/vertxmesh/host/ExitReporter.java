@@ -26,13 +26,13 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports the end of a proc with its evidence, and removes procs that ended long ago. */
+/** Reports the exit of a proc with its evidence, and removes exited procs after their retention. */
 final class ExitReporter {
 
   private static final Logger LOG = LoggerFactory.getLogger(ExitReporter.class);
 
-  /** How many lines of output are in a sentence; the report carries more. */
-  private static final int MOST_LINES = 5;
+  /** The number of output lines quoted in a message. The report contains more. */
+  private static final int MAX_LINES = 5;
 
   private static final int TERM = 15;
 
@@ -40,9 +40,9 @@ final class ExitReporter {
   private final Procs procs;
   private final int tailLines;
   private final Duration retention;
-  private final int mostEnded;
+  private final int maxRetained;
 
-  /** The procs that ended, in that order, and the timer that ends their retention. */
+  /** The exited procs in order of exit, each with its retention timer. */
   private final Map<LaunchedProc, Long> ended = new LinkedHashMap<>();
 
   ExitReporter(Vertx vertx, Procs procs, Settings settings) {
@@ -50,7 +50,7 @@ final class ExitReporter {
     this.procs = procs;
     this.tailLines = settings.get(MeshSettings.HOST_TAIL_LINES);
     this.retention = settings.get(MeshSettings.ENDED_RETENTION);
-    this.mostEnded = settings.get(MeshSettings.ENDED_LIMIT);
+    this.maxRetained = settings.get(MeshSettings.ENDED_LIMIT);
   }
 
   void neverLaunched(LaunchedProc proc, Throwable failure) {
@@ -62,7 +62,7 @@ final class ExitReporter {
     over(proc);
   }
 
-  /** It was asked to end before a process of it ran. */
+  /** Reports a proc that was stopped before its process was launched. */
   void withdrawn(LaunchedProc proc) {
     String reason = proc.stopReason().orElse("no reason given");
     procs.stopped(
@@ -71,11 +71,11 @@ final class ExitReporter {
   }
 
   /**
-   * It is not ready. If its process has ended, {@link #exited} reports that; after its timeout it
-   * is killed.
+   * Handles a proc that failed to become ready. If it timed out, it is killed; if it exited, {@link
+   * #exited} reports that.
    */
   Future<Void> notReady(LaunchedProc proc, LaunchedProcess process, Throwable failure) {
-    // A process that ends first fails to be ready: both are known in the next turn.
+    // An early exit fails the readiness future first, so wait one event-loop turn to see both.
     return Contexts.on(vertx.getOrCreateContext(), Future::<Void>succeededFuture)
         .compose(now -> tailLines == 0 ? Future.succeededFuture() : process.tail(tailLines))
         .otherwiseEmpty()
@@ -104,7 +104,7 @@ final class ExitReporter {
             });
   }
 
-  /** Its process has ended. An end that was not asked for is reported before the rest is ended. */
+  /** Reports an exit. An unexpected one is reported before the descendants are killed. */
   void exited(LaunchedProc proc, LaunchedProcess process, ProcessExit remains) {
     boolean signalled = process.endedBy() != EndedBy.ITSELF;
     Memory memory =
@@ -124,7 +124,7 @@ final class ExitReporter {
   }
 
   private static Cause asked(LaunchedProc proc, EndedBy by, Exit exit, ExitEvidence found) {
-    // The graceful shutdown of a standalone application ends as SIGTERM does, and is not forced.
+    // A standalone application that shuts down gracefully exits with the code of SIGTERM.
     boolean graceful =
         proc.replica().isPresent() && by != EndedBy.KILL && exit.signal().orElse(0) == TERM;
     String how =
@@ -152,7 +152,7 @@ final class ExitReporter {
       procs.exited(proc, exit, output, found);
       return;
     }
-    List<String> last = remains.lastLines(Math.min(tailLines, MOST_LINES));
+    List<String> last = remains.lastLines(Math.min(tailLines, MAX_LINES));
     String printed =
         last.isEmpty() ? "; it wrote nothing" : "; its last output: " + String.join(" | ", last);
     String message =
@@ -175,7 +175,7 @@ final class ExitReporter {
     procs.failed(proc, cause.exited(exit).printed(output).found(found));
   }
 
-  /** Whoever reports the cause of a replica names the replica. */
+  /** Omits the name of a replica, because the code that reports its cause adds it. */
   private static String subjectOf(LaunchedProc proc) {
     return vocabularyOf(proc).choose(proc.plan().place(), "it");
   }
@@ -192,7 +192,7 @@ final class ExitReporter {
     LOG.debug("{} is gone", proc.id());
     proc.isGoneNow();
     ended.put(proc, vertx.setTimer(retention.toMillis(), late -> forget(proc)));
-    while (ended.size() > mostEnded) {
+    while (ended.size() > maxRetained) {
       forget(ended.keySet().iterator().next());
     }
   }

@@ -38,9 +38,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends procs whose heartbeats have stopped, as after SIGSTOP, and reports their ranks as timed out:
- * a frozen member would delay every join of the cluster. While the host's own health is degraded it
- * ends no proc, because heartbeats may be waiting unread.
+ * Kills procs whose heartbeats have stopped, as after SIGSTOP, and reports their ranks as timed
+ * out: a frozen member would delay every join of the cluster. While the host's own health is
+ * degraded it kills none, because heartbeats may be waiting unread.
  *
  * <p>Also passes on reports of blocked event loops, which may block the proc's own messages.
  */
@@ -49,24 +49,27 @@ final class HeartbeatMonitor implements StandaloneReplica.Monitor {
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatMonitor.class);
   private static final int ROUNDS_PER_TIMEOUT = 4;
 
-  /** How often a report of a blocked loop is sent to a controller until it answers. */
-  private static final int MOST_ATTEMPTS = 3;
+  /** The maximum number of attempts to deliver a hang report to a controller. */
+  private static final int MAX_ATTEMPTS = 3;
 
-  private static final Duration LONGEST_HEAP_DUMP = Duration.ofMinutes(10);
+  private static final Duration MAX_HEAP_DUMP_TIME = Duration.ofMinutes(10);
 
   /** The search for a heap dump reads files, which may be on the disk that has frozen the proc. */
-  private static final Duration SEARCH_LIMIT = Duration.ofSeconds(2);
+  private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(2);
 
-  /** A service may have a shorter timeout than its host, or the only one. */
-  private static final Duration LONGEST_INTERVAL = Duration.ofMillis(2500);
+  /**
+   * Caps the check interval, because a service may set a timeout where its host has a longer one,
+   * or none.
+   */
+  private static final Duration MAX_INTERVAL = Duration.ofMillis(2500);
 
   private final Vertx vertx;
 
   /** When each proc was last suspected of writing a heap dump. */
-  private final Map<LaunchedProc, Duration> excused = new HashMap<>();
+  private final Map<LaunchedProc, Duration> lastSeenDumping = new HashMap<>();
 
   private final EventBusClient client;
-  private final Duration patience;
+  private final Duration reportTimeout;
   private final Procs procs;
   private final Duration timeout;
   private final LocalHealth self;
@@ -75,15 +78,15 @@ final class HeartbeatMonitor implements StandaloneReplica.Monitor {
   HeartbeatMonitor(Vertx vertx, Procs procs, Settings settings) {
     this.vertx = vertx;
     this.client = new EventBusClient(vertx);
-    this.patience = settings.get(MeshSettings.NOTICE_TIMEOUT);
+    this.reportTimeout = settings.get(MeshSettings.NOTICE_TIMEOUT);
     this.procs = procs;
     this.timeout = settings.get(MeshSettings.HANG_TIMEOUT);
     LocalHealth.Limits limits = LocalHealth.Limits.of(settings);
     Duration interval = timeout.dividedBy(ROUNDS_PER_TIMEOUT);
     this.self = new LocalHealth(timeout.isZero() ? limits : limits.lateAtMost(interval));
     Duration pause =
-        timeout.isZero() || interval.compareTo(LONGEST_INTERVAL) > 0 ? LONGEST_INTERVAL : interval;
-    this.periodic = new PeriodicTask(Scheduler.of(vertx), () -> pause, this::look);
+        timeout.isZero() || interval.compareTo(MAX_INTERVAL) > 0 ? MAX_INTERVAL : interval;
+    this.periodic = new PeriodicTask(Scheduler.of(vertx), () -> pause, this::checkHeartbeats);
   }
 
   void start() {
@@ -94,7 +97,7 @@ final class HeartbeatMonitor implements StandaloneReplica.Monitor {
     periodic.stop();
   }
 
-  /** Passes on the {@link HangReport} of a proc, and ends the proc if the report asks for that. */
+  /** Forwards the {@link HangReport} of a proc, and kills the proc if the report asks for that. */
   void hear(LaunchedProc proc, String text) {
     HangReport hang;
     try {
@@ -108,9 +111,9 @@ final class HeartbeatMonitor implements StandaloneReplica.Monitor {
     procs
         .reporter()
         .receivers(proc.plan().mesh())
-        .forEach(to -> handOn(to, hang.report(), MOST_ATTEMPTS));
-    if (hang.end() && isJudgeable(proc)) {
-      // With the stack: who hears of this end may not have heard the report yet.
+        .forEach(to -> forward(to, hang.report(), MAX_ATTEMPTS));
+    if (hang.end() && isMonitored(proc)) {
+      // Include the stack, because the exit may reach a subscriber before the hang report does.
       Cause cause =
           hang.report().states().stream()
               .flatMap(ranks -> ranks.state().event().stream())
@@ -123,13 +126,13 @@ final class HeartbeatMonitor implements StandaloneReplica.Monitor {
   }
 
   /** Every controller that listens gets it; those of other meshes ignore it. */
-  private void handOn(String receiver, StateReport report, int attempts) {
+  private void forward(String receiver, StateReport report, int attempts) {
     client
-        .tell(receiver, Action.REPORT, report, patience)
+        .tell(receiver, Action.REPORT, report, reportTimeout)
         .onFailure(
             failure -> {
               if (attempts > 1 && EventBusClient.isTimeout(failure)) {
-                handOn(receiver, report, attempts - 1);
+                forward(receiver, report, attempts - 1);
               } else {
                 LOG.warn(
                     "{} did not get a warning: {}", receiver, EventBusClient.describe(failure));
@@ -137,20 +140,20 @@ final class HeartbeatMonitor implements StandaloneReplica.Monitor {
             });
   }
 
-  private void look(Duration due, Duration now) {
+  private void checkHeartbeats(Duration due, Duration now) {
     List<LaunchedProc> watched =
         procs.live().stream()
             .filter(LaunchedProc::isReady)
-            .filter(HeartbeatMonitor::isJudgeable)
+            .filter(HeartbeatMonitor::isMonitored)
             .filter(proc -> !timeout(proc).isZero())
             .toList();
-    excused.keySet().retainAll(watched);
+    lastSeenDumping.keySet().retainAll(watched);
     if (timeout.isZero() && watched.isEmpty()) {
       return;
     }
     List<LaunchedProc> silent = silentFor(1, watched, now);
     note(self.timer(now.minus(due), now));
-    // Procs that freeze together reach the timeout one after the other: half of it counts as well.
+    // Procs that freeze together time out one by one, so count those past half their timeout.
     int missed = silent.isEmpty() ? 0 : silentFor(2, watched, now).size();
     note(self.sight(missed, watched.size(), now));
     if (self.mayJudge(now)) {
@@ -165,11 +168,11 @@ final class HeartbeatMonitor implements StandaloneReplica.Monitor {
         ("the process has not answered for %s ms, more than the %s ms allowed; no thread dump:"
                 + " the process does not answer")
             .formatted(silence.toMillis(), timeout(proc).toMillis());
-    excused.put(proc, now);
+    lastSeenDumping.put(proc, now);
     vertx
         .executeBlocking(
-            () -> silence.compareTo(LONGEST_HEAP_DUMP) < 0 && HeapDumps.isWriting(pid), false)
-        .timeout(SEARCH_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+            () -> silence.compareTo(MAX_HEAP_DUMP_TIME) < 0 && HeapDumps.isWriting(pid), false)
+        .timeout(SEARCH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .otherwise(false)
         .onSuccess(
             dumping -> {
@@ -185,15 +188,18 @@ final class HeartbeatMonitor implements StandaloneReplica.Monitor {
     return proc.plan().request().service().flatMap(OptionTable.HANG_TIMEOUT::of).orElse(timeout);
   }
 
-  /** The procs that have had no heartbeat and no excuse for their timeout over {@code divisor}. */
+  /**
+   * The procs that have neither sent a heartbeat nor been dumping their heap for their timeout
+   * divided by {@code divisor}.
+   */
   private List<LaunchedProc> silentFor(int divisor, List<LaunchedProc> watched, Duration now) {
     return watched.stream()
         .filter(
             proc -> {
               Duration limit = timeout(proc).dividedBy(divisor);
               return silence(proc, now).compareTo(limit) > 0
-                  && (!excused.containsKey(proc)
-                      || now.minus(excused.get(proc)).compareTo(limit) > 0);
+                  && (!lastSeenDumping.containsKey(proc)
+                      || now.minus(lastSeenDumping.get(proc)).compareTo(limit) > 0);
             })
         .toList();
   }
@@ -226,14 +232,14 @@ final class HeartbeatMonitor implements StandaloneReplica.Monitor {
     ResourceState state = new ResourceState(Status.RUNNING, incarnation, 0, Optional.of(event));
     StateReport report =
         new StateReport(mesh, procs.host(), true, List.of(new RankReport(ranks, state)));
-    procs.reporter().receivers(mesh).forEach(to -> handOn(to, report, MOST_ATTEMPTS));
+    procs.reporter().receivers(mesh).forEach(to -> forward(to, report, MAX_ATTEMPTS));
   }
 
   private static Duration silence(LaunchedProc proc, Duration now) {
     return proc.process().map(process -> now.minusNanos(process.lastBeat())).orElse(Duration.ZERO);
   }
 
-  private static boolean isJudgeable(LaunchedProc proc) {
+  private static boolean isMonitored(LaunchedProc proc) {
     return !proc.isGivenUp() && proc.isWanted() && !proc.hasExited();
   }
 

@@ -20,12 +20,12 @@ import java.util.stream.IntStream;
 
 /**
  * One log of a proc: the file that the proc appends to, and one older copy. Positions are bytes
- * since the proc's start, so that they stay valid when the log is rotated; reading on from a
- * position misses nothing that is kept. Every call blocks.
+ * since the proc's start, so that they stay valid when the log is rotated; a reader that resumes at
+ * a position misses no retained output. Every call blocks.
  */
 final class LogFile {
 
-  private static final int MOST_MARKS = 1000;
+  private static final int MAX_MARKS = 1000;
 
   private final Path file;
   private final Path copy;
@@ -33,7 +33,7 @@ final class LogFile {
   /** The position of the first byte of the file. */
   private long begin;
 
-  /** Where the log ended at some times; older ones are further apart. */
+  /** Samples of the log's length over time. Older samples are sparser. */
   private final List<Mark> marks = new ArrayList<>();
 
   private record Mark(Duration time, long end) {}
@@ -49,18 +49,21 @@ final class LogFile {
     return Files.exists(file) || Files.exists(copy);
   }
 
-  /** Notes how much was written by {@code now}: lines have no times that a host could read. */
+  /**
+   * Records the log's length at {@code now}, because the host cannot parse timestamps from its
+   * lines.
+   */
   synchronized void mark(Duration now) {
     long end = begin + size(file);
     if (marks.isEmpty() || marks.get(marks.size() - 1).end() != end) {
       marks.add(new Mark(now, end));
     }
-    if (marks.size() > MOST_MARKS) {
+    if (marks.size() > MAX_MARKS) {
       marks.remove(leastNeeded(now));
     }
   }
 
-  /** The mark whose neighbours are closest to each other, for its age. */
+  /** The mark whose neighbours are closest to each other, relative to its age. */
   private Mark leastNeeded(Duration now) {
     return IntStream.range(1, marks.size() - 1)
         .boxed()
@@ -73,15 +76,18 @@ final class LogFile {
         .orElseThrow();
   }
 
-  /** Where to read what was written after {@code time}; -1 if that is over {@code most} bytes. */
-  synchronized long after(Duration time, int most) {
+  /**
+   * The position of the output since {@code time}, or -1 if that output exceeds {@code maxBytes}
+   * bytes.
+   */
+  synchronized long after(Duration time, int maxBytes) {
     long position =
         marks.stream()
             .filter(mark -> mark.time().compareTo(time) <= 0)
             .mapToLong(Mark::end)
             .max()
             .orElse(0);
-    return begin + size(file) - position > most ? -1 : position;
+    return begin + size(file) - position > maxBytes ? -1 : position;
   }
 
   /** Rotates the log if it exceeds {@code limit}, and returns whether it did. */
@@ -90,19 +96,19 @@ final class LogFile {
   }
 
   /**
-   * A part of what is kept.
+   * Reads part of the retained log.
    *
-   * @param previous whether of the copy only
-   * @param from the position to begin at; -1 for the end, as much of it as may be read
-   * @param most how many bytes at most
+   * @param previous whether to read only the rotated copy
+   * @param from the start position, or -1 for the tail
+   * @param maxBytes the maximum number of bytes
    * @param live whether the proc may still write
    */
-  synchronized LogPart read(boolean previous, long from, int most, boolean live)
+  synchronized LogPart read(boolean previous, long from, int maxBytes, boolean live)
       throws IOException {
     long kept = begin - size(copy);
     long end = previous ? begin : begin + size(file);
-    long start = from < 0 ? Math.max(kept, end - most) : Math.min(Math.max(from, kept), end);
-    byte[] bytes = bytes(start, (int) Math.min(most, end - start));
+    long start = from < 0 ? Math.max(kept, end - maxBytes) : Math.min(Math.max(from, kept), end);
+    byte[] bytes = bytes(start, (int) Math.min(maxBytes, end - start));
     int first = start > 0 && start != from ? afterFirstBreak(bytes) : 0;
     int last = wholeCharacters(bytes);
     String text = new String(bytes, first, Math.max(0, last - first), StandardCharsets.UTF_8);
@@ -136,12 +142,15 @@ final class LogFile {
     return 0;
   }
 
-  /** 0 if there is none. */
+  /** The size of a file, or 0 if it is missing. */
   private static long size(Path path) {
     return path.toFile().length();
   }
 
-  /** How many of the bytes are whole characters, as the last one may be cut; all if none is. */
+  /**
+   * The length without a trailing partial character, or the full length if no character is
+   * complete.
+   */
   private static int wholeCharacters(byte[] bytes) {
     ByteBuffer read = ByteBuffer.wrap(bytes);
     StandardCharsets.UTF_8

@@ -71,7 +71,7 @@ final class ProcDiagnostics {
         .onComplete(done -> questions.remove(number));
   }
 
-  /** Takes a message of a proc, if it is a part of a thread dump. */
+  /** Consumes a control message if it is part of a thread dump, and returns whether it was. */
   boolean hear(ControlMessage message) {
     return ThreadDumpPart.of(message).map(this::take).orElse(false);
   }
@@ -136,7 +136,7 @@ final class ProcDiagnostics {
         .onFailure(failure -> LOG.error("{} stays frozen", process.name(), failure));
   }
 
-  /** Resumes all frozen procs, so that they can stop in order. */
+  /** Resumes all frozen procs, so that they can shut down gracefully. */
   Future<?> close() {
     return Future.join(List.copyOf(frozen.keySet()).stream().map(this::thaw).toList())
         .otherwiseEmpty();

@@ -51,11 +51,11 @@ import org.slf4j.LoggerFactory;
  */
 final class ProcLogs {
 
-  /** What the name of an older copy ends in. */
+  /** The file name suffix of a rotated copy. */
   static final String COPY = ".1";
 
   private static final Logger LOG = LoggerFactory.getLogger(ProcLogs.class);
-  private static final int LONGEST_CAUSE = 2000;
+  private static final int MAX_CAUSE_LENGTH = 2000;
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   private final Vertx vertx;
@@ -63,7 +63,7 @@ final class ProcLogs {
   private final Folder folder;
   private final PeriodicTask rounds;
   private final ExitHistory history;
-  private Future<?> lastOfHistory = Future.succeededFuture();
+  private Future<?> lastHistoryTask = Future.succeededFuture();
   private boolean busy;
 
   /** The logs are in {@code directory}, and the history of exits is in {@code exits}. */
@@ -113,17 +113,17 @@ final class ProcLogs {
         replica.ended(
             Instant.now().truncatedTo(ChronoUnit.MILLIS),
             ofVerticle || proc.stopReason().isEmpty() || state.status().isFailure(),
-            LogText.cut((ofVerticle ? "its verticle failed, and " : "") + cause, LONGEST_CAUSE));
+            LogText.cut((ofVerticle ? "its verticle failed, and " : "") + cause, MAX_CAUSE_LENGTH));
     keep(() -> history.exited(exit));
   }
 
   Future<Exits> onListExits(ListExits request) {
-    return inTurn(() -> new Exits(history.of(request.service())));
+    return enqueue(() -> new Exits(history.of(request.service())));
   }
 
   /** Completes once the exits so far are stored. */
   Future<?> stored() {
-    return lastOfHistory.otherwiseEmpty();
+    return lastHistoryTask.otherwiseEmpty();
   }
 
   private interface Write {
@@ -131,7 +131,7 @@ final class ProcLogs {
   }
 
   private void keep(Write write) {
-    inTurn(
+    enqueue(
             () -> {
               write.run();
               return null;
@@ -141,9 +141,9 @@ final class ProcLogs {
   }
 
   /** The history has a queue of its own, because it waits for the disk. */
-  private <T> Future<T> inTurn(Callable<T> call) {
-    Future<T> result = lastOfHistory.transform(done -> vertx.executeBlocking(call, false));
-    lastOfHistory = result;
+  private <T> Future<T> enqueue(Callable<T> call) {
+    Future<T> result = lastHistoryTask.transform(done -> vertx.executeBlocking(call, false));
+    lastHistoryTask = result;
     return result;
   }
 
@@ -162,7 +162,7 @@ final class ProcLogs {
     }
   }
 
-  /** A proc that has a log and does not run has ended. */
+  /** Treats a proc that has a log but is not running as exited. */
   private Future<Void> rotate(Set<String> withLog) {
     List<LaunchedProc> live = procs.live();
     List<LaunchedProcess> running = live.stream().flatMap(proc -> proc.process().stream()).toList();
@@ -186,7 +186,7 @@ final class ProcLogs {
             found ->
                 found.isPresent() || live
                     ? Future.succeededFuture(found)
-                    : inTurn(() -> history.tail(request.proc(), request.stream()))
+                    : enqueue(() -> history.tail(request.proc(), request.stream()))
                         .map(kept -> kept.map(text -> part(text, request))))
         .map(
             found -> {
@@ -211,8 +211,8 @@ final class ProcLogs {
    */
   static final class Folder implements ExitHistory.Logs {
 
-    /** What the names of a proc's files end in, copies before what they are copies of. */
-    private static final List<String> ENDINGS =
+    /** The suffixes of a proc's files. Rotated copies come before their originals. */
+    private static final List<String> SUFFIXES =
         List.of(".out" + COPY, ".err" + COPY, ".out", ".err", ".hs_err.log");
 
     private final Path folder;
@@ -220,7 +220,7 @@ final class ProcLogs {
     private final int retention;
     private final Map<Path, LogFile> files = new ConcurrentHashMap<>();
 
-    /** Cuts logs at {@code limit} bytes, and keeps those of {@code retention} ended procs. */
+    /** Rotates logs at {@code limit} bytes, and keeps those of {@code retention} exited procs. */
     Folder(Path folder, long limit, int retention) {
       this.folder = folder;
       this.limit = limit;
@@ -234,10 +234,10 @@ final class ProcLogs {
     }
 
     private static Optional<String> proc(String file) {
-      return ENDINGS.stream()
+      return SUFFIXES.stream()
           .filter(file::endsWith)
           .findFirst()
-          .map(ending -> file.substring(0, file.length() - ending.length()));
+          .map(suffix -> file.substring(0, file.length() - suffix.length()));
     }
 
     void cut(Set<String> procs) {
@@ -255,7 +255,7 @@ final class ProcLogs {
       }
     }
 
-    /** Deletes the logs of all but the latest of these procs, which have ended. */
+    /** Deletes the logs of all but the most recent of these exited procs. */
     void forget(Set<String> ended) {
       ended.stream()
           .sorted(Comparator.comparing(this::lastWrite).reversed())
@@ -272,15 +272,15 @@ final class ProcLogs {
 
     @Override
     public long lastWrite(String proc) {
-      return ENDINGS.stream()
-          .mapToLong(ending -> folder.resolve(proc + ending).toFile().lastModified())
+      return SUFFIXES.stream()
+          .mapToLong(suffix -> folder.resolve(proc + suffix).toFile().lastModified())
           .max()
           .orElse(0);
     }
 
     private void delete(String proc) {
-      for (String ending : ENDINGS) {
-        Path file = folder.resolve(proc + ending);
+      for (String suffix : SUFFIXES) {
+        Path file = folder.resolve(proc + suffix);
         try {
           Files.deleteIfExists(file);
           files.remove(file);
@@ -306,7 +306,7 @@ final class ProcLogs {
       return Optional.of(file.read(request.previous(), from, request.mostBytes(), live));
     }
 
-    /** One for each file, because it remembers its position. */
+    /** Caches one instance per file, because it tracks the position across rotations. */
     private LogFile file(String proc, LogStream stream) {
       return files.computeIfAbsent(path(proc, stream), LogFile::new);
     }

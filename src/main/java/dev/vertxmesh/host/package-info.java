@@ -1,8 +1,8 @@
 /**
- * Internal: the host agent, one for each host. It starts procs when a controller asks for them, a
- * few at a time, and refuses what its own configuration does not allow. It watches the processes,
- * reports each change to the controllers, collects the evidence when one ends (exit code, last
- * output, lack of memory), and ends them all before it ends itself. What an earlier run of the same
- * host left behind is ended at the start.
+ * Internal: the host agent, one per host. It launches procs for controllers with limited
+ * concurrency, and refuses requests that its configuration does not allow. It watches the
+ * processes, reports each change to the controllers, and collects evidence when one exits (exit
+ * code, last output, out of memory). It stops its procs when it shuts down, and terminates the
+ * orphans of an earlier run when it starts.
  */
 package dev.vertxmesh.host;

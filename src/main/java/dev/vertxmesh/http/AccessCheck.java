@@ -22,8 +22,8 @@ import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Who may use the HTTP API over TCP. Changes need the token, and reading too, save for programs of
- * the user who runs this node, on its machine. Browsers ask for the token as a password.
+ * Authorizes HTTP API requests over TCP. Writes need the token. So do reads, except from local
+ * processes of the user who runs this node. Browsers prompt for the token as a password.
  */
 final class AccessCheck {
 
@@ -66,7 +66,7 @@ final class AccessCheck {
     }
   }
 
-  /** Lets a request pass that may read; what changes something is checked by its route. */
+  /** Requires read access. Routes that change state check write access themselves. */
   void requireReader(RoutingContext request) {
     HttpServerRequest http = request.request();
     InetSocketAddress own = requirePrivate(http);
@@ -85,7 +85,7 @@ final class AccessCheck {
               if (isOwn) {
                 request.next();
               } else {
-                // For this a browser asks its user.
+                // Makes a browser prompt for credentials.
                 request.response().putHeader("WWW-Authenticate", "Basic realm=\"mesh\"");
                 request.fail(
                     Kind.UNAUTHORIZED.because(
@@ -95,7 +95,10 @@ final class AccessCheck {
             });
   }
 
-  /** Gives the address of this end; others on the network must not read what is sent to it. */
+  /**
+   * Requires TLS or loopback, so that the network cannot read the request. Returns the local
+   * address.
+   */
   private static InetSocketAddress requirePrivate(HttpServerRequest http) {
     InetSocketAddress own = address(http.localAddress());
     if (!http.isSSL() && !own.getAddress().isLoopbackAddress()) {
@@ -111,7 +114,7 @@ final class AccessCheck {
         NetUtil.createInetAddressFromIpAddressString(address.hostAddress()), address.port());
   }
 
-  /** Lets a request pass that may change something; a browser does not send that by itself. */
+  /** Requires a bearer token for write access, because a browser never sends that automatically. */
   void requireWriter(RoutingContext request) {
     requirePrivate(request.request());
     if (!settings.get(AdminSettings.WRITES)) {
@@ -144,7 +147,7 @@ final class AccessCheck {
             token.getBytes(StandardCharsets.UTF_8), shown.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Behind any user name. */
+  /** Extracts the password from Basic credentials, ignoring the user name. */
   private static String password(String encoded) {
     try {
       String pair = new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8);

@@ -59,9 +59,9 @@ public class ApiServer extends VerticleBase {
           "js", "text/javascript; charset=utf-8",
           "json", "application/json; charset=utf-8",
           "svg", "image/svg+xml");
-  private static final String NOT_OF_THE_API = "(?s)/(?!api/).*";
+  private static final String NON_API_PATHS = "(?s)/(?!api/).*";
   private static final String NOT_FOR_MONITORING = "(?s)/(?!health/|metrics).*";
-  private static final String OWN_CONTENT_ONLY =
+  private static final String CONTENT_SECURITY_POLICY =
       "default-src 'self'; img-src 'self' data:; frame-ancestors 'none'; base-uri 'none'";
   private static final List<Integer> REFUSED =
       List.of(400, 401, 403, 404, 406, 413, 414, 415, 416, 500, 503, 504);
@@ -76,7 +76,7 @@ public class ApiServer extends VerticleBase {
   private static final int MAX_LINE_BYTES = 8 * 1024;
   private static final int MAX_CONNECTIONS = 512;
   private static final int MAX_STREAMS = 128;
-  private static final int MAX_STREAMS_OF_ONE = 64;
+  private static final int MAX_STREAMS_PER_CLIENT = 64;
   private static final int MAX_CHANGES = 64;
 
   private final Optional<Settings> given;
@@ -91,24 +91,24 @@ public class ApiServer extends VerticleBase {
   private EventStream events;
   private Optional<Runnable> stopRelay = Optional.empty();
   private ClientConnections connections;
-  final SseResponse.Streams streams = new SseResponse.Streams(MAX_STREAMS, MAX_STREAMS_OF_ONE);
+  final SseResponse.Streams streams = new SseResponse.Streams(MAX_STREAMS, MAX_STREAMS_PER_CLIENT);
   private volatile Optional<KeyFile> keys = Optional.empty();
   private final List<HttpServer> servers = new ArrayList<>();
   private Optional<LocalServer> local = Optional.empty();
   private volatile Optional<String> url = Optional.empty();
 
-  /** What serves the user of this host. */
+  /** The server on the host's Unix-domain socket. */
   private record LocalServer(Path socket, HttpServer server) {}
 
-  /** Takes the jars that users send. */
+  /** Stores uploaded jars. */
   @FunctionalInterface
   public interface JarStore {
     /**
-     * Keeps a jar.
+     * Stores a jar.
      *
      * @param modified when it was built
-     * @param content is only asked for if the jar is taken
-     * @return what class paths name it by
+     * @param content called only if the upload is accepted
+     * @return its name in class paths
      */
     Future<String> add(
         String file, long size, Instant modified, Supplier<ReadStream<Buffer>> content);
@@ -121,7 +121,7 @@ public class ApiServer extends VerticleBase {
   /**
    * A server of a node.
    *
-   * @param host the name of the host that this node is: it also works without a free port
+   * @param host the host's name if this node is a host, which starts even without a free port
    */
   public ApiServer(
       Settings settings, Optional<String> host, List<Consumer<Router>> more, JarStore jars) {
@@ -145,7 +145,7 @@ public class ApiServer extends VerticleBase {
   }
 
   /**
-   * Checks that writes need a token, which nobody can read on the network.
+   * Checks that writes require a token, and that the token cannot be read on the network.
    *
    * @throws IllegalArgumentException if writes over TCP are on without one, or without TLS
    */
@@ -170,7 +170,9 @@ public class ApiServer extends VerticleBase {
     }
   }
 
-  /** Its address over TCP, as {@code http://127.0.0.1:7080/}; empty if it does not. */
+  /**
+   * Its address over TCP, as {@code http://127.0.0.1:7080/}; empty if it does not listen on TCP.
+   */
   public Optional<String> url() {
     return url;
   }
@@ -182,7 +184,9 @@ public class ApiServer extends VerticleBase {
     return new Cluster(vertx, Mesh.separate(vertx, options));
   }
 
-  /** On another event loop than the agents: it answers also when theirs is blocked. */
+  /**
+   * Uses a different event loop from the agents, so that it responds even while theirs is blocked.
+   */
   @Override
   public void init(Vertx owner, Context own) {
     super.init(owner, Contexts.avoidEventBus(own));
@@ -264,7 +268,7 @@ public class ApiServer extends VerticleBase {
         .mapEmpty();
   }
 
-  /** A cleaner of old files may have removed the socket: a new server makes it again. */
+  /** Recreates the socket with a new server if a tmp cleaner has removed it. */
   private void restore(LocalServer present, String host) {
     vertx
         .executeBlocking(() -> Files.exists(present.socket()), false)
@@ -312,7 +316,7 @@ public class ApiServer extends VerticleBase {
                             where + failure.getMessage() + elsewhere, failure)));
   }
 
-  /** Without HTTP/2, whose connections are reported only after their first bytes. */
+  /** Disables HTTP/2, whose connections are reported only after their first bytes. */
   private static HttpServerOptions options() {
     return new HttpServerOptions()
         .setMaxHeaderSize(MAX_HEADER_BYTES)
@@ -354,9 +358,9 @@ public class ApiServer extends VerticleBase {
     router
         .get("/webjars/*")
         .handler(request -> sendResource(request, "/META-INF/resources", "max-age=86400"));
-    // The page has no version in its addresses: a browser that caches it would mix two versions.
+    // The dashboard's URLs are not versioned, so a caching browser would mix two versions.
     router
-        .getWithRegex(NOT_OF_THE_API)
+        .getWithRegex(NON_API_PATHS)
         .handler(request -> sendResource(request, "webroot", "no-cache"));
     return router;
   }
@@ -367,7 +371,7 @@ public class ApiServer extends VerticleBase {
     reroute(request, request.request().path());
   }
 
-  /** A proxy may leave its own path before that of this server. */
+  /** Strips the path prefix that a reverse proxy may have left. */
   private static void dropBase(RoutingContext request, String base) {
     String path = request.normalizedPath();
     if (path.equals(base)) {
@@ -383,14 +387,14 @@ public class ApiServer extends VerticleBase {
     request.reroute(method, asked.query() == null ? path : path + "?" + asked.query());
   }
 
-  /** What the routes of a path take; those without a path of their own serve files. */
+  /** Lists the methods that a path allows. Routes without a path serve files. */
   private static String methods(Router router, String path) {
     return router.getRoutes().stream()
         .filter(route -> route.methods() != null)
         .filter(
             route ->
                 route.getPath() == null
-                    ? path.matches(NOT_OF_THE_API)
+                    ? path.matches(NON_API_PATHS)
                     : path.matches(route.getPath().replaceAll(":[a-z]+", "[^/]+")))
         .flatMap(route -> route.methods().stream())
         .map(HttpMethod::name)
@@ -400,7 +404,7 @@ public class ApiServer extends VerticleBase {
   }
 
   private static void addHeaders(RoutingContext request) {
-    request.response().putHeader("Content-Security-Policy", OWN_CONTENT_ONLY);
+    request.response().putHeader("Content-Security-Policy", CONTENT_SECURITY_POLICY);
     request.response().putHeader("X-Content-Type-Options", "nosniff");
     request.response().putHeader("Referrer-Policy", "no-referrer");
     if (request.normalizedPath().startsWith("/api/")) {
@@ -409,7 +413,7 @@ public class ApiServer extends VerticleBase {
     request.next();
   }
 
-  /** A page of another site, whose name was made to point here, must not read anything. */
+  /** Checks the Host header to prevent DNS rebinding. */
   private void requireKnownHost(RoutingContext request) {
     HostAndPort authority = request.request().authority();
     if (authority == null) {
@@ -474,7 +478,7 @@ public class ApiServer extends VerticleBase {
     return Contexts.on(context, this::end);
   }
 
-  /** Answers that are under way have a second; idle connections would be waited for otherwise. */
+  /** Gives responses in flight one second, so that idle connections do not delay the shutdown. */
   private Future<?> end() {
     streams.close();
     stopRelay.ifPresent(Runnable::run);

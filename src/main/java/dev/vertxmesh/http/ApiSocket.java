@@ -32,7 +32,7 @@ public final class ApiSocket {
   private static final String DIRECTORY = "api";
   private static final String SUFFIX = ".sock";
 
-  /** Some systems allow 108 bytes, others 104, and one ends the text. */
+  /** Systems allow 104 or 108 bytes, including the terminating NUL. */
   private static final int MAX_PATH_BYTES = 103;
 
   private static final int MIN_NAME_LENGTH = 10;
@@ -58,9 +58,9 @@ public final class ApiSocket {
   }
 
   /**
-   * The sockets of hosts that accept connections; those of hosts that were killed are removed. If
-   * there are none in the usual directory, those of hosts whose {@code java.io.tmpdir} or, as by
-   * PrivateTmp of systemd, whose {@code /tmp} is another.
+   * Finds the sockets of running hosts, and removes stale ones. If the default directory has none,
+   * also finds hosts with a different {@code java.io.tmpdir} or a private {@code /tmp}, as with
+   * systemd's PrivateTmp.
    *
    * @param cluster only hosts of this cluster; of all clusters if empty
    */
@@ -71,7 +71,7 @@ public final class ApiSocket {
         : usual;
   }
 
-  /** Those of these hosts of a cluster that run on this machine. */
+  /** Filters these hosts to those that run on this machine. */
   public static List<String> servedHere(Optional<String> cluster, List<String> hosts) {
     List<Path> sockets = find(cluster);
     return hosts.stream()
@@ -91,7 +91,7 @@ public final class ApiSocket {
         .toList();
   }
 
-  /** Each process may see other files at a path: the kernel shows them below its number. */
+  /** A process may have its own mount namespace, which is visible under {@code /proc/<pid>}. */
   private static Collection<Path> otherDirectories() {
     Map<Object, Path> found = new LinkedHashMap<>();
     try {
@@ -136,7 +136,7 @@ public final class ApiSocket {
     return socket;
   }
 
-  /** Removes the socket of a host that ends, and the directory of its cluster if that is empty. */
+  /** Removes the socket of a stopping host, and the directory of its cluster if that is empty. */
   static boolean remove(Path socket) {
     try {
       Files.deleteIfExists(socket);
@@ -163,7 +163,7 @@ public final class ApiSocket {
     return start.substring(0, kept) + hash;
   }
 
-  /** How much of a long name its file has depends on the directory. */
+  /** Allows for shortened names, whose length depends on the directory. */
   private static boolean isNamed(Path file, String name) {
     String found = file.getFileName().toString();
     return found.equals(name) || found.endsWith(hash(name));

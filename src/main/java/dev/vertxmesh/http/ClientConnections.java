@@ -15,17 +15,17 @@ final class ClientConnections {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientConnections.class);
 
-  /** Longer than clients of Vert.x keep a connection that they do not use. */
-  private static final Duration REST = Duration.ofSeconds(75);
+  /** Exceeds the keep-alive timeout of Vert.x clients. */
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(75);
 
-  /** Who sends so much within the time of a request may go on. */
-  private static final long PROGRESS = 64 * 1024;
+  /** A client that sends this many bytes per request timeout may keep sending. */
+  private static final long MIN_PROGRESS_BYTES = 64 * 1024;
 
   private final int max;
   private final Duration requestTimeout;
   private final Map<HttpConnection, Client> clients = new HashMap<>();
 
-  /** The last request of a connection, null before the first one, and since when it is waited. */
+  /** The last request of a connection (null before the first), and when the current wait began. */
   private static final class Client {
     private HttpServerRequest last;
     private long since;
@@ -39,21 +39,21 @@ final class ClientConnections {
       return last != null && last.isEnded() && !last.response().ended();
     }
 
-    /** Whether it owes the rest of a request, and does not just rest between two. */
-    boolean owes() {
+    /** Whether the server is waiting for request data, rather than idle between requests. */
+    boolean isRequestIncomplete() {
       return last == null || !last.isEnded();
     }
 
-    /** Whether much of a long request has arrived since this was asked last. */
-    boolean goesOn() {
+    /** Whether a long request has made enough progress since the last check. */
+    boolean hasProgressed() {
       long before = arrived;
       arrived = last == null ? 0 : last.bytesRead();
-      return arrived - before >= PROGRESS;
+      return arrived - before >= MIN_PROGRESS_BYTES;
     }
   }
 
   /**
-   * No connections yet.
+   * Creates an empty set of connections.
    *
    * @param requestTimeout how long a request may take to arrive
    */
@@ -62,7 +62,10 @@ final class ClientConnections {
     this.requestTimeout = requestTimeout;
   }
 
-  /** If there are too many, the one that has waited longest makes room, unless all are served. */
+  /**
+   * Adds a connection. At the limit, closes the one that has waited longest, unless all are being
+   * served.
+   */
   void opened(HttpConnection connection, long now) {
     if (clients.size() >= max) {
       HttpConnection idlest =
@@ -90,12 +93,12 @@ final class ClientConnections {
     }
   }
 
-  /** Closes those that have waited for too long; {@code now} is in nanoseconds. */
+  /** Closes connections that have timed out; {@code now} is in nanoseconds. */
   void check(long now) {
     for (Map.Entry<HttpConnection, Client> each : List.copyOf(clients.entrySet())) {
       Client client = each.getValue();
-      Duration limit = client.owes() ? requestTimeout : REST;
-      if (client.isServed() || client.goesOn()) {
+      Duration limit = client.isRequestIncomplete() ? requestTimeout : IDLE_TIMEOUT;
+      if (client.isServed() || client.hasProgressed()) {
         client.since = now;
       } else if (now - client.since > limit.toNanos()) {
         LOG.debug("{} sent no complete request within {}", each.getKey().remoteAddress(), limit);

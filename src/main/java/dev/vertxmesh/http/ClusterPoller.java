@@ -28,7 +28,7 @@ final class ClusterPoller {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterPoller.class);
   private static final long PAUSE_MS = 1000;
 
-  /** After so many polls each mesh is asked for its state, even without events. */
+  /** After this many polls each mesh is asked for its state, even without events. */
   private static final int POLLS_BETWEEN_REFRESHES = 5;
 
   private static final int MAX_REMEMBERED_EVENTS = 10_000;
@@ -48,11 +48,11 @@ final class ClusterPoller {
 
   interface Changes {
     /**
-     * Takes one event.
+     * Receives one event.
      *
      * @param mesh the mesh that it concerns, "" for none
      */
-    void tell(String type, String mesh, JsonObject data);
+    void onChange(String type, String mesh, JsonObject data);
   }
 
   ClusterPoller(Vertx vertx, Cluster cluster, Changes changes) {
@@ -63,7 +63,7 @@ final class ClusterPoller {
   }
 
   /**
-   * Begins.
+   * Starts polling.
    *
    * @return completed once every further change will be reported; the present state is not
    */
@@ -129,15 +129,15 @@ final class ClusterPoller {
     }
   }
 
-  /** For hosts and procs, whose names stand in the field {@code type}. */
+  /** For hosts and procs, whose names are in the field {@code type}. */
   private Map<String, JsonObject> compare(
       String type, Map<String, JsonObject> before, List<JsonObject> rows) {
     return compare(
         before,
         rows,
         row -> row.getString(type),
-        row -> tell(type, row),
-        name -> tell(type + "-gone", JsonObject.of(type, name)));
+        row -> onChange(type, row),
+        name -> onChange(type + "-gone", JsonObject.of(type, name)));
   }
 
   /** Reports new, changed and removed rows; returns the rows by name. */
@@ -158,13 +158,13 @@ final class ClusterPoller {
     return now;
   }
 
-  private void tell(String type, JsonObject data) {
+  private void onChange(String type, JsonObject data) {
     if (!initial) {
-      changes.tell(type, "", data);
+      changes.onChange(type, "", data);
     }
   }
 
-  /** A mesh that was spawned anew under its old name is another one. */
+  /** A mesh that is spawned again under the same name counts as a new mesh. */
   private void watch(MeshRecord mesh) {
     WatchedMesh known = watched.get(mesh.name());
     if (known == null || !known.mesh.startedAt().equals(mesh.startedAt())) {
@@ -180,7 +180,7 @@ final class ClusterPoller {
 
   private void forget(String mesh) {
     watched.remove(mesh).end();
-    changes.tell("mesh-gone", mesh, new JsonObject().put("mesh", mesh));
+    changes.onChange("mesh-gone", mesh, new JsonObject().put("mesh", mesh));
   }
 
   private final class WatchedMesh {
@@ -191,7 +191,7 @@ final class ClusterPoller {
     /** Completed once it is subscribed, or cannot be. */
     private final Promise<Void> begun = Promise.promise();
 
-    private final Set<String> told = new LinkedHashSet<>();
+    private final Set<String> reported = new LinkedHashSet<>();
     private MeshRecord mesh;
     private Optional<JsonObject> last = Optional.empty();
     private Future<Followed> followed = Future.failedFuture("not subscribed yet");
@@ -227,9 +227,9 @@ final class ClusterPoller {
 
     private void take(MeshState state, JsonObject now) {
       if (pastIsKnown && last.isEmpty()) {
-        state.failures().forEach(event -> told.add(key(event)));
+        state.failures().forEach(event -> reported.add(key(event)));
       } else if (!over && !last.equals(Optional.of(now))) {
-        changes.tell("mesh", mesh.name(), now);
+        changes.onChange("mesh", mesh.name(), now);
       }
       last = Optional.of(now);
     }
@@ -244,13 +244,13 @@ final class ClusterPoller {
       followed.onComplete(heard -> begun.tryComplete());
     }
 
-    /** After a new subscription the events of the past come again. */
+    /** A new subscription replays past events. */
     private void onEvent(MeshEvent event) {
-      if (!over && told.add(key(event))) {
-        if (told.size() > MAX_REMEMBERED_EVENTS) {
-          told.remove(told.iterator().next());
+      if (!over && reported.add(key(event))) {
+        if (reported.size() > MAX_REMEMBERED_EVENTS) {
+          reported.remove(reported.iterator().next());
         }
-        changes.tell("failure", event.mesh(), ClusterJson.event(mesh, event));
+        changes.onChange("failure", event.mesh(), ClusterJson.event(mesh, event));
         refresh();
       }
     }

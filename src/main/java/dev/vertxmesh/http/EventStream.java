@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** What happens in the cluster, as one stream for all clients; without any, nothing is polled. */
+/** Streams cluster events to all clients. Nothing is polled while there are no clients. */
 final class EventStream {
 
   /** A controller that does not answer must not delay the events of other meshes. */

@@ -11,14 +11,14 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * How a mesh is, for the dashboard and the commands alike: {@code restarting}, and {@code 3 of 6
- * actors running, 3 restarting}.
+ * The condition of a mesh, for the dashboard and the commands alike: {@code restarting}, and {@code
+ * 3 of 6 actors running, 3 restarting}.
  *
- * @param state that of the ranks that most need somebody's attention
+ * @param state the most severe condition among its ranks
  */
 record MeshSummary(String state, String sentence) {
 
-  /** What a rank can do, the worst first. */
+  /** The conditions of a rank, most severe first. */
   private enum Condition {
     FAILED,
     TIMED_OUT,
@@ -41,7 +41,7 @@ record MeshSummary(String state, String sentence) {
     return of(mesh, mesh.kind().text());
   }
 
-  /** Ranks are pending from their first start on, which is no restart. */
+  /** Ranks are also pending during their first start, which must not count as a restart. */
   private static Ranks firstStarts(MeshState mesh) {
     boolean hasRestarted = mesh.restarts().filter(restarts -> restarts.recent() > 0).isPresent();
     return mesh.statuses().stream()
@@ -50,7 +50,7 @@ record MeshSummary(String state, String sentence) {
         .reduce(Ranks.none(), Ranks::union);
   }
 
-  /** Calls the ranks {@code members}, a plural. */
+  /** Summarizes a mesh, using the plural noun {@code members} for its ranks. */
   static MeshSummary of(MeshState mesh, String members) {
     if (isScaledToZero(mesh)) {
       return new MeshSummary(UserText.of(Condition.STOPPED), "scaled to 0 " + members);

@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** What monitoring asks for: health, as 200 or 503 with the name of each check, and metrics. */
+/** The monitoring endpoints: health, as 200 or 503 with the name of each check, and metrics. */
 public final class MonitoringRoutes {
 
   static final String EXPOSITION = "text/plain; version=0.0.4; charset=utf-8";
@@ -43,8 +43,8 @@ public final class MonitoringRoutes {
   /**
    * Adds the health routes.
    *
-   * @param live what must be well for the process to work
-   * @param ready what must be well besides for it to take new work
+   * @param live the liveness checks
+   * @param ready the additional readiness checks
    */
   public static void mountHealth(Router router, List<Check> live, List<Check> ready) {
     List<Check> all = new ArrayList<>(live);

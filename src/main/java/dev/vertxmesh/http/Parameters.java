@@ -62,7 +62,7 @@ final class Parameters {
     }
   }
 
-  /** The body as a JSON object; no body is an empty one. */
+  /** The body as a JSON object; a missing body gives an empty object. */
   static JsonObject body(RoutingContext request) {
     if (request.body().isEmpty()) {
       return new JsonObject();
@@ -78,7 +78,7 @@ final class Parameters {
     throw Kind.BAD_REQUEST.because("the body is not a JSON object: " + reason);
   }
 
-  /** Any value, also null; the field must be there. */
+  /** Returns a field that must be present, but may be null. */
   Object required(String name) {
     if (!values.containsKey(name)) {
       throw missing(name);
@@ -113,7 +113,7 @@ final class Parameters {
         : OptionalInt.empty();
   }
 
-  /** A number that stands in the path of the request. */
+  /** Reads an integer path parameter. */
   static int ofPath(RoutingContext request, String name, int min, int max) {
     return parse(name, request.pathParam(name), min, max);
   }
@@ -145,7 +145,7 @@ final class Parameters {
         .collect(Collectors.joining(", "));
   }
 
-  /** Ranks as text; none if there is no such value. */
+  /** Parses ranks; empty if the parameter is absent. */
   Ranks ranks(String name) {
     String text = text(name).orElse("");
     try {
@@ -155,7 +155,7 @@ final class Parameters {
     }
   }
 
-  /** A time as ISO 8601 has it; the present if there is none. */
+  /** Parses an ISO 8601 time; defaults to now. */
   Instant instant(String name) {
     try {
       return text(name).map(Instant::parse).orElseGet(Instant::now);

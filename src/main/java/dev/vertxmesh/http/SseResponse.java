@@ -22,7 +22,7 @@ final class SseResponse {
   /** Clients ignore it. */
   static final Buffer HEARTBEAT = Buffer.buffer(":\n\n");
 
-  /** Set in a request that wants the head of the answer only. */
+  /** Marks a HEAD request. */
   static final String WITHOUT_BODY = "without-body";
 
   private final RoutingContext request;
@@ -34,21 +34,21 @@ final class SseResponse {
   private final Promise<Void> ended = Promise.promise();
   private long queuedBytes;
 
-  /** The streams of a server: how many there may be at once, and how many of one address. */
+  /** The open streams of a server, with a total limit and a limit per client address. */
   static final class Streams {
     private final int max;
-    private final int maxOfOne;
+    private final int maxPerClient;
     final Set<SseResponse> open = new LinkedHashSet<>();
 
-    Streams(int max, int maxOfOne) {
+    Streams(int max, int maxPerClient) {
       this.max = max;
-      this.maxOfOne = maxOfOne;
+      this.maxPerClient = maxPerClient;
     }
 
     private void add(SseResponse one) {
       long own = open.stream().filter(other -> other.client.equals(one.client)).count();
-      if (one.client.isPresent() && own >= maxOfOne) {
-        throw JsonResponses.limitReached(maxOfOne, "event streams of one client");
+      if (one.client.isPresent() && own >= maxPerClient) {
+        throw JsonResponses.limitReached(maxPerClient, "event streams of one client");
       }
       if (open.size() >= max) {
         throw JsonResponses.limitReached(max, "event streams");
@@ -66,7 +66,7 @@ final class SseResponse {
   /**
    * Begins a stream; its head is sent with the first event.
    *
-   * @throws HttpProblem if there are as many as are allowed
+   * @throws HttpProblem if a stream limit is reached
    */
   SseResponse(RoutingContext request, Streams streams) {
     this.request = request;
@@ -154,7 +154,7 @@ final class SseResponse {
     }
   }
 
-  /** Ends with a problem: as an event, if others were sent before. */
+  /** Fails the response, with a {@code problem} event if the stream has already begun. */
   void fail(Throwable failure) {
     if (hasBegun()) {
       send(event("problem", HttpProblem.of(failure).json().encode()));

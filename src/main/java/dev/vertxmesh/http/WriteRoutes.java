@@ -32,7 +32,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** What changes the cluster, or sends messages to actors. Over TCP it needs a token. */
+/** The routes that change the cluster or send messages to actors. Over TCP they need a token. */
 record WriteRoutes(
     Cluster cluster, AccessCheck access, JsonResponses responses, ApiServer.JarStore jars) {
 
@@ -40,10 +40,10 @@ record WriteRoutes(
 
   private static final String ORDER = "order";
 
-  /** If the request names none. */
+  /** The default deadline. */
   private static final Duration DEADLINE = Duration.ofSeconds(10);
 
-  /** For an end, and the start of a JVM on a busy machine. */
+  /** Allows for a stop, and for the start of a JVM on a busy machine. */
   private static final Duration RESTART_DEADLINE = Duration.ofMinutes(1);
 
   private static final Duration SPAWN_TIMEOUT = Duration.ofMinutes(5);
@@ -72,20 +72,20 @@ record WriteRoutes(
     }
     router
         .post(jar)
-        .handler(responses.json(CREATED, request -> audited(request, takeJar(request))));
+        .handler(responses.json(CREATED, request -> audited(request, receiveJar(request))));
   }
 
-  private Future<JsonObject> takeJar(RoutingContext request) {
+  private Future<JsonObject> receiveJar(RoutingContext request) {
     HttpServerRequest http = request.request().pause();
     request.put(ORDER, "upload of " + request.pathParam("file"));
     return Future.succeededFuture()
-        .compose(begin -> takeJar(request, http))
+        .compose(begin -> receiveJar(request, http))
         .onFailure(refused -> http.resume())
         .map(name -> new JsonObject().put("jar", name));
   }
 
-  /** Streams the body to the host; a client that waits for leave to send it gets that first. */
-  private Future<String> takeJar(RoutingContext request, HttpServerRequest http) {
+  /** Streams the body to the host, after sending 100 Continue if the client expects it. */
+  private Future<String> receiveJar(RoutingContext request, HttpServerRequest http) {
     Instant modified = Parameters.ofQuery(request, "modified").instant("modified");
     String length = http.getHeader(HttpHeaders.CONTENT_LENGTH);
     if (length == null) {
@@ -125,7 +125,7 @@ record WriteRoutes(
                 }));
   }
 
-  /** curl calls what it sends a form, which Vert.x would read as one, with the limits of forms. */
+  /** curl sends a form content type by default, which would make Vert.x apply its form limits. */
   private static void ignoreType(RoutingContext request) {
     request.request().headers().remove(HttpHeaders.CONTENT_TYPE);
     request.next();
@@ -187,7 +187,7 @@ record WriteRoutes(
         : JsonObject.of("unconfirmed", ClusterJson.list(state.unconfirmed(), Json::toJson));
   }
 
-  /** Answered once the new ranks run, or those that are too many have ended. */
+  /** Answered once the new ranks run, or the surplus ranks have stopped. */
   private Future<JsonObject> scale(RoutingContext request) {
     Parameters body = Parameters.ofBody(request, "dimension", "size", "reason");
     String mesh = request.pathParam("mesh");
@@ -229,11 +229,11 @@ record WriteRoutes(
     return after;
   }
 
-  /** What a request to stop, to kill or to restart ranks says. */
-  private record End(String mesh, Ranks ranks, String reason, Optional<Duration> deadline) {
-    static End of(RoutingContext request, String verb) {
+  /** A request to stop, kill or restart ranks. */
+  private record RankCommand(String mesh, Ranks ranks, String reason, Optional<Duration> deadline) {
+    static RankCommand of(RoutingContext request, String verb) {
       Parameters body = Parameters.ofBody(request, "ranks", "reason", "deadline");
-      return new End(
+      return new RankCommand(
           request.pathParam("mesh"),
           body.ranks("ranks"),
           body.text("reason").orElse(verb + " over HTTP"),
@@ -251,17 +251,17 @@ record WriteRoutes(
     }
   }
 
-  /** Carries out such a request: {@code change} gets it with the mesh that it names. */
+  /** Creates the handler of such a request, which passes it to {@code change} with its mesh. */
   private Function<RoutingContext, Future<JsonObject>> order(
-      String verb, String done, BiFunction<End, MeshRecord, Future<JsonObject>> change) {
+      String verb, String done, BiFunction<RankCommand, MeshRecord, Future<JsonObject>> change) {
     return request -> {
-      End order = End.of(request, done);
+      RankCommand order = RankCommand.of(request, done);
       request.put(ORDER, order.describe(verb));
       return cluster.mesh(order.mesh()).compose(mesh -> change.apply(order, mesh));
     };
   }
 
-  private Future<JsonObject> stop(End order, MeshRecord mesh) {
+  private Future<JsonObject> stop(RankCommand order, MeshRecord mesh) {
     Ranks ranks = ranks(mesh, order.ranks());
     return cluster
         .stop(order.mesh(), order.ranks(), order.reason(), order.deadline(mesh, DEADLINE))
@@ -272,7 +272,7 @@ record WriteRoutes(
                     .put("forced", state.forced().intersect(ranks).toString()));
   }
 
-  private Future<JsonObject> restart(End order, MeshRecord mesh) {
+  private Future<JsonObject> restart(RankCommand order, MeshRecord mesh) {
     Ranks ranks = ranks(mesh, order.ranks());
     return cluster
         .restart(
@@ -309,7 +309,7 @@ record WriteRoutes(
     return result;
   }
 
-  /** The ranks meant: all of the mesh if none are given. */
+  /** The selected ranks: all of the mesh if none are given. */
   private static Ranks ranks(MeshRecord mesh, Ranks given) {
     Ranks all = Ranks.range(0, mesh.extent().ranks());
     if (!all.containsAll(given)) {
@@ -323,7 +323,7 @@ record WriteRoutes(
   }
 
   /** The replicas of a service are killed with their JVMs. */
-  private Future<JsonObject> kill(End order, MeshRecord found) {
+  private Future<JsonObject> kill(RankCommand order, MeshRecord found) {
     Ranks ranks = ranks(found, order.ranks());
     String mesh = found.serviceName().map(ServiceMessages::procMesh).orElse(found.name());
     Future<Ranks> running = cluster.state(mesh).map(state -> state.left().intersect(ranks));
@@ -332,7 +332,11 @@ record WriteRoutes(
   }
 
   private Future<JsonObject> kill(
-      String mesh, End order, Ranks running, List<ProcRecord> procs, List<MeshRecord> meshes) {
+      String mesh,
+      RankCommand order,
+      Ranks running,
+      List<ProcRecord> procs,
+      List<MeshRecord> meshes) {
     List<ProcRecord> killed =
         procs.stream()
             .filter(proc -> proc.mesh().equals(mesh) && running.contains(proc.rank()))

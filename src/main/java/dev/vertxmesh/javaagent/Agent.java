@@ -56,9 +56,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The life of a standalone replica: it connects to its host, reports when the application is ready
- * and what it does, and ends the JVM at a stop, at its lease, or when it has no host any more. It
- * uses daemon threads of its own, and never waits for one of the application without a limit.
+ * Manages the lifecycle of a standalone replica. It connects to the host, reports readiness and
+ * traffic, and terminates the JVM on a stop, on lease expiry, or when the host is gone. It uses its
+ * own daemon threads, and never waits for an application thread without a timeout.
  */
 public final class Agent {
 
@@ -116,7 +116,8 @@ public final class Agent {
         && System.getenv(ControlSocket.SOCKET_VARIABLE) != null
         && LaunchTicket.redeem(System.getenv())) {
       Agent agent = new Agent(AgentOptions.decode(options), Path.of(temporary));
-      // Both mostly load classes, and the application waits for both.
+      // Connect and instrument in parallel: both mostly load classes, and both delay the
+      // application.
       Thread connecting = Daemons.start("mesh-connect", agent::connect);
       if (!agent.options.isTask()) {
         agent.instrument(instrumentation);
@@ -281,7 +282,10 @@ public final class Agent {
     }
   }
 
-  /** Runs on the control socket's own thread, where an exception would count as the host's end. */
+  /**
+   * Runs on the control socket's own thread, where an exception would count as the loss of the
+   * host.
+   */
   private synchronized void onMessage(ControlMessage message) {
     try {
       Note note = ReplicaMessages.read(message).orElse(null);
@@ -361,7 +365,7 @@ public final class Agent {
                 send(new Interrupted(interrupted));
               }
             } finally {
-              sayLastWords(reason, FLUSH_LIMIT);
+              sendFinalMessage(reason, FLUSH_LIMIT);
               terminate();
             }
           });
@@ -393,21 +397,23 @@ public final class Agent {
 
   private void onLeaseExpired() {
     try {
-      sayLastWords("its lease has expired", FENCE_FLUSH_LIMIT);
+      sendFinalMessage("its lease has expired", FENCE_FLUSH_LIMIT);
     } finally {
       ProcessGroup.endOwn();
     }
   }
 
-  private void sayLastWords(String words, Duration limit) {
+  private void sendFinalMessage(String words, Duration limit) {
     lastWords = Optional.of(words);
     host.send(Verb.LAST_WORDS, words);
     host.flush(limit);
   }
 
-  /** The application's shutdown hooks have run. Without a host, nobody else ends its children. */
+  /**
+   * The application's shutdown hooks have run. Without a host, nobody else terminates its children.
+   */
   private void onExit() {
-    // A JVM whose last thread has finished exits without a halt, which reports any other code.
+    // A JVM whose last thread finishes exits without a halt. The halt hook reports other codes.
     reportExit(0);
     if (host.isDetached()) {
       ProcessGroup.endOthers();

@@ -17,9 +17,9 @@ public final class Drain {
   public interface Participant {
 
     /**
-     * Moves the connections towards their end, and returns whether none is left.
+     * Advances the drain, and returns whether all connections are closed.
      *
-     * @param lingerPolls after so many calls without traffic a connection is idle
+     * @param lingerPolls after this many calls without traffic a connection is idle
      * @param left the time until the drain is given up
      */
     boolean poll(int lingerPolls, Duration left);

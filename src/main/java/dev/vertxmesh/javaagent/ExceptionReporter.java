@@ -13,8 +13,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 
 /**
- * Reports uncaught exceptions. The first is reported at once; while more come, those from one place
- * in the code are one report a second.
+ * Reports uncaught exceptions. The first is reported at once; repeats from the same code location
+ * are combined into one report per second.
  */
 final class ExceptionReporter {
 

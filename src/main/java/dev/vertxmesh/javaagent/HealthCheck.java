@@ -23,7 +23,9 @@ final class HealthCheck {
 
   private static final int NOT_FOUND = 404;
 
-  /** So many rounds a new port may turn out to belong to a TCP server that has yet to listen. */
+  /**
+   * The number of rounds in which a new port may still be identified as that of a plain TCP server.
+   */
   private static final int IDENTIFYING_ROUNDS = 5;
 
   private final Replica replica;
@@ -45,15 +47,15 @@ final class HealthCheck {
     return failure;
   }
 
-  /** As {@link #failure}, but one port cannot pass for another that has not been asked yet. */
+  /** Like {@link #failure}, but also fails while one of these listeners has not been probed. */
   Optional<String> failureOf(List<Listener> listeners) {
     boolean complete = considered.containsAll(listeners);
     return failure.or(() -> complete ? Optional.empty() : failed("no response yet"));
   }
 
   /**
-   * Probes once; blocks. A port that gave no HTTP response is asked again only for want of others,
-   * and one that has passed before must go on answering, whatever the others say.
+   * Probes once, and blocks. A port that gave no HTTP response is retried only if there is no
+   * other. A port that has passed before must keep answering, regardless of the others.
    *
    * @param counts asked afterwards whether the verdict is still wanted
    */

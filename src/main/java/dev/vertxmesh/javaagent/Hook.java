@@ -70,7 +70,7 @@ public enum Hook {
 
   final String owner;
 
-  /** What {@link #owner} ends with wherever the library is. */
+  /** The suffix of {@link #owner} that is unaffected by relocation. */
   private final String ownerEnd;
 
   private final boolean observesExit;

@@ -34,9 +34,9 @@ final class HostConnection {
   private volatile long detachedAt;
 
   /**
-   * Does not connect yet.
+   * Creates the connection without opening it.
    *
-   * @param greeting what to say on each connection after the first; must take no lock
+   * @param greeting the messages to send on each connection after the first; must take no lock
    * @param onAbandoned receives the reason once no host is expected any more, and may block
    */
   HostConnection(
@@ -69,7 +69,10 @@ final class HostConnection {
     detached = false;
   }
 
-  /** Whether the replica has no host now. A connection alone is none: it may be refused. */
+  /**
+   * Whether the replica has no host now. Being connected is not enough, because the host may refuse
+   * it.
+   */
   boolean isDetached() {
     return detached;
   }

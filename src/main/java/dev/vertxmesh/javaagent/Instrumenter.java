@@ -64,7 +64,10 @@ final class Instrumenter implements Hooks.Classes {
   /** The position of the low byte of the major version in a class file. */
   private static final int VERSION = 7;
 
-  /** Archived classes reach the application's loader by {@code findLoadedClass}, undefined. */
+  /**
+   * Archived classes reach the application's loader by {@code findLoadedClass} without being
+   * defined.
+   */
   private static final boolean HAS_ARCHIVE = System.getenv(JavaAgent.ARCHIVE_VARIABLE) != null;
 
   private final ClassLoader application = ClassLoader.getSystemClassLoader();
@@ -159,7 +162,7 @@ final class Instrumenter implements Hooks.Classes {
     return found;
   }
 
-  /** Generated classes have no location; a program may go on making them for ever. */
+  /** Generated classes have no location; a program may keep generating them indefinitely. */
   private static boolean isApplicationCode(ClassLoader loader, ProtectionDomain domain) {
     return loader != null
         && loader != Instrumenter.class.getClassLoader()
@@ -548,7 +551,10 @@ final class Instrumenter implements Hooks.Classes {
       super.visitInsn(opcode);
     }
 
-    /** Loads the argument of a sort that follows {@code skip} others of it, or else a constant. */
+    /**
+     * Loads the argument of the given sort after skipping {@code skip} of them, or a constant if
+     * there is none.
+     */
     private void load(int sort, int skip, int otherwise) {
       int slot = 1;
       int seen = 0;

@@ -48,7 +48,7 @@ public final class JavaAgent {
   private static final List<String> ROOTS =
       List.of(PACKAGE + "Agent", PACKAGE + "netty/NettyHooks", PACKAGE + "vertx/VertxHooks");
 
-  /** How the names of the classes begin that the agent may need. */
+  /** The name prefixes of the classes that the agent may need. */
   private static final List<String> PREFIXES =
       List.of("dev/vertxmesh/", "org/objectweb/asm/", "org/HdrHistogram/");
 

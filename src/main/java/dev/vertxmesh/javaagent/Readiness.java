@@ -7,16 +7,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides when an application that says nothing about it has started. Time is what the caller says
- * has passed in each round, so a stall of the whole JVM counts for nothing.
+ * Infers when an application is ready. Time advances only by what the caller passes in each round,
+ * so a stall of the whole JVM does not count.
  */
 final class Readiness {
 
-  /** A port that is open for less may only have been tried out. */
+  /** A port that is open for a shorter time may only have been tested for availability. */
   private static final Duration LISTENING = Duration.ofMillis(50);
 
   /** A server whose verticle never completes its start works all the same. */
-  private static final Duration DEPLOYMENT_PATIENCE = Duration.ofSeconds(10);
+  private static final Duration DEPLOYMENT_WAIT = Duration.ofSeconds(10);
 
   private static final Duration STAYED_UP = Duration.ofSeconds(3);
   private static final Duration QUIET = Duration.ofSeconds(2);
@@ -85,7 +85,7 @@ final class Readiness {
     quiet = seen.active() || seen.initializing() ? Duration.ZERO : quiet.plus(passed);
     listening = serves ? listening.plus(passed) : Duration.ZERO;
     boolean settled = quiet.compareTo(QUIET) >= 0;
-    if (seen.deploying() && listening.compareTo(DEPLOYMENT_PATIENCE) < 0) {
+    if (seen.deploying() && listening.compareTo(DEPLOYMENT_WAIT) < 0) {
       return waiting(
           seen.unhealthy().filter(any -> serves).orElse("a verticle has not completed its start"));
     }
@@ -98,7 +98,7 @@ final class Readiness {
             "the application does not listen on port " + seen.missingPorts().get(0) + " yet");
       }
       // After a failure the servers that did start may be about to close.
-      boolean lasts = !seen.failed() || settled || listening.compareTo(DEPLOYMENT_PATIENCE) >= 0;
+      boolean lasts = !seen.failed() || settled || listening.compareTo(DEPLOYMENT_WAIT) >= 0;
       return lasts && listening.compareTo(LISTENING) > 0 ? Verdict.READY : Verdict.WAITING;
     }
     if (seen.failed()) {

@@ -121,7 +121,7 @@ public final class Replica {
     return fixed.isEmpty() ? http : fixed;
   }
 
-  /** Those that a drain waits for; they add themselves. */
+  /** The participants that a drain waits for. They register themselves. */
   public List<Drain.Participant> participants() {
     return participants;
   }
@@ -231,7 +231,7 @@ public final class Replica {
   State state(Describe question, Optional<String> unhealthy, Optional<Duration> blocked) {
     Totals totals = recorder.totals();
     long maximum = Runtime.getRuntime().maxMemory();
-    // The JDK's management classes take memory that a replica with room to spare need not give.
+    // The JDK's management classes cost memory, so do not load them while the heap has ample room.
     boolean measures = question.evidence() || Heap.used() > maximum / 2;
     return new State(
         question.question(),

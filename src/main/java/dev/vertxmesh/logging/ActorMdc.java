@@ -13,14 +13,14 @@ import org.slf4j.MDC;
 import org.slf4j.Marker;
 
 /**
- * Gives what actors log their mesh and rank: {@code %X{mesh}} and {@code %X{rank}} in a pattern.
+ * Adds an actor's mesh and rank to the MDC, for {@code %X{mesh}} and {@code %X{rank}} in a pattern.
  */
 final class ActorMdc extends TurboFilter implements LoggerContextListener {
 
   private static final String MESH = "mesh";
   private static final String RANK = "rank";
 
-  /** From now on, also after the configuration has been read again. */
+  /** Installs the filter so that it survives reloads of the configuration. */
   static void install(LoggerContext logback) {
     ActorMdc mdc = new ActorMdc();
     logback.addTurboFilter(mdc);

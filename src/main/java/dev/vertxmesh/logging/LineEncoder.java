@@ -7,7 +7,7 @@ import ch.qos.logback.core.encoder.EncoderBase;
 import dev.vertxmesh.model.LogText;
 import java.nio.charset.StandardCharsets;
 
-/** Writes an event as text, the stack of an exception below it, or as one JSON object. */
+/** Encodes a log event as one text line followed by any stack trace, or as one JSON object. */
 public class LineEncoder extends EncoderBase<ILoggingEvent> {
 
   private static final String HEAD =

@@ -15,7 +15,7 @@ import java.util.stream.StreamSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes this JVM log as its settings say; what they leave open stays as it is configured. */
+/** Applies the log settings to this JVM. Anything that they do not set keeps its configuration. */
 public final class LogSetup {
 
   private static final Logger LOG = StderrLogging.logger(LogSetup.class);
@@ -43,8 +43,8 @@ public final class LogSetup {
   }
 
   /**
-   * Makes a proc log as its settings say, and to its output in any case, which {@code mesh logs}
-   * reads: an application's own configuration may write to files alone.
+   * Applies the log settings to a proc, and ensures that it logs to the console, which {@code mesh
+   * logs} reads. An application's own configuration may write only to files.
    */
   public static void applyToProc(Settings settings) {
     apply(settings);
@@ -58,11 +58,11 @@ public final class LogSetup {
 
     static void prepareProc(LoggerContext context) {
       ActorMdc.install(context);
-      boolean isHeard =
+      boolean logsToConsole =
           context.getLoggerList().stream()
               .flatMap(Logback::appenders)
               .anyMatch(ConsoleAppender.class::isInstance);
-      if (!isHeard) {
+      if (!logsToConsole) {
         LineEncoder encoder = new LineEncoder();
         ConsoleAppender<ILoggingEvent> output = new ConsoleAppender<>();
         encoder.setContext(context);
@@ -74,7 +74,7 @@ public final class LogSetup {
       }
     }
 
-    /** Those that are attached, and those behind them. */
+    /** Returns the attached appenders, including nested ones. */
     static Stream<Appender<ILoggingEvent>> appenders(AppenderAttachable<ILoggingEvent> attached) {
       Iterable<Appender<ILoggingEvent>> found = attached::iteratorForAppenders;
       return StreamSupport.stream(found.spliterator(), false)

@@ -29,7 +29,10 @@ public final class StderrLogging {
     return logger instanceof NOPLogger ? new StderrLogger(type.getName()) : logger;
   }
 
-  /** Finds the SLF4J provider without a complaint if there is none; before the first logger. */
+  /**
+   * Initializes SLF4J without its warning about a missing provider. Call it before the first logger
+   * is created.
+   */
   public static void findProvider() {
     PrintStream stderr = System.err;
     System.setErr(new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));

@@ -259,7 +259,7 @@ record MeshMetric(
     return metric;
   }
 
-  /** Its unit in Micrometer's words; null where it counts things. */
+  /** Its Micrometer base unit; null for plain counts. */
   String baseUnit() {
     return unit == Unit.NONE ? null : unit.name().toLowerCase(Locale.ROOT);
   }

@@ -53,8 +53,11 @@ import java.util.stream.Stream;
 /** The metrics of one node, for Prometheus: those of docs/metrics.md, of Vert.x and of the JVM. */
 public final class MeshMetrics {
 
-  /** Nodes of one JVM that give one name share one registry. */
-  private static final String OWN_NAME = "vertx-mesh-";
+  /**
+   * The prefix of registry names. Nodes in one JVM would share a registry if they used the same
+   * name.
+   */
+  private static final String REGISTRY_PREFIX = "vertx-mesh-";
 
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -63,16 +66,16 @@ public final class MeshMetrics {
   public MeshMetrics() {}
 
   /**
-   * Makes a Vertx that is about to be built count messages, pools, HTTP requests and its JVM.
+   * Enables event-bus, pool, HTTP and JVM metrics for a Vertx instance that is about to be built.
    *
-   * @return what to build it with
+   * @return the factory to pass to the builder
    */
   public VertxMetricsFactory countVertx(VertxOptions options) {
-    options.setMetricsOptions(options(OWN_NAME + UUID.randomUUID()));
+    options.setMetricsOptions(options(REGISTRY_PREFIX + UUID.randomUUID()));
     return new MicrometerMetricsFactory(registry);
   }
 
-  /** What a node counts in a registry of that name: nothing that clients can make series of. */
+  /** The options for a node's registry. They omit labels whose values clients control. */
   static MicrometerMetricsOptions options(String registry) {
     return new MicrometerMetricsOptions()
         .addDisabledMetricsCategory(MetricsDomain.NET_CLIENT)
@@ -85,20 +88,22 @@ public final class MeshMetrics {
         .setEnabled(true);
   }
 
-  /** Counts what starts on that node from now on; call it before anything starts there. */
+  /**
+   * Records metrics for the agents and controllers of that node. Call it before any of them starts.
+   */
   public void install(Vertx vertx) {
     AgentMetrics.install(vertx, meters);
   }
 
   /**
-   * Counts what starts on a node of an application in its own registry, but no memory of procs. A
-   * deployment of {@code mesh:host} replaces it: call it afterwards.
+   * Records the metrics of an application's node in the application's registry, except for the
+   * memory of procs. Deploying {@code mesh:host} replaces this, so call it afterwards.
    */
   public static void install(Vertx vertx, MeterRegistry registry) {
     AgentMetrics.install(vertx, new NodeMeters(registry));
   }
 
-  /** Everything, as Prometheus reads it. */
+  /** Returns all metrics in the Prometheus text format. */
   public Future<String> scrape(Vertx vertx) {
     return meters.sample().compose(sampled -> vertx.executeBlocking(registry::scrape, false));
   }
@@ -119,7 +124,7 @@ public final class MeshMetrics {
       this.corrections = group.counter(MeshMetric.CORRECTIONS);
     }
 
-    /** A mesh with the name of an ended one starts from 0. */
+    /** A mesh that reuses the name of a terminated one starts from 0. */
     @Override
     public ControllerMetrics mesh(String mesh, boolean resident) {
       return meshes.compute(
@@ -135,7 +140,7 @@ public final class MeshMetrics {
     @Override
     public Runnable host(
         String host,
-        int mostProcs,
+        int maxProcs,
         int leftovers,
         BooleanSupplier majority,
         Supplier<Future<List<ProcSample>>> procs) {
@@ -146,7 +151,7 @@ public final class MeshMetrics {
                 if (earlier != null) {
                   earlier.removeMeters();
                 }
-                return new HostMeters(registry, name, mostProcs, leftovers, majority, procs);
+                return new HostMeters(registry, name, maxProcs, leftovers, majority, procs);
               });
       return () -> {
         meters.removeMeters();
@@ -295,14 +300,14 @@ public final class MeshMetrics {
     HostMeters(
         MeterRegistry registry,
         String host,
-        int mostProcs,
+        int maxProcs,
         int leftovers,
         BooleanSupplier majority,
         Supplier<Future<List<ProcSample>>> procs) {
       this.procs = procs;
       this.group = new MeterGroup(registry, Tags.of(Label.HOST.text(), host));
       group.counter(MeshMetric.LEFTOVERS).increment(leftovers);
-      group.gauge(MeshMetric.PROCS_MOST, mostProcs, Integer::doubleValue);
+      group.gauge(MeshMetric.PROCS_MOST, maxProcs, Integer::doubleValue);
       group.gauge(MeshMetric.MAJORITY, majority, holds -> holds.getAsBoolean() ? 1 : 0);
       this.counts = group.multiGauge(MeshMetric.PROCS);
       this.memory = group.multiGauge(MeshMetric.PROC_MEMORY);
@@ -380,7 +385,7 @@ public final class MeshMetrics {
               .register(registry));
     }
 
-    /** A gauge that shows the number that is returned. */
+    /** Registers a gauge that is backed by the returned integer. */
     AtomicInteger level(MeshMetric metric, String... more) {
       AtomicInteger level = new AtomicInteger();
       gauge(metric, level, AtomicInteger::get, more);

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * What a proc counts: messages, event loops and its JVM, and what verticles add to the default
- * registry of Vert.x. Its host reads it, and serves it.
+ * The metrics of a proc: messages, event loops and its JVM, and what verticles add to the default
+ * registry of Vert.x. Its host collects and serves them.
  */
 public final class ProcMetrics {
 
@@ -25,12 +25,15 @@ public final class ProcMetrics {
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final ActorGauges gauges = new ActorGauges(registry);
 
-  /** Each series says which proc it is of. */
+  /** Labels each series with the proc's cluster, mesh and rank. */
   public ProcMetrics(String cluster, String mesh, int rank) {
     registry.config().commonTags("cluster", cluster, "mesh", mesh, "rank", Integer.toString(rank));
   }
 
-  /** Makes a Vertx that is about to be built count; returns what to build it with. */
+  /**
+   * Enables metrics for a Vertx instance that is about to be built, and returns the factory for its
+   * builder.
+   */
   public VertxMetricsFactory countVertx(VertxOptions options) {
     String name = MicrometerMetricsOptions.DEFAULT_REGISTRY_NAME;
     options.setMetricsOptions(MeshMetrics.options(name).setNettyMetricsEnabled(true));
@@ -42,7 +45,7 @@ public final class ProcMetrics {
     AgentMetrics.install(vertx, gauges);
   }
 
-  /** Shows what waits for actors, and what was refused because they were busy. */
+  /** Exposes the queue depth of the inboxes, and the number of messages refused by backpressure. */
   public void showInboxes(LongSupplier waiting, LongSupplier refused) {
     Gauge.builder(MeshMetric.WAITING.id(), waiting, LongSupplier::getAsLong)
         .description(MeshMetric.WAITING.meaning())
@@ -54,7 +57,10 @@ public final class ProcMetrics {
         .register(registry);
   }
 
-  /** All that this JVM counts, as Prometheus reads it; empty if it is no proc that counts. */
+  /**
+   * Returns this JVM's metrics in the Prometheus format; empty unless it is a proc with metrics
+   * enabled.
+   */
   public static Optional<String> scrape(Vertx vertx) {
     String retired = AgentMetrics.of(vertx) instanceof ActorGauges gauges ? gauges.scrape() : "";
     return BackendRegistries.getDefaultNow() instanceof PrometheusMeterRegistry counting

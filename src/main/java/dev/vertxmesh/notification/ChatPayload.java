@@ -24,7 +24,7 @@ final class ChatPayload {
       return JsonObject.of("text", text);
     }
     if (host.endsWith(".logic.azure.com") || host.endsWith(".api.powerplatform.com")) {
-      // Other workflows than those of Teams have these URLs too, and may read the usual fields.
+      // Workflows outside Teams have these URLs too, and may read the usual fields.
       return message.copy().put("type", "message").put("attachments", JsonArray.of(card(text)));
     }
     return message;

@@ -9,13 +9,13 @@ import java.util.stream.Collectors;
  */
 final class ChatText {
 
-  private static final int LONGEST_LINE = 300;
-  private static final int MOST_LINES = 10;
+  private static final int MAX_LINE_LENGTH = 300;
+  private static final int MAX_LINES = 10;
   private static final int TO_FULL_WIDTH = 0xFEE0;
 
   private static final Pattern BLANKS = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Z}]+");
 
-  /** An underscore within a word is no emphasis, and is common in names. */
+  /** An underscore within a word does not mark emphasis, and is common in names. */
   private static final Pattern SPECIAL =
       Pattern.compile("[@<>&*~|\\[\\]\\\\]|(?<!\\p{Alnum})_|_(?!\\p{Alnum})|:(?=//)");
 
@@ -24,8 +24,8 @@ final class ChatText {
   /** The text as one span of code, on one line of bounded length. */
   static String quote(String text) {
     String line = BLANKS.matcher(text).replaceAll(" ").replace('`', '\'').strip();
-    if (line.codePointCount(0, line.length()) > LONGEST_LINE) {
-      line = line.substring(0, line.offsetByCodePoints(0, LONGEST_LINE)) + "…";
+    if (line.codePointCount(0, line.length()) > MAX_LINE_LENGTH) {
+      line = line.substring(0, line.offsetByCodePoints(0, MAX_LINE_LENGTH)) + "…";
     }
     String inert =
         SPECIAL
@@ -38,7 +38,7 @@ final class ChatText {
   static String details(String text) {
     return text.lines()
         .filter(line -> !line.isBlank())
-        .limit(MOST_LINES)
+        .limit(MAX_LINES)
         .map(line -> "\n" + quote(line))
         .collect(Collectors.joining());
   }

@@ -36,7 +36,7 @@ public final class Notifier extends VerticleBase {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(3);
 
-  /** If the record of a service is lost, its older versions are no news. */
+  /** If the record of a service is lost, versions older than this are not reported again. */
   private static final Duration RECENT = Duration.ofHours(1);
 
   private static final String HOSTS = "hosts";
@@ -109,8 +109,8 @@ public final class Notifier extends VerticleBase {
     reportedQuorum = step.reported();
     step.changes().forEach(this::post);
     if (holds) {
-      once(HOSTS, this::lookAtHosts);
-      once("services", this::lookAtServices);
+      once(HOSTS, this::checkHosts);
+      once("services", this::checkServices);
     }
   }
 
@@ -124,7 +124,7 @@ public final class Notifier extends VerticleBase {
     }
   }
 
-  private Future<?> lookAtHosts() {
+  private Future<?> checkHosts() {
     return ledger
         .advance(
             HOSTS,
@@ -139,7 +139,7 @@ public final class Notifier extends VerticleBase {
         .onSuccess(this::post);
   }
 
-  private Future<?> lookAtServices() {
+  private Future<?> checkServices() {
     List<MeshRecord> known = registry.meshes().cached();
     return (known.isEmpty() ? registry.meshes().list() : Future.succeededFuture(known))
         .onSuccess(
@@ -149,7 +149,7 @@ public final class Notifier extends VerticleBase {
                     .distinct()
                     .flatMap(name -> Service.of(name, meshes, List.of()).stream())
                     .filter(service -> service.procs().node().equals(node))
-                    .forEach(service -> once(key(service), () -> lookAt(service))));
+                    .forEach(service -> once(key(service), () -> checkService(service))));
   }
 
   /** A service that is created again has another epoch, and begins anew. */
@@ -157,7 +157,7 @@ public final class Notifier extends VerticleBase {
     return "service " + service.name() + " " + service.procs().epoch();
   }
 
-  private Future<?> lookAt(Service service) {
+  private Future<?> checkService(Service service) {
     if (!service.procs().isRunning()) {
       return service.procs().hasEnded() ? ledger.remove(key(service)) : Future.succeededFuture();
     }

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The hosts that have a webhook. Each enters itself, and removes itself when it shuts down, so one
- * that is listed and no member has been lost.
+ * The hosts that have a webhook. Each adds itself, and removes itself when it shuts down, so a
+ * listed host that is not a cluster member has been lost.
  */
 record ReportedHosts(List<Host> hosts) {
 

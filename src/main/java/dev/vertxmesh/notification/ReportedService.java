@@ -54,7 +54,7 @@ record ReportedService(
   /**
    * Compares a service with what was reported about it.
    *
-   * @param watchedSince if nothing was, older versions are taken to be known
+   * @param watchedSince if nothing was reported, versions older than this are assumed to be known
    */
   static Step<ReportedService> compare(
       Optional<ReportedService> before, ServiceState service, Instant watchedSince, Instant now) {

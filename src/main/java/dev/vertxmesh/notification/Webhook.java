@@ -36,10 +36,10 @@ import org.slf4j.LoggerFactory;
  */
 final class Webhook {
 
-  static final int MOST_QUEUED = 100;
+  static final int MAX_QUEUED = 100;
   static final int ATTEMPTS = 8;
 
-  private static final Duration LONGEST_RETRY = Duration.ofMinutes(5);
+  private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(5);
   private static final Logger LOG = LoggerFactory.getLogger(Webhook.class);
 
   private record Answer(int status, Duration retryAfter) {}
@@ -59,7 +59,7 @@ final class Webhook {
   private boolean closed;
 
   /**
-   * Sends nothing yet.
+   * Creates a webhook with an empty queue.
    *
    * @param timeout of one attempt
    * @param firstRetry doubles with each further attempt
@@ -85,8 +85,8 @@ final class Webhook {
 
   /** Queues a message. If the queue is full, its oldest one is dropped. */
   void post(JsonObject message) {
-    if (queue.size() == MOST_QUEUED) {
-      drop(queue.remove(), MOST_QUEUED + " newer notifications are queued");
+    if (queue.size() == MAX_QUEUED) {
+      drop(queue.remove(), MAX_QUEUED + " newer notifications are queued");
     }
     queue.add(message);
     sendNext();
@@ -167,8 +167,8 @@ final class Webhook {
   }
 
   /**
-   * Reads seconds, or a date. That counts from the date of the response, so this host's time of day
-   * does not matter. The limit protects the later messages.
+   * Parses Retry-After as seconds or a date. A date is relative to the response's Date header, so
+   * the local clock does not matter. The delay is capped so that later messages are not held up.
    */
   static Duration retryAfter(HttpHeaders headers) {
     String header = headers.firstValue("Retry-After").orElse("0");
@@ -177,7 +177,7 @@ final class Webhook {
         header.matches("\\d+(\\.\\d+)?")
             ? Math.round(Double.parseDouble(header) * 1000)
             : sent.flatMap(from -> epochMillis(header).map(until -> until - from)).orElse(0L);
-    return Duration.ofMillis(Math.max(0, Math.min(millis, LONGEST_RETRY.toMillis())));
+    return Duration.ofMillis(Math.max(0, Math.min(millis, MAX_RETRY_DELAY.toMillis())));
   }
 
   private static Optional<Long> epochMillis(String date) {

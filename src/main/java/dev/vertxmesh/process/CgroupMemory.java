@@ -38,7 +38,7 @@ final class CgroupMemory {
   /**
    * Claims an OOM kill that is not yet attributed to an exit, and returns whether there was one.
    */
-  synchronized boolean explainsEnd() {
+  synchronized boolean claimOomKill() {
     Optional<Long> killed = count();
     if (attributedKills.isEmpty() || killed.isEmpty() || killed.get() <= attributedKills.get()) {
       attributedKills = killed;

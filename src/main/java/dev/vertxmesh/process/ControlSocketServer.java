@@ -37,15 +37,15 @@ import org.slf4j.LoggerFactory;
  */
 final class ControlSocketServer {
   private static final Logger LOG = LoggerFactory.getLogger(ControlSocketServer.class);
-  private static final Duration HELLO_LIMIT = Duration.ofSeconds(5);
+  private static final Duration HELLO_TIMEOUT = Duration.ofSeconds(5);
 
-  /** The kernel allows 107 bytes, other systems 103. */
+  /** The maximum length of a socket path is 107 bytes on Linux, and 103 on other systems. */
   private static final int MAXIMUM_PATH_BYTES = 100;
 
   private static final Path SHORT_DIRECTORY = Path.of("/tmp");
 
-  /** A server that was made just now may have its file before it listens. */
-  private static final Duration YOUNG = Duration.ofSeconds(10);
+  /** Newer socket files are never stale: a starting server creates its file before it listens. */
+  private static final Duration MIN_STALE_AGE = Duration.ofSeconds(10);
 
   private final Context context;
   private final Path directory;
@@ -60,8 +60,8 @@ final class ControlSocketServer {
   }
 
   /**
-   * The socket that it listens on. The first call opens it. Later calls open another one if the
-   * file is missing, because a cleaner of old files may have removed it. Connections stay open.
+   * Returns the path of the listening socket, which the first call opens. Later calls open a new
+   * socket if a tmp cleaner has removed the file. Existing connections stay open.
    */
   Future<Path> listen() {
     listening =
@@ -71,7 +71,7 @@ final class ControlSocketServer {
                 socket ->
                     context
                         .executeBlocking(() -> socket != null && Files.exists(socket), false)
-                        .compose(there -> there ? Future.succeededFuture(socket) : open()));
+                        .compose(exists -> exists ? Future.succeededFuture(socket) : open()));
     return listening;
   }
 
@@ -81,7 +81,7 @@ final class ControlSocketServer {
 
   private Future<Path> open(Path socket) {
     NetServer server =
-        context.owner().createNetServer().connectHandler(one -> new Stranger(one).open());
+        context.owner().createNetServer().connectHandler(one -> new IncomingConnection(one).open());
     servers.put(socket, server);
     return server
         .listen(SocketAddress.domainSocketAddress(socket.toString()))
@@ -111,9 +111,9 @@ final class ControlSocketServer {
   }
 
   /**
-   * A path for a new socket: in the directory's {@code run}, or in that of this user's directory in
-   * {@code /tmp} if the path would be too long. Its name is new at each start, because a process
-   * that was killed leaves its socket behind, and one with the same pid may follow.
+   * Chooses a path for a new socket in the {@code run} subdirectory, or below this user's directory
+   * in {@code /tmp} if that path would be too long. The name is random, because a killed process
+   * leaves its socket file behind and its pid may be reused.
    */
   private static Path newSocket(Path directory) {
     String name = "control-" + UUID.randomUUID().toString().substring(0, 8) + ".sock";
@@ -137,8 +137,8 @@ final class ControlSocketServer {
   private static void removeStale(Path directory) throws IOException {
     try (DirectoryStream<Path> sockets = Files.newDirectoryStream(directory, "*.sock")) {
       for (Path socket : sockets) {
-        Instant made = Instant.ofEpochMilli(socket.toFile().lastModified());
-        if (made.isBefore(Instant.now().minus(YOUNG)) && isRefused(socket)) {
+        Instant modified = Instant.ofEpochMilli(socket.toFile().lastModified());
+        if (modified.isBefore(Instant.now().minus(MIN_STALE_AGE)) && isRefused(socket)) {
           Files.deleteIfExists(socket);
         }
       }
@@ -187,17 +187,17 @@ final class ControlSocketServer {
   }
 
   /** A connection whose process is not known yet: it has not sent HELLO. */
-  private final class Stranger {
+  private final class IncomingConnection {
     private final NetSocket socket;
     private Connection connection;
 
-    Stranger(NetSocket socket) {
+    IncomingConnection(NetSocket socket) {
       this.socket = socket;
     }
 
     void open() {
       long helloTimer =
-          context.owner().setTimer(HELLO_LIMIT.toMillis(), late -> refuse("it sent no HELLO"));
+          context.owner().setTimer(HELLO_TIMEOUT.toMillis(), late -> refuse("it sent no HELLO"));
       RecordParser lines = RecordParser.newDelimited("\n", this::line);
       lines.maxRecordSize(ControlMessage.MAXIMUM_LINE_BYTES);
       lines.exceptionHandler(tooLong -> refuse(tooLong.getMessage()));
@@ -253,7 +253,7 @@ final class ControlSocketServer {
    * except {@link #lastBeat()} and {@link #isAttached()}.
    */
   static final class Connection {
-    private static final int MAXIMUM_WAITING = 100;
+    private static final int MAX_QUEUED = 100;
 
     private final Promise<String> ready = Promise.promise();
     private final Promise<Void> closed = Promise.promise();
@@ -317,7 +317,7 @@ final class ControlSocketServer {
     }
 
     private void hold(ControlMessage message) {
-      if (waiting.size() == MAXIMUM_WAITING) {
+      if (waiting.size() == MAX_QUEUED) {
         waiting.poll();
       }
       waiting.add(message);

@@ -19,18 +19,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What to start, and how. Nothing is checked against the host's configuration here: that comes
- * before.
+ * Describes how to launch a process. The caller must already have validated it against the host's
+ * configuration.
  *
  * @param name names the process in errors, threads and log files ({@code <name>.out}, {@code
  *     <name>.err}): letters, digits and {@code ._@:+=,-}, at most 200
- * @param logDirectory where the log files go; made if missing
- * @param command the words to execute; {@code ${name}}, {@code ${logs}}, {@code ${cache}} and
- *     {@code ${temporary}} stand for the name, the log directory, where Vert.x may cache files, and
- *     where this JVM keeps temporary ones
- * @param environment is added to this JVM's own environment, less its secrets
- * @param readyTimeout how long until READY; zero waits for ever
- * @param tailLines how many of its last lines to read at its end, 0 or more
+ * @param logDirectory the directory for the log files; created if missing
+ * @param command the command line; {@code ${name}}, {@code ${logs}}, {@code ${cache}} and {@code
+ *     ${temporary}} expand to the name, the log directory, the Vert.x file cache, and this JVM's
+ *     temporary directory
+ * @param environment added to this JVM's environment, from which secrets are removed
+ * @param readyTimeout how long to wait for READY; zero means no timeout
+ * @param tailLines how many lines of output to capture when the process exits, 0 or more
  * @param arguments follow the command as they are, without substitution
  * @param directory the working directory; that of this JVM if empty
  */
@@ -43,7 +43,7 @@ public record LaunchPlan(
     int tailLines,
     List<String> arguments,
     Optional<Path> directory) {
-  /** What the name of a cache ends in, to which Vert.x adds a dash and an id. */
+  /** The suffix of a file cache directory. Vert.x appends a dash and an id. */
   static final String CACHE = ".cache";
 
   /** Gives a JVM a temporary directory of its own, which is removed together with its cache. */
@@ -51,10 +51,10 @@ public record LaunchPlan(
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._@:+=,-]{0,199}");
 
-  /** Before a word that goes by stdin. */
+  /** Marks an option that is passed on stdin instead of the command line. */
   private static final String HIDDEN = "${hidden}";
 
-  /** Makes the program {@code java} read options from there. */
+  /** Makes {@code java} read options from stdin. */
   private static final String OPTIONS_FROM_INPUT = "@/dev/stdin";
 
   private static final String STANDARD_OPTIONS = "proc.jvmopts";
@@ -84,7 +84,7 @@ public record LaunchPlan(
     arguments = List.copyOf(arguments);
   }
 
-  /** A plan with nothing added to the environment, and 30 s until READY. */
+  /** Creates a plan with no additional environment variables and a ready timeout of 30 s. */
   public static LaunchPlan of(String name, Path logDirectory, List<String> command) {
     return new LaunchPlan(
         name,
@@ -97,7 +97,7 @@ public record LaunchPlan(
         Optional.empty());
   }
 
-  /** The command that starts a JVM; with an empty {@code java} by the program of this one. */
+  /** Builds the command line of a JVM. An empty {@code java} selects this JVM's executable. */
   public static List<String> java(
       String java, List<String> options, List<String> classPath, String... main) {
     List<String> words = new ArrayList<>();
@@ -136,7 +136,7 @@ public record LaunchPlan(
         otherDirectory);
   }
 
-  /** The words to execute, with the places filled in. */
+  /** Returns the command line with its placeholders expanded. */
   List<String> words(Path cacheDirectory) {
     AtomicBoolean isFirst = new AtomicBoolean(true);
     String cache = cacheDirectory.resolve(name + CACHE).toString();
@@ -158,12 +158,12 @@ public record LaunchPlan(
         .filter(any -> command.contains(OWN_TEMPORARY));
   }
 
-  /** A JVM option that no list of processes shows, because it may hold a password. */
+  /** Hides a JVM option from the process list, because it may contain a password. */
   public static String hidden(String option) {
     return HIDDEN + option;
   }
 
-  /** What the process is to read from stdin: the hidden options. */
+  /** Returns the hidden options, formatted for the stdin of the process. */
   String input() {
     return command.stream()
         .filter(word -> word.startsWith(HIDDEN))
@@ -178,8 +178,8 @@ public record LaunchPlan(
   }
 
   /**
-   * The JVM options of every proc that fit the version of the program {@code java}, which is that
-   * of this JVM if empty. Blocks: reads files.
+   * Returns the standard JVM options of a proc for the version of the {@code java} executable, or
+   * of this JVM if that is empty. Blocks.
    */
   public static List<String> standardOptions(String java) {
     try (InputStream text = LaunchPlan.class.getResourceAsStream(STANDARD_OPTIONS)) {
@@ -193,13 +193,16 @@ public record LaunchPlan(
     }
   }
 
-  /** The options in these lines that fit the version of the program {@code java}. Blocks. */
+  /** Returns the options that apply to the version of the {@code java} executable. Blocks. */
   public static List<String> fitting(List<String> lines, String java) {
     int version = version(java);
     return lines.stream().map(line -> option(line, version)).flatMap(Optional::stream).toList();
   }
 
-  /** The program {@code java}, found from any working directory; that of this JVM if empty. */
+  /**
+   * Resolves the {@code java} executable so that it works from any directory. An empty string
+   * selects this JVM's.
+   */
   public static String program(String java) {
     if (java.isEmpty()) {
       return Path.of(System.getProperty("java.home"), "bin", "java").toString();
@@ -207,13 +210,13 @@ public record LaunchPlan(
     return java.contains(File.separator) ? Path.of(java).toAbsolutePath().toString() : java;
   }
 
-  /** What the installation of a Java says of itself; it may be missing. */
+  /** Returns the path of a Java installation's {@code release} file, which may not exist. */
   public static Path release(String java) throws IOException {
     Path program = ProcessLauncher.find(java).orElse(Path.of(java)).toRealPath();
     return program.resolveSibling("../release").normalize();
   }
 
-  /** The version that is there; 0 if there is none. */
+  /** Returns the feature version from the {@code release} file, or 0 if it is unknown. */
   static int version(String java) {
     try {
       Matcher version = VERSION.matcher(Files.readString(release(java)));
@@ -234,7 +237,7 @@ public record LaunchPlan(
     return first <= version && version <= last ? Optional.of(range.group(3)) : Optional.empty();
   }
 
-  /** The JVM options in a text: one a line, without empty lines and comments after {@code #}. */
+  /** Parses one JVM option per line, skipping blank lines and lines that start with {@code #}. */
   public static List<String> options(String text) {
     List<String> options = lines(text).toList();
     for (String option : options) {

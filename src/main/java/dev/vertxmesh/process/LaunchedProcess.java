@@ -30,15 +30,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A process that was started, with all that it started: its process group, and programs in sessions
- * of their own. When it ends, the rest is ended too. Callable from any thread; futures complete and
- * handlers run on the launcher's context.
+ * A launched process and its descendants: its process group, and programs that it started in
+ * separate sessions. When the process exits, its descendants are killed. Thread-safe; futures
+ * complete and handlers run on the launcher's context.
  */
 public final class LaunchedProcess {
 
   /**
-   * How long after an unexpected end its traces are removed: that takes the processors which those
-   * who are told of the end need first.
+   * The delay between an unexpected exit and the cleanup, which would otherwise compete for CPU
+   * with the handling of the failure.
    */
   public static final Duration TIDY_AFTER = Duration.ofMillis(25);
 
@@ -46,10 +46,10 @@ public final class LaunchedProcess {
       Pattern.compile("(?i)address (is )?already in use|port (is )?already in use");
   private static final Logger LOG = LoggerFactory.getLogger(LaunchedProcess.class);
   private static final int LINES_IN_ERRORS = 20;
-  private static final Duration OLD = Duration.ofDays(1);
+  private static final Duration TOUCH_AFTER = Duration.ofDays(1);
 
   /** How long to wait for the last messages of the process. */
-  private static final Duration LAST_WORDS_LIMIT = Duration.ofMillis(250);
+  private static final Duration FINAL_MESSAGES_TIMEOUT = Duration.ofMillis(250);
 
   private final Context context;
   private final LaunchPlan plan;
@@ -65,35 +65,35 @@ public final class LaunchedProcess {
   private final Promise<ProcessExit> remains = Promise.promise();
   private final Promise<Exit> ended = Promise.promise();
   private final Promise<EndedBy> gone = Promise.promise();
-  private final AtomicBoolean isEnding = new AtomicBoolean();
-  private final CountDownLatch hurry = new CountDownLatch(1);
+  private final AtomicBoolean isTerminating = new AtomicBoolean();
+  private final CountDownLatch skipGrace = new CountDownLatch(1);
   private final AtomicReference<EndedBy> endedBy = new AtomicReference<>();
   private volatile EndedBy strongest = EndedBy.ITSELF;
   private volatile boolean isGone;
   private volatile boolean isReleased;
   private volatile Optional<Instant> endedAt = Optional.empty();
 
-  /** How long it may take to go after KILL. */
+  /** How long to wait for the exit after SIGKILL. */
   Duration killLimit = Duration.ofSeconds(10);
 
-  /** How a process ended: the strongest means that its host had used by then. */
+  /** The strongest signal that the host had sent when a process exited. */
   public enum EndedBy {
-    /** It ended without a signal from its host. */
+    /** The process exited without a signal from its host. */
     ITSELF,
-    /** Its host had asked it to end. */
+    /** The host had sent SIGTERM. */
     TERM,
-    /** Its host had forced it to end. */
+    /** The host had sent SIGKILL. */
     KILL
   }
 
   /**
-   * What was found just after the end of a process.
+   * The evidence collected just after a process has exited.
    *
-   * @param output its last lines, the newest last, as {@link #tail} gives them: as many as its plan
-   *     says, and at least those that an error quotes
+   * @param output its last lines, as returned by {@link #tail}: as many as its plan specifies, and
+   *     at least as many as an error message quotes
    * @param crashReport the report of its crash, if it left one
-   * @param lackedMemory whether the kernel killed a process of its control group, probably this
-   *     one, for lack of memory, as far as that can be read
+   * @param lackedMemory whether the OOM killer is known to have killed a process in its cgroup,
+   *     probably this one
    */
   public record ProcessExit(
       Exit exit, List<String> output, Optional<Path> crashReport, boolean lackedMemory) {
@@ -107,11 +107,11 @@ public final class LaunchedProcess {
           .anyMatch(line -> line.startsWith("Terminating due to java.lang.OutOfMemoryError"));
     }
 
-    public List<String> lastLines(int most) {
-      return output.subList(Math.max(0, output.size() - most), output.size());
+    public List<String> lastLines(int maxLines) {
+      return output.subList(Math.max(0, output.size() - maxLines), output.size());
     }
 
-    /** What to do, if the output tells that; else "". */
+    /** Returns a remedy if the output shows a known problem, or an empty string. */
     public String advice() {
       return sharedPort(System.getenv(), output);
     }
@@ -140,7 +140,10 @@ public final class LaunchedProcess {
     this.memory = memory;
   }
 
-  /** Begins to wait for its end and for READY; once. A process that was launched does so. */
+  /**
+   * Starts watching for READY and for the exit. Call it once for an adopted process; a launched one
+   * is already watched.
+   */
   public void watch() {
     daemon("mesh-watch-", this::awaitExit);
     if (!plan.readyTimeout().isZero()) {
@@ -155,7 +158,7 @@ public final class LaunchedProcess {
                           .executeBlocking(this::work, false)
                           .onSuccess(
                               work -> {
-                                if (!progress.mayGoOn(work)) {
+                                if (!progress.shouldKeepWaiting(work)) {
                                   notReadyInTime();
                                 }
                               }));
@@ -210,29 +213,31 @@ public final class LaunchedProcess {
   }
 
   /**
-   * The text of the process's READY. Fails with a {@link LaunchException} that names the process,
-   * how it ended and its last output, if it ends before; or if the plan's ready timeout passes, up
-   * to three times as long if it still computes: the process then runs, and the caller must {@link
-   * #end} it.
+   * Completes with the text of the READY message. Fails with a {@link LaunchException} that
+   * includes the last output if the process exits first, or if the plan's ready timeout expires. A
+   * process that is making progress gets up to three times that timeout. After a timeout the
+   * process is still running, and the caller must {@link #end} it.
    */
   public Future<String> ready() {
     return connection.ready().future();
   }
 
   /**
-   * The exit of the process. Succeeds once it has ended, for whatever reason, and all its messages
+   * The exit of the process. Succeeds once it has exited, for whatever reason, and all its messages
    * on the control socket were delivered.
    */
   public Future<Exit> ended() {
     return ended.future();
   }
 
-  /** What it left behind; completes just before {@link #ended()}. */
+  /** The evidence of the exit. Completes just before {@link #ended()}. */
   public Future<ProcessExit> remains() {
     return remains.future();
   }
 
-  /** How it ended, once it and all that it started have ended, and {@link #ended()} is complete. */
+  /**
+   * Completes with the strongest signal sent, once the process and all its descendants have exited.
+   */
   Future<EndedBy> gone() {
     return gone.future();
   }
@@ -251,50 +256,51 @@ public final class LaunchedProcess {
   }
 
   /**
-   * When the last BEAT came, or the connection, or the start, in terms of {@link
-   * System#nanoTime()}. If the launcher's context is late, so is this.
+   * The {@link System#nanoTime()} of the last heartbeat, or else of the connection or the launch.
+   * It lags if the launcher's context is busy.
    */
   public long lastBeat() {
     return connection.lastBeat();
   }
 
   /**
-   * Ends the process and all that it started: TERM, the grace, KILL. A second call gives the same
-   * future, and changes nothing unless the first has failed.
+   * Terminates the process and its descendants with SIGTERM, followed by SIGKILL after the grace
+   * period. A second call has the same result, and no effect unless the first has failed.
    *
    * @param grace how long after TERM until KILL; zero sends KILL at once
-   * @return how the process ended, once all have ended and {@link #ended()} is complete; fails with
-   *     a {@link LaunchException} if they outlast KILL by 10 s
+   * @return the strongest signal sent, once all have exited and {@link #ended()} is complete; fails
+   *     with a {@link LaunchException} if any is still alive 10 s after SIGKILL
    */
   public Future<EndedBy> end(Duration grace) {
     return end(Duration.ZERO, grace);
   }
 
   private Future<EndedBy> end(Duration pause, Duration grace) {
-    if (isEnding.compareAndSet(false, true)) {
+    if (isTerminating.compareAndSet(false, true)) {
       try {
         daemon(
             "mesh-end-",
             () -> {
-              ProcessGroup.await(() -> false, pause, hurry);
-              performEnd(grace);
+              ProcessGroup.await(() -> false, pause, skipGrace);
+              terminateAll(grace);
             });
       } catch (OutOfMemoryError noThread) {
-        endAlone(noThread);
+        killProcessOnly(noThread);
       }
     }
     return gone.future().compose(by -> ended.future().map(by));
   }
 
-  /** Ends them by KILL at once, also within the grace of an {@link #end} under way. */
+  /**
+   * Sends SIGKILL to the process and its descendants, even during the grace period of {@link #end}.
+   */
   public Future<EndedBy> kill() {
-    hurry.countDown();
+    skipGrace.countDown();
     return end(Duration.ZERO);
   }
 
   /**
-   * Sends a signal to the process and its group, as any user could: an end by it counts as a
-   * failure.
+   * Signals the process group as an outside user would, so a resulting exit counts as a failure.
    *
    * @return whether there was a group to send it to
    */
@@ -304,23 +310,22 @@ public final class LaunchedProcess {
   }
 
   /**
-   * The last lines that this process wrote to stdout and stderr, without those that do not help,
-   * see {@link LogTail}. Reads at most the last 256 KiB of each; lines above 4 KiB are cut and
-   * marked.
+   * The last lines that this process wrote to stdout and stderr, without JVM noise (see {@link
+   * LogTail}). Reads at most the last 256 KiB of each; lines above 4 KiB are truncated and marked.
    */
   public Future<List<String>> tail(int lines) {
     return context.executeBlocking(() -> LogTail.lastOfBoth(lines, out, err), false);
   }
 
   /**
-   * Keeps cleaners of old files, which many systems have for {@code /tmp}, from its logs and its
-   * pid file: touches those that are a day old. Blocks.
+   * Touches the logs and the pid file once they are a day old, so that tmp cleaners do not delete
+   * them. Blocks.
    */
   public void touchFiles() {
     long now = System.currentTimeMillis();
     for (Path path : List.of(out.file(), err.file(), pidFile)) {
       File file = path.toFile();
-      if (file.lastModified() < now - OLD.toMillis() && !file.setLastModified(now)) {
+      if (file.lastModified() < now - TOUCH_AFTER.toMillis() && !file.setLastModified(now)) {
         LOG.debug("{} is gone", file);
       }
     }
@@ -340,31 +345,32 @@ public final class LaunchedProcess {
     endedAt = Optional.of(Instant.now());
     endedBy();
     ProcessExit left = examine(exit);
-    if (!tell(() -> afterLastWords(() -> exited(left)))) {
-      endRest(Duration.ZERO);
+    if (!tryRunOnContext(() -> afterFinalMessages(() -> exited(left)))) {
+      killDescendants(Duration.ZERO);
     }
   }
 
-  /** The end is reported also if its evidence cannot be read. */
+  /** Collects the evidence. The exit is reported even if that fails. */
   private ProcessExit examine(Exit exit) {
     try {
       return new ProcessExit(
           exit,
           LogTail.lastOfBoth(Math.max(LINES_IN_ERRORS, plan.tailLines()), out, err),
           Optional.of(plan.crashReport()).filter(Files::exists),
-          exit.code() == ProcessGroup.KILLED && memory.explainsEnd());
+          exit.code() == ProcessGroup.KILLED && memory.claimOomKill());
     } catch (RuntimeException unreadable) {
       LOG.warn("Cannot read the exit details of '{}' (pid {})", name(), pid(), unreadable);
       return new ProcessExit(exit, List.of(), Optional.empty(), false);
     }
   }
 
-  private void afterLastWords(Runnable next) {
+  private void afterFinalMessages(Runnable next) {
     if (!connection.isOpen()) {
       next.run();
       return;
     }
-    long timer = context.owner().setTimer(LAST_WORDS_LIMIT.toMillis(), late -> connection.detach());
+    long timer =
+        context.owner().setTimer(FINAL_MESSAGES_TIMEOUT.toMillis(), late -> connection.detach());
     connection
         .closed()
         .onComplete(
@@ -382,14 +388,14 @@ public final class LaunchedProcess {
     connection.ready().tryFail(new LaunchException(message));
     remains.complete(left);
     ended.complete(left.exit());
-    endRest(TIDY_AFTER);
+    killDescendants(TIDY_AFTER);
   }
 
-  private void endRest(Duration pause) {
+  private void killDescendants(Duration pause) {
     end(pause, Duration.ZERO).onFailure(left -> LOG.warn("{}", left.getMessage()));
   }
 
-  /** How much it has done: its CPU time, and a second for each byte that it has written. */
+  /** Measures progress as CPU time, plus one second for each byte of output. */
   private Duration work() {
     long bytes = out.file().toFile().length() + err.file().toFile().length();
     return process.info().totalCpuDuration().orElse(Duration.ZERO).plusSeconds(bytes);
@@ -397,33 +403,34 @@ public final class LaunchedProcess {
 
   /** Decides how long to wait for a process to get ready: on a busy machine it needs longer. */
   static final class StartProgress {
-    private static final int LOOKS = 3;
+    private static final int CHECKS_PER_TIMEOUT = 3;
 
-    /** So many times its timeout a start may take at most. */
-    private static final int PATIENCE = 3;
+    /** The maximum duration of a start, as a multiple of its timeout. */
+    private static final int MAX_TIMEOUT_FACTOR = 3;
 
-    /** What part of the time a process computes that only waits. */
-    private static final int IDLE_SHARE = 100;
+    /** A process is idle if its CPU time in a period is at most the period divided by this. */
+    private static final int IDLE_DIVISOR = 100;
 
     private final Duration period;
     private Duration before = Duration.ZERO;
-    private int looks;
+    private int checks;
     private int idle;
 
     StartProgress(Duration timeout) {
-      period = timeout.dividedBy(LOOKS);
+      period = timeout.dividedBy(CHECKS_PER_TIMEOUT);
     }
 
     Duration period() {
       return period;
     }
 
-    /** Whether to wait on for a process that has done so much by now. */
-    boolean mayGoOn(Duration work) {
-      looks++;
-      idle = work.minus(before).compareTo(period.dividedBy(IDLE_SHARE)) > 0 ? 0 : idle + 1;
+    /** Whether to keep waiting, given the total progress of the process so far. */
+    boolean shouldKeepWaiting(Duration work) {
+      checks++;
+      idle = work.minus(before).compareTo(period.dividedBy(IDLE_DIVISOR)) > 0 ? 0 : idle + 1;
       before = work;
-      return looks < LOOKS || (idle < LOOKS - 1 && looks < LOOKS * PATIENCE);
+      return checks < CHECKS_PER_TIMEOUT
+          || (idle < CHECKS_PER_TIMEOUT - 1 && checks < CHECKS_PER_TIMEOUT * MAX_TIMEOUT_FACTOR);
     }
   }
 
@@ -461,7 +468,10 @@ public final class LaunchedProcess {
             + sharedPort(System.getenv(), tail);
   }
 
-  /** An agent that listens at a fixed port lets one JVM of a machine start. */
+  /**
+   * Returns advice for a port conflict: with an agent on a fixed port, only one JVM per machine can
+   * start.
+   */
   static String sharedPort(Map<String, String> environment, List<String> tail) {
     if (tail.stream().noneMatch(line -> ADDRESS_IN_USE.matcher(line).find())) {
       return "";
@@ -475,12 +485,12 @@ public final class LaunchedProcess {
     return "; an agent at a fixed port lets only one JVM start. Give it port 0 in " + options;
   }
 
-  private void performEnd(Duration grace) {
+  private void terminateAll(Duration grace) {
     try {
-      if (!isGone() && !grace.isZero() && hurry.getCount() > 0) {
+      if (!isGone() && !grace.isZero() && skipGrace.getCount() > 0) {
         signalAll(Signal.TERM);
       }
-      if (!ProcessGroup.await(this::isGone, grace, hurry)) {
+      if (!ProcessGroup.await(this::isGone, grace, skipGrace)) {
         signalAll(Signal.KILL);
         if (!ProcessGroup.await(this::isGone, killLimit, new CountDownLatch(1))) {
           throw new LaunchException(
@@ -489,26 +499,26 @@ public final class LaunchedProcess {
                   .formatted(name(), pid(), DurationText.spoken(killLimit)));
         }
       }
-      tell(() -> gone.tryComplete(endedBy()));
+      tryRunOnContext(() -> gone.tryComplete(endedBy()));
     } catch (RuntimeException | OutOfMemoryError failure) {
-      endAlone(failure);
+      killProcessOnly(failure);
     }
   }
 
   /**
-   * Ends the process itself by KILL, which needs neither a thread nor a file. What it started is
-   * ended by the next call, which comes with the end of the process at the latest.
+   * Kills only the process itself, which needs no new thread or file descriptor. Its descendants
+   * are terminated by the next attempt, at the latest when its exit is noticed.
    */
-  private void endAlone(Throwable failure) {
-    Runnable over =
+  private void killProcessOnly(Throwable failure) {
+    Runnable finish =
         () -> {
-          isEnding.set(false);
+          isTerminating.set(false);
           if (ended.future().isComplete() || failure instanceof LaunchException) {
             gone.tryFail(failure);
           }
         };
-    if (!tell(over)) {
-      over.run();
+    if (!tryRunOnContext(finish)) {
+      finish.run();
     }
     if (process.isAlive()) {
       strongest = EndedBy.KILL;
@@ -517,8 +527,8 @@ public final class LaunchedProcess {
   }
 
   /**
-   * Whether the process and all that it started are gone. After that they get no signal any more,
-   * because their pids may belong to other processes.
+   * Whether the process and its descendants have all exited. They must not be signalled afterwards,
+   * because their pids may have been reused.
    */
   private boolean isGone() {
     isGone =
@@ -530,7 +540,7 @@ public final class LaunchedProcess {
   }
 
   /**
-   * The process itself gets the signal by itself too: just after its start it leads no group yet.
+   * Also signals the process directly, because it is not yet a group leader just after its start.
    */
   private void signalAll(Signal signal) {
     boolean force = signal == Signal.KILL;
@@ -559,8 +569,11 @@ public final class LaunchedProcess {
     ControlSocket.daemon(prefix + name(), work).start();
   }
 
-  /** Runs it on the context; false if the Vert.x is closed, and nothing waits for it any more. */
-  private boolean tell(Runnable report) {
+  /**
+   * Runs a task on the context. Returns false if Vert.x is closed, in which case no caller is
+   * waiting.
+   */
+  private boolean tryRunOnContext(Runnable report) {
     try {
       context.runOnContext(now -> report.run());
       return true;

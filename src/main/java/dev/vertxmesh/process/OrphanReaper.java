@@ -19,47 +19,47 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends what an earlier run of a launcher left behind: its processes, and the programs that those
- * started. It finds them by the files that {@link PidFile} describes. Every call blocks.
+ * Terminates the processes that an earlier run of a launcher left behind, and their descendants.
+ * Finds them through their {@link PidFile}s. Every call blocks.
  *
- * <p>A pid may belong to another process by now, especially after the restart of a container. So
- * only a process with the recorded token in its environment is ended, and none where there is no
- * {@code /proc}.
+ * <p>A pid may have been reused, especially after a container restart. A process is therefore
+ * terminated only if its environment has the recorded token, and never on a system without {@code
+ * /proc}.
  */
 public final class OrphanReaper {
   private static final Logger LOG = LoggerFactory.getLogger(OrphanReaper.class);
-  private static final Duration KILL_LIMIT = Duration.ofSeconds(10);
+  private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
 
   private final Path directory;
 
-  /** For a directory of this machine that was given to a {@link ProcessLauncher}. */
+  /** Creates a reaper for the directory of a {@link ProcessLauncher}. */
   public OrphanReaper(Path directory) {
     this.directory = directory;
   }
 
   /**
-   * Waits for the leftovers to end by themselves, then ends them by KILL. Processes whose launcher
-   * lives are left alone.
+   * Waits for orphans to exit, and kills them after the grace period. Skips processes whose
+   * launcher is still running.
    *
-   * @return the processes that were there, for people
+   * @return a description of each orphan found
    */
   public List<String> end(Duration grace) {
-    List<String> ended = new ArrayList<>();
+    List<String> orphans = new ArrayList<>();
     long deadline = System.nanoTime() + grace.toNanos();
-    for (PidFile file : ofTheDead()) {
-      if (isLeft(file)) {
-        ended.add(file.toString());
-        if (!awaitEnd(file.token(), Duration.ofNanos(Math.max(0, deadline - System.nanoTime())))) {
+    for (PidFile file : orphanedPidFiles()) {
+      if (hasProcesses(file)) {
+        orphans.add(file.toString());
+        if (!awaitExit(file.token(), Duration.ofNanos(Math.max(0, deadline - System.nanoTime())))) {
           kill(file);
         }
       }
-      if (awaitEnd(file.token(), KILL_LIMIT)) {
+      if (awaitExit(file.token(), KILL_TIMEOUT)) {
         file.remove(directory);
       } else {
-        LOG.error("{} still exists {} after KILL", file, DurationText.spoken(KILL_LIMIT));
+        LOG.error("{} still exists {} after KILL", file, DurationText.spoken(KILL_TIMEOUT));
       }
     }
-    return ended;
+    return orphans;
   }
 
   /**
@@ -70,17 +70,19 @@ public final class OrphanReaper {
   public boolean terminate(String name, String token, Duration grace) {
     List<Long> found = ProcessGroup.carrying(token);
     found.forEach(pid -> ProcessGroup.end(pid, false));
-    if (!awaitEnd(token, grace)) {
+    if (!awaitExit(token, grace)) {
       ProcessGroup.carrying(token).forEach(pid -> ProcessGroup.end(pid, true));
-      if (!awaitEnd(token, KILL_LIMIT)) {
-        LOG.error("{} still exists {} after KILL", name, DurationText.spoken(KILL_LIMIT));
+      if (!awaitExit(token, KILL_TIMEOUT)) {
+        LOG.error("{} still exists {} after KILL", name, DurationText.spoken(KILL_TIMEOUT));
       }
     }
     removeCache(directory, name);
     return !found.isEmpty();
   }
 
-  /** Where Vert.x may cache files for this process; removes what it cached for dead ones. */
+  /**
+   * Returns the Vert.x file cache path for this process, and deletes the caches of dead processes.
+   */
   public Path emptyCache(String name) {
     long own = ProcessHandle.current().pid();
     Path folder = PidFile.folder(directory);
@@ -112,12 +114,12 @@ public final class OrphanReaper {
     }
   }
 
-  private List<PidFile> ofTheDead() {
+  private List<PidFile> orphanedPidFiles() {
     List<PidFile> found = new ArrayList<>();
     Path folder = PidFile.folder(directory);
     try {
       for (Path file : UserDirectory.list(folder)) {
-        if (file.toString().endsWith(PidFile.ENDING)) {
+        if (file.toString().endsWith(PidFile.SUFFIX)) {
           try {
             PidFile read = PidFile.read(file);
             if (!isRunning(read.launcher(), read.launcherStart())) {
@@ -134,18 +136,18 @@ public final class OrphanReaper {
     return found;
   }
 
-  /** Whether that launcher lives; another process may have its pid by now. */
+  /** Whether that launcher is still running. Compares the start time, because pids are reused. */
   private static boolean isRunning(long pid, long start) {
     long present = ProcessGroup.start(pid);
     return ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isPresent()
         && (present == 0 || present == start);
   }
 
-  private static boolean isLeft(PidFile file) {
+  private static boolean hasProcesses(PidFile file) {
     return !ProcessGroup.carrying(file.token()).isEmpty();
   }
 
-  private static boolean awaitEnd(String token, Duration limit) {
+  private static boolean awaitExit(String token, Duration limit) {
     return ProcessGroup.await(
         () -> ProcessGroup.carrying(token).isEmpty(), limit, new CountDownLatch(1));
   }
@@ -161,13 +163,13 @@ public final class OrphanReaper {
   /**
    * What a launcher writes to disk about a process while that runs.
    *
-   * @param pid of the process, which leads a process group
-   * @param token which is in its environment and in that of the programs that it starts
+   * @param pid the pid of the process, which leads a process group
+   * @param token the token in the environment of the process and its descendants
    * @param launcher the pid of its launcher
-   * @param launcherStart when the launcher started, as {@link ProcessGroup#start} tells it
+   * @param launcherStart the launcher's start time, from {@link ProcessGroup#start}
    */
   record PidFile(String name, long pid, String token, long launcher, long launcherStart) {
-    static final String ENDING = ".json";
+    static final String SUFFIX = ".json";
 
     PidFile {
       Objects.requireNonNull(name, "name");
@@ -184,8 +186,8 @@ public final class OrphanReaper {
     }
 
     /**
-     * Writes the whole file or nothing; only this user may read it, for it holds the token. Without
-     * the file the process runs, but a later run of the host does not find it.
+     * Writes the file atomically and owner-only, because it contains the token. If that fails, the
+     * process still runs, but a later run of the host cannot find it.
      *
      * @return the file
      */
@@ -224,7 +226,7 @@ public final class OrphanReaper {
     }
 
     Path file(Path directory) {
-      return folder(directory).resolve(name + "." + pid + ENDING);
+      return folder(directory).resolve(name + "." + pid + SUFFIX);
     }
 
     @Override

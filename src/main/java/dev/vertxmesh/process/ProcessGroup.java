@@ -21,54 +21,57 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Looks at processes of this machine, and signals them by groups. A group is named by the pid of
- * its leader. All calls block for some milliseconds: they belong on a plain thread or in {@code
+ * Inspects local processes and signals process groups. A group is identified by the pid of its
+ * leader. All calls block for some milliseconds: they belong on a plain thread or in {@code
  * executeBlocking}, never on an event loop.
  *
- * <p>A program can leave its group by a session of its own ({@code setsid}). It still has the
- * environment that it inherited, and in that the token of the process that started it.
+ * <p>A program can leave its group by starting a new session ({@code setsid}). It can still be
+ * found by the token in its inherited environment.
  */
 public final class ProcessGroup {
   private static final Path PROCESSES = Path.of("/proc");
   private static final long COMMAND_SECONDS = 5;
-  private static final long SHORTEST_STEP_NANOS = Duration.ofMillis(2).toNanos();
-  private static final long LONGEST_STEP_NANOS = Duration.ofMillis(50).toNanos();
+  private static final long MIN_POLL_NANOS = Duration.ofMillis(2).toNanos();
+  private static final long MAX_POLL_NANOS = Duration.ofMillis(50).toNanos();
 
-  /** The field of {@code stat} that says when a process started, counted from the state. */
+  /** The index of the start time in {@code stat}, relative to the state field. */
   private static final int START = 19;
 
-  /** The exit code of a process that ended by the signal KILL. */
+  /** The exit code of a process that was killed by SIGKILL. */
   static final int KILLED = 128 + 9;
 
   private ProcessGroup() {}
 
   public enum Signal {
-    /** Asks a process to end: a JVM runs its shutdown hooks. */
+    /** Asks a process to exit: a JVM runs its shutdown hooks. */
     TERM,
     KILL,
     STOP,
-    /** Lets a frozen process go on; does nothing to others. */
+    /** Resumes a frozen process, and has no effect on others. */
     CONT
   }
 
   /**
-   * Sends a signal to every process of a group, if it has any; returns whether it has. TERM and
-   * KILL need no other program where there is {@code /proc}: after an update of Java under this JVM
-   * none can be started.
+   * Signals every process in a group, and returns whether there were any. Where {@code /proc}
+   * exists, TERM and KILL are sent without spawning a program, because this JVM cannot spawn any
+   * after an in-place JDK update.
    *
    * @param group the pid of the group's leader, above 1: lower numbers would mean all processes
    */
   public static boolean signal(long group, Signal signal) {
-    refuseAll(group);
-    boolean isEnd = signal == Signal.TERM || signal == Signal.KILL;
-    if (isEnd && hasProcesses()) {
-      return endAll(() -> members(group), signal == Signal.KILL);
+    requireValidGroup(group);
+    boolean terminates = signal == Signal.TERM || signal == Signal.KILL;
+    if (terminates && hasProcfs()) {
+      return terminateAll(() -> members(group), signal == Signal.KILL);
     }
     return kill(signal.name(), group);
   }
 
-  /** Also ends those that are started meanwhile; returns whether there were any. */
-  private static boolean endAll(Supplier<List<Long>> find, boolean force) {
+  /**
+   * Signals all matching processes, including any that start meanwhile. Returns whether there were
+   * any.
+   */
+  private static boolean terminateAll(Supplier<List<Long>> find, boolean force) {
     Set<Long> signalled = new HashSet<>();
     for (List<Long> left = find.get(); !signalled.containsAll(left); left = find.get()) {
       left.stream().filter(signalled::add).forEach(pid -> end(pid, force));
@@ -76,28 +79,28 @@ public final class ProcessGroup {
     return !signalled.isEmpty();
   }
 
-  /** Ends one process; one that is gone is no error. */
+  /** Sends SIGTERM, or SIGKILL if forced. Does nothing if the process has exited. */
   static void end(long pid, boolean force) {
     ProcessHandle.of(pid)
         .ifPresent(force ? ProcessHandle::destroyForcibly : ProcessHandle::destroy);
   }
 
   /**
-   * Whether any process of the group runs. A process that has ended and was not reaped yet does not
-   * count.
+   * Whether any process of the group runs. A process that has exited and was not reaped yet does
+   * not count.
    */
   public static boolean isAlive(long group) {
-    refuseAll(group);
-    return hasProcesses() ? !members(group).isEmpty() : kill("0", group);
+    requireValidGroup(group);
+    return hasProcfs() ? !members(group).isEmpty() : kill("0", group);
   }
 
   /** The pids of the living processes of the group; none where there is no {@code /proc}. */
   public static List<Long> members(long group) {
-    refuseAll(group);
-    return find(process -> livesIn(process, group));
+    requireValidGroup(group);
+    return find(process -> isLiveMember(process, group));
   }
 
-  /** The pids of the processes that have this token in their environment, as far as we may look. */
+  /** The pids of the processes that have this token in their environment, if that is readable. */
   static List<Long> carrying(String token) {
     return find(process -> carries(process, token));
   }
@@ -112,8 +115,8 @@ public final class ProcessGroup {
   }
 
   /**
-   * Ends this process, the rest of its group if it leads one, and the programs that it started in
-   * sessions of their own, by KILL. No shutdown hook runs. Does not return.
+   * Kills this process, its group if it is the leader, and its descendants in other sessions. Runs
+   * no shutdown hooks, and does not return.
    */
   public static void endOwn() {
     try {
@@ -123,11 +126,11 @@ public final class ProcessGroup {
     }
   }
 
-  /** Ends all that {@link #endOwn} does, except for this process. */
+  /** Like {@link #endOwn}, but leaves this process running. */
   public static void endOthers() {
     long own = ProcessHandle.current().pid();
     String token = String.valueOf(System.getenv(ControlSocket.TOKEN_VARIABLE));
-    endAll(
+    terminateAll(
         () ->
             Stream.of(carrying(token), members(own))
                 .flatMap(List::stream)
@@ -137,36 +140,36 @@ public final class ProcessGroup {
   }
 
   /**
-   * Waits on a plain thread: looks again and again, less and less often.
+   * Polls a condition with exponential back-off. Blocks.
    *
-   * @param hurried ends the wait at once when it reaches zero, as an interrupt does
-   * @return whether it is done
+   * @param cancelled ends the wait at once when it reaches zero, as an interrupt does
+   * @return whether the condition was met
    */
-  static boolean await(BooleanSupplier done, Duration limit, CountDownLatch hurried) {
+  static boolean await(BooleanSupplier done, Duration limit, CountDownLatch cancelled) {
     long deadline = System.nanoTime() + limit.toNanos();
-    long step = SHORTEST_STEP_NANOS;
+    long step = MIN_POLL_NANOS;
     while (!done.getAsBoolean()) {
       long left = deadline - System.nanoTime();
       try {
-        if (left <= 0 || hurried.await(Math.min(step, left), TimeUnit.NANOSECONDS)) {
+        if (left <= 0 || cancelled.await(Math.min(step, left), TimeUnit.NANOSECONDS)) {
           return false;
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return false;
       }
-      step = Math.min(step * 2, LONGEST_STEP_NANOS);
+      step = Math.min(step * 2, MAX_POLL_NANOS);
     }
     return true;
   }
 
-  private static boolean hasProcesses() {
+  private static boolean hasProcfs() {
     return Files.isReadable(PROCESSES.resolve("self/stat"));
   }
 
   private static List<Long> find(Predicate<Path> wanted) {
     List<Long> found = new ArrayList<>();
-    if (hasProcesses()) {
+    if (hasProcfs()) {
       try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROCESSES, "[0-9]*")) {
         for (Path process : processes) {
           if (wanted.test(process)) {
@@ -181,8 +184,8 @@ public final class ProcessGroup {
   }
 
   /**
-   * When a process started, in ticks since the boot of the machine: other than the time of day,
-   * this does not change when the clock is set. 0 if it cannot be read.
+   * Returns the start time of a process in ticks since boot, or 0 if it is unreadable. Changes of
+   * the wall clock do not affect it.
    */
   static long start(long pid) {
     String[] fields = stat(PROCESSES.resolve(Long.toString(pid)));
@@ -196,7 +199,7 @@ public final class ProcessGroup {
   }
 
   /** Looks at state and group, the first and the third field. */
-  private static boolean livesIn(Path process, long group) {
+  private static boolean isLiveMember(Path process, long group) {
     String[] fields = stat(process);
     return fields.length > 2 && isLiving(fields) && fields[2].equals(Long.toString(group));
   }
@@ -214,7 +217,9 @@ public final class ProcessGroup {
     return text.substring(text.lastIndexOf(')') + 1).strip().split(" ", -1);
   }
 
-  /** The number in the line of a kernel's file that begins with {@code field}, if it is there. */
+  /**
+   * Parses the number on the line of a kernel file that starts with {@code field}, if there is one.
+   */
   public static Optional<Long> number(Path file, String field) {
     try (Stream<String> lines = Files.lines(file)) {
       return lines
@@ -259,7 +264,7 @@ public final class ProcessGroup {
     }
   }
 
-  private static void refuseAll(long group) {
+  private static void requireValidGroup(long group) {
     if (group <= 1) {
       throw new IllegalArgumentException(
           "Process group " + group + " is not valid: give the pid of a group's leader, above 1");

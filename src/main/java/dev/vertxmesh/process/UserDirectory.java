@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** Directories that the user of this process alone may enter. Every call blocks. */
+/** Manages directories that only the current user can access. Every call blocks. */
 public final class UserDirectory {
 
   private static final String TEMPORARY = "java.io.tmpdir";
@@ -30,8 +30,8 @@ public final class UserDirectory {
   private UserDirectory() {}
 
   /**
-   * The user of this process as files have it. Java returns "?" for a user without an entry in
-   * {@code /etc/passwd}, as in many containers; files have the number.
+   * Returns the current user's name as a file owner. For a user without an entry in {@code
+   * /etc/passwd}, as in many containers, Java reports "?", so this returns the uid.
    */
   public static String user() {
     String name = System.getProperty("user.name");
@@ -43,8 +43,8 @@ public final class UserDirectory {
   }
 
   /**
-   * The directory of this user in one where others may write: {@code mesh-<user>}, and with a
-   * suffix if another user has taken that name, or may enter it. It need not exist.
+   * Returns this user's directory in a shared parent, without creating it. It is {@code
+   * mesh-<user>}, with a suffix if another user owns or can access that one.
    */
   public static Path in(Path parent) {
     Path usual = parent.resolve("mesh-" + user().replaceAll("[^A-Za-z0-9._-]", "-"));
@@ -62,7 +62,7 @@ public final class UserDirectory {
     }
   }
 
-  /** Makes the directory of this user in one where others may write, if there is none. */
+  /** Creates this user's directory in a shared parent, unless it exists. */
   public static Path claim(Path parent) throws IOException {
     Path own = in(parent);
     try {
@@ -74,7 +74,7 @@ public final class UserDirectory {
     }
   }
 
-  /** Whether it is a directory of this user, and no link, that nobody else may enter. */
+  /** Whether the path is an owner-only directory of this user, and not a link. */
   public static boolean isOwn(Path directory) {
     try {
       PosixFileAttributes found = attributes(directory);
@@ -85,9 +85,10 @@ public final class UserDirectory {
   }
 
   /**
-   * Makes a directory, and what is missing above it; closes one that is there to others.
+   * Creates an owner-only directory and its parents, or restricts the permissions of an existing
+   * one.
    *
-   * @throws IOException if it cannot be made, belongs to another user, or is a link; says why
+   * @throws IOException if it cannot be created, belongs to another user, or is a link
    */
   public static Path make(Path directory) throws IOException {
     try {
@@ -117,7 +118,7 @@ public final class UserDirectory {
             : found.owner().getName().equals(user()));
   }
 
-  /** What is in a directory, the latest first. */
+  /** Lists a directory, most recently modified first. */
   public static List<Path> latestFirst(Path directory) throws IOException {
     try (Stream<Path> entries = Files.list(directory)) {
       return entries
@@ -126,7 +127,7 @@ public final class UserDirectory {
     }
   }
 
-  /** What is in a directory; nothing if there is none. */
+  /** Lists a directory, or returns an empty list if it is missing. */
   public static List<Path> list(Path directory) throws IOException {
     try (Stream<Path> entries =
         Files.isDirectory(directory) ? Files.list(directory) : Stream.empty()) {
@@ -134,7 +135,7 @@ public final class UserDirectory {
     }
   }
 
-  /** Removes a directory with all that is in it. */
+  /** Deletes a directory recursively. */
   public static void delete(Path directory) throws IOException {
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
@@ -144,8 +145,8 @@ public final class UserDirectory {
   }
 
   /**
-   * Has this JVM keep temporary files in the directory of the host if the usual place is read-only,
-   * as in a container with one writable volume. Must come before anything that needs such files.
+   * Points {@code java.io.tmpdir} into the host directory if the default is read-only, as in a
+   * container with one writable volume. Call it before any temporary file is created.
    */
   public static void keepTemporaryFiles(Settings settings) throws IOException {
     String host = settings.get(MeshSettings.HOST_DIRECTORY);

@@ -17,7 +17,7 @@ public final class ActorFailures implements Shareable {
 
   private ActorFailures() {}
 
-  /** Those of one Vert.x instance. */
+  /** Returns the instance that belongs to {@code vertx}. */
   public static ActorFailures of(Vertx vertx) {
     LocalMap<String, ActorFailures> map = vertx.sharedData().getLocalMap("dev.vertxmesh.protocol");
     return map.computeIfAbsent(ActorFailures.class.getName(), absent -> new ActorFailures());
@@ -26,7 +26,7 @@ public final class ActorFailures implements Shareable {
   /**
    * Calls {@code agent} with the inbox address of each actor that fails, and its exception.
    *
-   * @return ends that
+   * @return an action that removes the listener
    */
   public Runnable listen(BiConsumer<String, Throwable> agent) {
     agents.add(agent);

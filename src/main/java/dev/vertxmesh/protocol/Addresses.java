@@ -43,7 +43,7 @@ public final class Addresses {
     return ROOT + "controller." + mesh;
   }
 
-  /** Which mesh the controller at that address has; empty if there is none. */
+  /** The name of the mesh whose controller has this address; empty for any other address. */
   public static Optional<String> meshOf(String address) {
     return address.startsWith(controller(""))
         ? Optional.of(address.substring(controller("").length()))
@@ -55,7 +55,7 @@ public final class Addresses {
     return ROOT + "spawn";
   }
 
-  /** Where a host that ends asks that node to go on with its controllers. */
+  /** The address at which a stopping host asks that node to take over its controllers. */
   public static String spawn(String node) {
     return spawn() + "." + node;
   }
@@ -84,12 +84,14 @@ public final class Addresses {
     return ROOT + "store." + node;
   }
 
-  /** Where the fourth release asks for the traffic of the services that this node controls. */
+  /**
+   * The address at which release 0.4 asks for the traffic of the services that this node controls.
+   */
   public static String traffic(String node) {
     return ROOT + "traffic." + node;
   }
 
-  /** Whether a message there is for a host, or for another proc than the one with that id. */
+  /** Whether the address belongs to a host, or to a proc other than the given one. */
   public static boolean isForOthers(String proc, String address) {
     return address.startsWith(spawn())
         || address.startsWith(store(""))
@@ -100,7 +102,7 @@ public final class Addresses {
         || (address.startsWith(proc("")) && !address.equals(proc(proc)));
   }
 
-  /** Where the notices of a mesh are published, for those who need not acknowledge them. */
+  /** Where the notices of a mesh are published, for consumers that do not acknowledge them. */
   public static String events(String mesh) {
     return ROOT + "events." + mesh;
   }

@@ -19,7 +19,7 @@ public record ControlMessage(Verb verb, String text) {
   /** A longer line, in UTF-8 bytes without its line break, is refused by both ends. */
   public static final int MAXIMUM_LINE_BYTES = 64 * 1024;
 
-  /** The end of a text that was cut. */
+  /** The suffix of truncated text. */
   public static final String CUT_MARK = "... [TRUNCATED]";
 
   public enum Verb {
@@ -27,15 +27,15 @@ public record ControlMessage(Verb verb, String text) {
     HELLO,
     /** proc → host, once, when it is ready; text: the address of its agent. */
     READY,
-    /** proc → host, at a fixed period from a plain thread; text: how many there were. */
+    /** proc → host, at a fixed period from a plain thread; text: the heartbeat count. */
     BEAT,
-    /** proc → host, just before it ends; text: why. */
+    /** proc → host, just before it exits; text: the reason. */
     LAST_WORDS,
-    /** host → proc: end in order; text: why. */
+    /** host → proc: shut down gracefully; text: the reason. */
     STOP,
     /** proc → host: an event loop is blocked; text: a {@link HangReport}. */
     HANG,
-    /** either way: what the proc's node and the cluster need of each other; text: JSON. */
+    /** either way: cluster manager traffic of the attached proc; text: JSON. */
     CLUSTER,
     /** either way: a remark; text: free. */
     NOTE
@@ -49,7 +49,8 @@ public record ControlMessage(Verb verb, String text) {
   }
 
   /**
-   * A message whose text is cut, and marked with {@link #CUT_MARK}, if it would not fit one line.
+   * A message whose text is truncated, and marked with {@link #CUT_MARK}, if it would not fit one
+   * line.
    */
   public static ControlMessage fitting(Verb verb, String text) {
     if (lineBytes(verb, text) <= MAXIMUM_LINE_BYTES) {

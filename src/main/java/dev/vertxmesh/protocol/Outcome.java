@@ -8,7 +8,7 @@ import dev.vertxmesh.protocol.ProcMessages.AskReply;
 import java.util.Optional;
 
 /**
- * What became of a cast or an ask at some ranks.
+ * The outcome of a cast or an ask for some ranks.
  *
  * @param body of a reply: a {@link Payload}, or the value itself
  * @param failure why the message failed; {@code OTHER} if that is unknown, or it did not fail

@@ -47,7 +47,7 @@ final class RecordText {
       write(list.size(), text);
       list.forEach(element -> write(element, text));
     } else {
-      // Half of a surrogate pair is sent as one question mark, so the length stays true.
+      // An unpaired surrogate is sent as one question mark, so the length stays correct.
       String word = value instanceof Enum<?> constant ? constant.name() : value.toString();
       text.append(word.length()).append(':').append(word);
     }

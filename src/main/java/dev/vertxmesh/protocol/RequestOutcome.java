@@ -5,7 +5,7 @@ import dev.vertxmesh.settings.UserText;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** What has become of a request that failed, where its {@link ErrorCode} does not tell. */
+/** The outcome of a failed request, where its {@link ErrorCode} is not specific enough. */
 public enum RequestOutcome {
   /** The update has failed, and all ranks have the earlier version again. */
   ROLLED_BACK,

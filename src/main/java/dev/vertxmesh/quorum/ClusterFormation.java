@@ -14,7 +14,7 @@ final class ClusterFormation {
   private final LocalRoster roster;
   private final HostLease lease;
 
-  /** It takes {@code initialHosts} hosts without a roster to found one. */
+  /** Founding a cluster requires {@code initialHosts} hosts that have no roster. */
   ClusterFormation(
       Voter self, int initialHosts, FailureDetector peers, LocalRoster roster, HostLease lease) {
     this.self = self;

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/** The members that one host sees, when each has last answered, and the time of that host. */
+/** Tracks the members that one host sees, and when each last answered, by that host's clock. */
 final class FailureDetector {
 
   static final Duration NEVER = Duration.ofSeconds(Long.MIN_VALUE);
@@ -165,7 +165,7 @@ final class FailureDetector {
     return agreeing;
   }
 
-  /** This host, and then those of {@code agreeing}. */
+  /** Returns this host, followed by the hosts of {@code agreeing}. */
   List<Voter> hostsOf(List<Peer> agreeing) {
     List<Voter> hosts = new ArrayList<>(List.of(self));
     agreeing.forEach(peer -> hosts.add(peer.reply.orElseThrow().from()));

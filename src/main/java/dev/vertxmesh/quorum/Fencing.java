@@ -57,12 +57,18 @@ final class Fencing {
     roster.unreachableVoters().forEach(voter -> unsynced.add(voter.node()));
   }
 
-  /** This host has missed nothing that a host with the same roster and registry has not. */
+  /**
+   * A voter shares our roster and registry, so we are in sync with every node that it is in sync
+   * with.
+   */
   void onVote(Heartbeat vote) {
     unsynced.retainAll(vote.unsynced());
   }
 
-  /** The voters that this host has missed, unless it shares a registry with one that has not. */
+  /**
+   * The voters whose decisions this host may have missed, and has not received through a shared
+   * registry.
+   */
   List<String> unsynced() {
     unsynced.removeIf(node -> peers.isReachable(node) || isDead(node) || !peers.isKnown(node));
     return List.copyOf(unsynced);

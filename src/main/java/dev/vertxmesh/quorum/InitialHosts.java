@@ -8,14 +8,14 @@ import java.util.Optional;
 public final class InitialHosts {
 
   /** With fewer members, waiting for a second host would need all of them. */
-  private static final int FEWEST_MEMBERS = 3;
+  private static final int MIN_MEMBERS = 3;
 
   private InitialHosts() {}
 
   /** Names a better value if several members are listed, and a host may still start alone. */
   public static Optional<String> advice(Settings settings) {
     long members = settings.get(MeshSettings.CLUSTER_MEMBERS).stream().distinct().count();
-    if (members < FEWEST_MEMBERS || settings.get(MeshSettings.QUORUM_INITIAL_HOSTS) > 1) {
+    if (members < MIN_MEMBERS || settings.get(MeshSettings.QUORUM_INITIAL_HOSTS) > 1) {
       return Optional.empty();
     }
     return Optional.of(

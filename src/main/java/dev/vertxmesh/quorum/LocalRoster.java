@@ -15,10 +15,10 @@ import java.util.stream.Stream;
 /** The roster that one host has adopted, and which of its voters that host can reach. */
 final class LocalRoster {
 
-  /** A host that is lost after so many timeouts in the list does not count as flapping. */
+  /** A host that is lost after this many timeouts in the list does not count as flapping. */
   private static final int STABLE_TIMEOUTS = 20;
 
-  private static final int MOST_FORMER = 8;
+  private static final int MAX_FORMER = 8;
 
   private final Voter self;
   private final FailureDetector peers;
@@ -132,7 +132,7 @@ final class LocalRoster {
 
   void remember(Roster left) {
     former.add(left);
-    if (former.size() > MOST_FORMER) {
+    if (former.size() > MAX_FORMER) {
       former.remove(0);
     }
   }
@@ -180,8 +180,8 @@ final class LocalRoster {
   }
 
   /**
-   * Whether this host sends its roster unasked, and asks between its regular heartbeats. If all
-   * did, each change would cost the cube of their number. The others get a roster in any reply.
+   * Whether this host spreads changes: it pushes its roster, and sends extra heartbeats. If all
+   * hosts did, each change would cost O(n³). The others receive the roster in replies.
    */
   boolean isSpeaker() {
     return !peers.isLarge()

@@ -38,8 +38,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The quorum of a Vert.x instance. A host answers by {@link VotingQuorum}. The older rule, {@link
- * Majority}, applies on other nodes, and while the cluster has a host that knows no other.
+ * The quorum of a Vert.x instance. A host uses {@link VotingQuorum}. The older rule, {@link
+ * Majority}, applies on other nodes, and while the cluster has a host that supports only that rule.
  */
 public final class NodeQuorum implements Quorum, Shareable {
 
@@ -52,7 +52,7 @@ public final class NodeQuorum implements Quorum, Shareable {
   private volatile boolean hasReplica;
 
   /**
-   * What the quorum uses of its node.
+   * The quorum's dependencies on its node.
    *
    * @param hosts the nodes that share a registry with this one, and may be hosts
    * @param meshes the registry as far as this node knows it

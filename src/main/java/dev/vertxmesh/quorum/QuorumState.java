@@ -83,7 +83,7 @@ final class QuorumState {
     return this;
   }
 
-  /** Having the file of an earlier run proves that run dead. */
+  /** Restores the state of an earlier run. Owning its file proves that run to be dead. */
   void restore(Stored stored) {
     String earlier = stored.host().node();
     stored
@@ -109,7 +109,7 @@ final class QuorumState {
     }
   }
 
-  void onNobodyThere(String node) {
+  void onNoHandler(String node) {
     peers.peer(node).abstains = true;
   }
 

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 /** Changes the voter list: proposes the next one, and settles it once that is safe. */
 final class Reconfiguration {
 
-  /** The wait of a flapping host doubles up to 2^this timeouts. */
-  private static final int MOST_DOUBLINGS = 3;
+  /** The maximum number of times that the wait of a flapping host doubles. */
+  private static final int MAX_DOUBLINGS = 3;
 
   private final Voter self;
   private final Duration timeout;
@@ -165,6 +165,6 @@ final class Reconfiguration {
     return peer.removals < 2
         || peers.hasPassed(
             peer.steadySince.plus(
-                timeout.multipliedBy(1L << Math.min(peer.removals - 2, MOST_DOUBLINGS))));
+                timeout.multipliedBy(1L << Math.min(peer.removals - 2, MAX_DOUBLINGS))));
   }
 }

@@ -191,7 +191,7 @@ public final class VotingQuorum implements Quorum {
     state.reconfiguration().onDiskState(failing);
   }
 
-  /** Sets what is called each time there is a longer {@link #lease}. */
+  /** Sets the listener that is called whenever the {@link #lease} is extended. */
   public void onExtended(Runnable listener) {
     onExtended = listener;
   }
@@ -294,7 +294,9 @@ public final class VotingQuorum implements Quorum {
     }
   }
 
-  /** The requests share one time, so that their replies extend the quorum, and each lease, once. */
+  /**
+   * The requests share one timestamp, so their replies extend the quorum and each lease only once.
+   */
   private void askAll() {
     Duration now = scheduler.now();
     state.peers().otherMembers().forEach(node -> ask(node, now));
@@ -329,7 +331,7 @@ public final class VotingQuorum implements Quorum {
 
   private synchronized void onFailure(String node, Throwable failure) {
     if (EventBusClient.isNobodyThere(failure)) {
-      state().onNobodyThere(node);
+      state().onNoHandler(node);
       advance();
     }
   }

@@ -1,5 +1,5 @@
 /**
- * Internal: decides which side of a network partition may act, and when a lost host must have
+ * Internal: decides which side of a network partition has quorum, and when a lost host must have
  * fenced itself.
  *
  * <p>Hosts exchange heartbeats that carry a {@code Roster} of voter lists. {@code QuorumState}

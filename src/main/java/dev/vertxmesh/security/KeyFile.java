@@ -31,10 +31,10 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * By what nodes of a cluster on several machines know each other: a PKCS#12 file with a private key
- * and its certificates. A node trusts whom the last of these certificates has signed, and itself:
- * so all can have the same file, or each its own from one authority. Whoever can read the file can
- * do everything in the cluster.
+ * The credentials for mutual TLS between nodes: a PKCS#12 file with a private key and its
+ * certificate chain. A node trusts the last certificate of the chain and those signed by it, so
+ * nodes can share one file, or each have their own from one CA. Anyone who can read the file has
+ * full access to the cluster.
  */
 public final class KeyFile {
 
@@ -42,10 +42,13 @@ public final class KeyFile {
 
   private static final int PEM_WIDTH = 64;
 
-  /** The usual one of Java: the permissions of the file protect it. */
+  /** Java's default keystore password. The file is protected by its permissions instead. */
   private static final String PASSWORD = "changeit";
 
-  /** A password that everybody knows protects nothing: no start has to pay for it. */
+  /**
+   * Minimizes password-based protection, which would slow down each start and is useless with a
+   * well-known password.
+   */
   private static final String KEYTOOL =
       "-J-Dkeystore.pkcs12.certProtectionAlgorithm=NONE -J-Dkeystore.pkcs12.macAlgorithm=NONE"
           + " -J-Dkeystore.pkcs12.keyPbeIterationCount=1"
@@ -53,7 +56,7 @@ public final class KeyFile {
           + " -storetype PKCS12 -storepass "
           + PASSWORD;
 
-  /** Beside this Kubernetes keeps what it mounts of a Secret, which only the pod can read. */
+  /** The link that marks the mount of a Kubernetes Secret, which only the pod can read. */
   private static final String MOUNTED = "..data";
 
   private final Path file;
@@ -68,14 +71,14 @@ public final class KeyFile {
     this.authority = authority;
   }
 
-  /** Where keys are looked for if no setting names them; the file need not exist. */
+  /** The default location of the key file, which may not exist. */
   public static Path usual() {
     return Path.of(System.getProperty("user.home"), ".config", "mesh", "keys.p12");
   }
 
   /**
-   * Reads a file of keys, which may be replaced afterwards; throws IllegalArgumentException, saying
-   * why, if it cannot be used.
+   * Loads a key file into memory, so it may be replaced afterwards. Throws IllegalArgumentException
+   * if it is unusable.
    */
   public static KeyFile read(Path file) {
     try {
@@ -111,7 +114,7 @@ public final class KeyFile {
   }
 
   /**
-   * Makes a file with new keys, which its owner alone can read, and returns it.
+   * Generates an owner-only file with new keys, and returns its path.
    *
    * @throws IOException if it exists, or cannot be made
    */
@@ -124,7 +127,7 @@ public final class KeyFile {
    */
   public static Path make(Path file, List<String> names) throws IOException {
     Path parent = Files.createDirectories(file.toAbsolutePath().getParent());
-    // The JDK's keytool makes a file that all can read: here they cannot enter.
+    // keytool creates a world-readable file, so run it in a private directory.
     Path directory = Files.createTempDirectory(parent, ".keys");
     Path made = directory.resolve("keys.p12");
     try {
@@ -151,19 +154,19 @@ public final class KeyFile {
     }
   }
 
-  /** The file, for those who start further nodes. */
+  /** The path of the file, to pass on to other nodes. */
   public Path file() {
     return file;
   }
 
-  /** Writes them, as they were read, to a file that its owner alone can read. */
+  /** Writes the keys, as they were loaded, to an owner-only file. */
   public Path copyTo(Path copy) throws IOException {
     Path draft = Files.createTempFile(copy.toAbsolutePath().getParent(), ".keys", "");
     Files.write(draft, content.getBytes());
     return Files.move(draft, copy, StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /** Has the event bus speak with nodes of the cluster alone. */
+  /** Enables mutual TLS on the event bus, so that only nodes of the cluster can connect. */
   public void secure(EventBusOptions bus) {
     bus.setSsl(true)
         .setEnabledSecureTransportProtocols(Set.of(PROTOCOL))
@@ -178,7 +181,7 @@ public final class KeyFile {
     return new PfxOptions().setValue(content).setPassword(PASSWORD);
   }
 
-  /** The certificate that others trust; it is no secret. */
+  /** The public certificate that others should trust, in PEM format. */
   public String pem() {
     try {
       byte[] body =
@@ -191,7 +194,7 @@ public final class KeyFile {
     }
   }
 
-  /** The same for other connections; each side must ask for the certificate of the other. */
+  /** The TLS context for other connections. Each side must require the other's certificate. */
   public SSLContext context() {
     try {
       KeyManagerFactory own =
@@ -203,7 +206,7 @@ public final class KeyFile {
     }
   }
 
-  /** For connections to whoever has this certificate, or one that it has signed. */
+  /** Creates a TLS context that trusts this certificate and those signed by it. */
   public static SSLContext context(KeyManager[] own, Certificate trusted)
       throws IOException, GeneralSecurityException {
     KeyStore store = KeyStore.getInstance("PKCS12");

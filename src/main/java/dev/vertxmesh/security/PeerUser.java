@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells whether a process of this user is at the other end of a loopback connection. Linux lists
+ * Checks whether a process of this user is at the other end of a loopback connection. Linux lists
  * the user of each socket; on other systems every process passes, which is logged once. Other
- * addresses always pass: who is there, only keys can prove.
+ * addresses always pass: only mutual TLS can identify a remote peer.
  */
 public final class PeerUser {
 
@@ -44,7 +44,7 @@ public final class PeerUser {
           .filter(Files::isReadable)
           .toList();
 
-  /** Has both ends and the state of a socket of this user. */
+  /** Matches a socket of this user, and captures both endpoints and the state. */
   private static final Optional<Pattern> ROW =
       user()
           .map(id -> " *\\d+: (\\S++ \\S++ (?:01|0A))(?: +\\S++){3} +" + id + " .*")
@@ -58,7 +58,7 @@ public final class PeerUser {
         thread.start();
       };
 
-  /** The last read of the tables that somebody has asked for. */
+  /** The most recently requested read of the socket tables. */
   private static CompletableFuture<Set<String>> last = CompletableFuture.completedFuture(Set.of());
 
   private static boolean hasBegun = true;
@@ -106,7 +106,7 @@ public final class PeerUser {
         : CompletableFuture.completedFuture(true);
   }
 
-  /** This user's sockets. One read answers all who have asked before it begins. */
+  /** This user's sockets. One read serves all requests that were made before it began. */
   static synchronized CompletableFuture<Set<String>> sockets() {
     if (hasBegun || last.isCompletedExceptionally()) {
       hasBegun = false;
@@ -119,7 +119,7 @@ public final class PeerUser {
     hasBegun = true;
   }
 
-  /** Looks twice: a socket that is being closed may seem to be root's for a moment. */
+  /** Reads twice: a socket that is being closed may seem to be root's for a moment. */
   private static Set<String> read() {
     begin();
     Set<String> sockets = look();
@@ -142,7 +142,7 @@ public final class PeerUser {
     return sockets;
   }
 
-  /** As in the table; an IPv4 address may be there as one of IPv6. */
+  /** Formats an address as in the socket table, where IPv4 addresses may be IPv6-mapped. */
   private static String text(InetSocketAddress address) {
     return words(address.getAddress().getAddress()) + ":%04X".formatted(address.getPort());
   }

@@ -1,2 +1,2 @@
-/** Internal: the keys by which nodes know each other, and who may connect. */
+/** Internal: the keys for mutual TLS between nodes, and the check of a local peer's user. */
 package dev.vertxmesh.security;

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /** Derives the warnings of a deployment, and the remedy for its failure, from what was reported. */
 public final class Advice {
 
-  private static final int MOST_ADDRESSES = 5;
+  private static final int MAX_ADDRESSES = 5;
   private static final int KILL = 9;
 
   /** How the JDK, embedded databases and search indexes report a lock or a port that is taken. */
@@ -148,10 +148,10 @@ public final class Advice {
       return Stream.empty();
     }
     String more =
-        both.size() > MOST_ADDRESSES ? " and " + (both.size() - MOST_ADDRESSES) + " more" : "";
+        both.size() > MAX_ADDRESSES ? " and " + (both.size() - MAX_ADDRESSES) + " more" : "";
     return Stream.of(
         "service %s also consumes %s%s on the event bus, so each answers messages of the other: deploy with --standalone to isolate them"
             .formatted(
-                other, String.join(", ", both.stream().limit(MOST_ADDRESSES).toList()), more));
+                other, String.join(", ", both.stream().limit(MAX_ADDRESSES).toList()), more));
   }
 }

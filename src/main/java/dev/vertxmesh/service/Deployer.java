@@ -49,11 +49,14 @@ public final class Deployer {
   private static final Duration PROC_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration SETTLE_LIMIT = Duration.ofSeconds(30);
 
-  /** How long to wait for earlier deployments, and for this one beside its replicas' timeouts. */
+  /**
+   * How long to wait for earlier deployments, and for this one in addition to its replicas'
+   * timeouts.
+   */
   private static final Duration LIMIT = Duration.ofMinutes(45);
 
-  /** How long no controller may answer, as during a failover. */
-  private static final Duration SILENCE = Duration.ofMinutes(2);
+  /** How long to tolerate an unresponsive controller, as during a failover. */
+  private static final Duration FAILOVER_TIMEOUT = Duration.ofMinutes(2);
 
   private final Services services;
   private final Host host;
@@ -123,7 +126,8 @@ public final class Deployer {
       return named.isPresent() ? removeActors(named.get()) : create(request, hosts);
     }
     if (service.isEmpty()) {
-      // Only a released controller lists the procs of a service without saying so.
+      // Only a controller of an earlier release lists a service's procs without marking them as
+      // such.
       if (stored.flatMap(SpawnMesh::service).isEmpty()) {
         refuse(procs.get());
       }
@@ -163,9 +167,9 @@ public final class Deployer {
   }
 
   /**
-   * One mesh without the other serves nothing: a command of an earlier release has left it. The
-   * stop does not wait for a controller, because a registry can also list half of another cluster's
-   * service, which the stop would end after the merge.
+   * Removes half of a service, which a command of an earlier release has left behind. The stop does
+   * not wait for a controller: the registry may list half of another cluster's service, which a
+   * delayed stop would terminate after the merge.
    */
   private Future<Optional<Deployed>> removeRemains(MeshRecord mesh) {
     StopMesh stop =
@@ -234,7 +238,9 @@ public final class Deployer {
                 .map(target -> target.preview(current)));
   }
 
-  /** A released controller knows no deployments, and its host knows how to do without. */
+  /**
+   * A controller of an earlier release does not support deployments, so its host performs this one.
+   */
   private Future<Optional<Deployed>> handOver(
       DeployService request, Service service, Optional<SpawnMesh> stored, List<HostRecord> hosts) {
     if (request.replaces()) {
@@ -333,14 +339,14 @@ public final class Deployer {
   /** A request whose controller was lost is repeated, and the successor knows if it was stored. */
   private Future<Ack> store(ApplyService edit) {
     Supplier<Future<Ack>> send =
-        () -> services.ask(edit.mesh(), Action.APPLY_SERVICE, edit, Ack.class, SILENCE);
+        () -> services.ask(edit.mesh(), Action.APPLY_SERVICE, edit, Ack.class, FAILOVER_TIMEOUT);
     return send.get()
         .recover(
             first -> {
               if (!Services.isUnanswered(first)) {
                 return Future.failedFuture(first);
               }
-              // Only the first failure can tell that the outcome is uncertain.
+              // Only the first failure shows that the outcome is uncertain.
               return send.get()
                   .recover(
                       second ->
@@ -393,7 +399,7 @@ public final class Deployer {
     return repeat(
         target.limit(LIMIT),
         () ->
-            repeat(SILENCE, once, silent)
+            repeat(FAILOVER_TIMEOUT, once, silent)
                 .map(state -> Optional.of(state).filter(ServiceState::settled)),
         continues);
   }

@@ -7,14 +7,17 @@ import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Vocabulary;
 import java.util.regex.Pattern;
 
-/** Words the events of a service. Their causes stay as they are, because they may quote it. */
+/**
+ * Formats the events of a service. Causes are left unchanged, because they may quote the
+ * application.
+ */
 public record ServiceText(String service) {
 
   /** The id of a proc; the group is its rank. */
   public static final Pattern PROC_ID =
       Pattern.compile("[\\w.-]{1,100}?\\.(\\d+)\\.e[0-9a-z]+(?:\\.\\d+)?(?![\\w-])");
 
-  /** How much of the first line of its cause the sentence of an event has. */
+  /** The maximum length of the cause in the description of an event. */
   public static final int LONGEST_CAUSE = 400;
 
   /** One line for an event, as in "shop: replica 1 failed: ...". */

@@ -42,9 +42,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The verbs of a service that exists. Each is one command to its proc mesh, and completes with the
- * state of its {@linkplain Service#replicas replicas}. Where a deadline is optional, the service's
- * timeouts apply without one. {@link Deployer} creates and updates services.
+ * The operations on an existing service. Each is one command to its proc mesh, and completes with
+ * the state of its {@linkplain Service#replicas replicas}. Where a deadline is optional, the
+ * service's timeouts apply without one. {@link Deployer} creates and updates services.
  */
 public record Services(Scheduler scheduler, Transport transport, MeshRegistry registry) {
 
@@ -178,7 +178,7 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
     return command(mesh, Action.RESTART, request, deadline);
   }
 
-  /** Under a released controller, stopped actors need a request of their own. */
+  /** Under a controller of an earlier release, stopped actors need a request of their own. */
   private Future<MeshState> startActors(
       Service service, Ranks ranks, String reason, Optional<Duration> deadline) {
     return stateOf(service.replicas())
@@ -263,14 +263,20 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
 
   // Requests
 
-  /** The first state of the replicas that satisfies {@code done}, or that after {@code limit}. */
+  /**
+   * Polls the state of the replicas until it satisfies {@code done}; returns the last one after
+   * {@code limit}.
+   */
   Future<MeshState> await(String name, Predicate<MeshState> done, Duration limit) {
     Predicate<AsyncResult<MeshState>> isOver =
         state -> state.succeeded() ? done.test(state.result()) : !isUnanswered(state.cause());
     return poll(() -> state(name), isOver, limit);
   }
 
-  /** The first outcome of {@code attempt} that {@code isOver}, or that after {@code limit}. */
+  /**
+   * Repeats {@code attempt} until its outcome satisfies {@code isOver}; returns the last one after
+   * {@code limit}.
+   */
   <T> Future<T> poll(
       Supplier<Future<T>> attempt, Predicate<AsyncResult<T>> isOver, Duration limit) {
     Promise<T> result = Promise.promise();

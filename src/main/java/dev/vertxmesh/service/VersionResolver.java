@@ -186,7 +186,10 @@ public final class VersionResolver {
     return clustered(jar, verticle.get(), ClusteredFit.of(file, jar, verticle.get()));
   }
 
-  /** A broken module may be unused, so it is only refused where no earlier release could ask. */
+  /**
+   * A broken module may be unused, so it is refused only with an explicit runtime, which earlier
+   * releases never send.
+   */
   private Resolved clustered(ApplicationJar jar, String verticle, ClusteredFit fit)
       throws IOException {
     Optional<String> refusal =

@@ -29,7 +29,7 @@ public final class Call {
 
   Call next;
 
-  /** The longest of the waiting times, in microseconds, that it was seen to exceed. */
+  /** The highest waiting threshold that this call was seen to exceed, in microseconds. */
   long waited;
 
   /** The tallies of first requests that it belongs to; null unless it was seen waiting. */

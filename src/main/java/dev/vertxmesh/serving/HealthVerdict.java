@@ -7,7 +7,7 @@ import java.util.Optional;
 /** Judges what the HTTP servers of one replica answered on its health path. */
 public final class HealthVerdict {
 
-  /** Tells a probe from traffic, also in the replicas that it reaches by chance. */
+  /** Distinguishes probes from traffic, even in other replicas that a probe reaches by chance. */
   public static final String USER_AGENT = "vertx-mesh-health";
 
   private static final int NOT_FOUND = 404;

@@ -80,7 +80,9 @@ public final class Heap {
     return thrashed;
   }
 
-  /** The cycles of ZGC and Shenandoah run beside the application, so they are no pauses. */
+  /**
+   * The cycles of ZGC and Shenandoah run beside the application, so they do not count as pauses.
+   */
   private static Duration pauses() {
     return Duration.ofMillis(
         ManagementFactory.getGarbageCollectorMXBeans().stream()

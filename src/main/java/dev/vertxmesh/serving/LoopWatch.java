@@ -13,9 +13,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * Finds the code that holds event loops, by the time at which a Vert.x thread began its current
- * task. The time by which its own polls are late does not count, because the whole JVM may have
- * stood still; nor is it a hold while a thread is ready to run and gets no CPU.
+ * Finds code that blocks event loops, using the start time of each Vert.x thread's current task.
+ * Delays of its own polls are discounted, because the whole JVM may have stalled. So is time in
+ * which a runnable thread gets no CPU.
  */
 public final class LoopWatch {
 
@@ -24,7 +24,7 @@ public final class LoopWatch {
   private static final long HOLD = 100 * MILLI;
   private static final long BLOCKED = 1000 * MILLI;
 
-  /** A task of this age is sampled, and at this interval at first. */
+  /** The age at which a task is first sampled, and the initial sampling interval. */
   private static final long SAMPLE = 20 * MILLI;
 
   private static final long IDLE_POLL = HOLD - SAMPLE;
@@ -42,7 +42,7 @@ public final class LoopWatch {
   /**
    * Creates a watch.
    *
-   * @param owners for whom a busy event loop works
+   * @param owners finds the recorder of the code that an event loop is running
    * @param onHang called once for a task that lasts for {@code hangTimeout}, unless that is zero
    */
   public LoopWatch(
@@ -69,7 +69,7 @@ public final class LoopWatch {
     return Optional.ofNullable(blocked.get(owner));
   }
 
-  /** Looks at every event loop, and returns the pause before the next call; for one thread. */
+  /** Checks every event loop, and returns the pause before the next call; not thread-safe. */
   public Duration poll() {
     long now = System.nanoTime();
     long passed = Math.min(now - polledAt, pause + TOLERATED_DELAY);
@@ -157,7 +157,7 @@ public final class LoopWatch {
         StackTraceElement[] stack = thread.getStackTrace();
         Thread.State state = thread.getState();
         Optional<Recorder> owner = owners.apply(thread);
-        // Otherwise these are of another task.
+        // Discard the sample if the thread has moved on to another task.
         if (taskStart() == start) {
           task.owner = owner.orElse(task.owner);
           sample(stack, state, passed);

@@ -13,7 +13,7 @@ public final class Names {
   /** From this length on, a segment with two digits is taken for an identifier. */
   private static final int TOKEN_LENGTH = 16;
 
-  /** So many digits make an identifier of any segment. */
+  /** Any segment with this many digits is treated as an identifier. */
   private static final int ID_DIGITS = 4;
 
   /** The packages that are not the application's own. */

@@ -3,7 +3,7 @@ package dev.vertxmesh.serving;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Calls without an outcome, the oldest first, linked through themselves. Safe from any thread. */
+/** An intrusive linked list of the calls without an outcome, oldest first. Thread-safe. */
 final class OpenCalls {
 
   private final Call head = new Call(null, this, null, "", null, 0);
@@ -38,7 +38,7 @@ final class OpenCalls {
     return call.next != null;
   }
 
-  /** The calls that have waited for {@code micros}, each only once for that time. */
+  /** Returns the calls that have waited for {@code micros}, each only once per threshold. */
   synchronized List<Call> waiting(long micros, long now) {
     long limit = now - 1_000 * micros;
     List<Call> late = new ArrayList<>();

@@ -31,7 +31,7 @@ public final class PortBookings {
   /** The other groups that had booked a port when this JVM last asked for it. */
   private static final Map<Integer, String> HOLDERS = new ConcurrentHashMap<>();
 
-  private static final int LONGEST_NAME = 1024;
+  private static final int MAX_NAME_LENGTH = 1024;
 
   private record Booking(String group, FileChannel file, AtomicInteger sockets) {}
 
@@ -104,8 +104,8 @@ public final class PortBookings {
   }
 
   /**
-   * Locks the position of {@code group} if no other is locked. Byte 0 lets one process look at a
-   * time.
+   * Locks the position of {@code group} if no other is locked. Byte 0 serves as a mutex between
+   * processes.
    */
   private static boolean lock(FileChannel file, int port, String group) throws IOException {
     FileLock turn = file.lock(0, 1, false);
@@ -136,7 +136,7 @@ public final class PortBookings {
   }
 
   private static Optional<String> holder(FileChannel file) throws IOException {
-    ByteBuffer content = ByteBuffer.allocate(LONGEST_NAME);
+    ByteBuffer content = ByteBuffer.allocate(MAX_NAME_LENGTH);
     file.read(content, 0);
     String group = StandardCharsets.UTF_8.decode(content.flip()).toString();
     try (FileLock free = file.tryLock(position(group), 1, false)) {

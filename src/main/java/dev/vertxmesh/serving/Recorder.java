@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /** Records the {@link Evidence} of a replica in bounded memory. Safe from any thread. */
 public final class Recorder {
 
-  /** What has no name of its own, because a table is full. */
+  /** The name for entries that do not fit into a full table. */
   public static final String OTHER = "(other)";
 
   private static final long UNANSWERED_NANOS = 1_000 * Evidence.STALLED_MICROS;
@@ -85,7 +85,7 @@ public final class Recorder {
     int ofThread = (int) Thread.currentThread().getId() & (LISTS - 1);
     OpenCalls list = open[method == null ? LISTS + ofThread : ofThread];
     Call call = new Call(this, list, method, target, connection, clock.getAsLong());
-    if (call.start - list.add(call).start >= patience(call)) {
+    if (call.start - list.add(call).start >= timeoutNanos(call)) {
       expire(list, call.start);
     }
     return call;
@@ -103,20 +103,22 @@ public final class Recorder {
 
   private static void expire(OpenCalls list, long now) {
     for (Call call = list.oldest();
-        call != null && now - call.start >= patience(call);
+        call != null && now - call.start >= timeoutNanos(call);
         call = list.oldest()) {
       call.end(Outcome.UNANSWERED, 0);
     }
   }
 
-  private static long patience(Call call) {
+  private static long timeoutNanos(Call call) {
     return call.method == null ? UNANSWERED_NANOS : LONGEST_POLL_NANOS;
   }
 
-  /** A late outcome counts as it would have if somebody had looked in time. */
+  /**
+   * An outcome after the timeout counts as unanswered, even if the timeout had not been noticed.
+   */
   void count(Call call, Outcome outcome, int status) {
     long nanos = clock.getAsLong() - call.start;
-    long limit = outcome == Outcome.DROPPED ? UNANSWERED_NANOS : patience(call);
+    long limit = outcome == Outcome.DROPPED ? UNANSWERED_NANOS : timeoutNanos(call);
     Outcome counted = nanos < limit ? outcome : Outcome.UNANSWERED;
     long latency = Math.min(nanos, UNANSWERED_NANOS);
     Tally tally = tally(call, status == STATUS_NOT_FOUND);
@@ -192,7 +194,10 @@ public final class Recorder {
 
   // Exceptions
 
-  /** Records an exception that the application has not caught, unless its call just has. */
+  /**
+   * Records an exception that the application has not caught, unless it was just recorded with its
+   * call.
+   */
   public void uncaught(Throwable exception) {
     boolean recorded = exception.equals(ESCAPING.get());
     ESCAPING.remove();

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A bounded table of routes or of addresses. A name is never removed, so totals only grow. Names
- * that clients choose get few places at first sight, and the other places only if they recur, which
- * the random URLs of a scanner do not. Safe from any thread.
+ * A bounded table of routes or of addresses. A name is never removed, so totals only grow. Only a
+ * few client-chosen names get a slot on first use; others get one if they recur, which the random
+ * URLs of a scanner do not. Safe from any thread.
  */
 final class Tallies {
 
@@ -21,17 +21,17 @@ final class Tallies {
   private static final int REMEMBERED = 4096;
   private static final int MAX_KEY_LENGTH = 100;
 
-  /** By what the name begins with, and then by its rest, so that a look-up builds no string. */
+  /** Keyed by prefix and then by the rest of the name, so that a lookup builds no string. */
   private final Map<String, Map<String, Tally>> tallies = new ConcurrentHashMap<>();
 
   private final List<Tally> all = new ArrayList<>();
   private int declared;
   private int chosen;
 
-  /** How often the latest names without a place were seen, by their hashes. */
+  /** How often each recent name without a slot was seen, keyed by hash. */
   private final Map<Integer, Integer> sightings = new LinkedHashMap<>();
 
-  /** Null if the name has no place. */
+  /** Null if the name has no slot. */
   Tally find(String prefix, String rest) {
     Map<String, Tally> some = tallies.get(prefix);
     return some == null ? null : some.get(key(rest));
@@ -41,13 +41,13 @@ final class Tallies {
     return rest.length() > MAX_KEY_LENGTH ? rest.substring(0, MAX_KEY_LENGTH) : rest;
   }
 
-  /** The tally of one of the few names that always have a place. */
+  /** The tally of one of the few names that always have a slot. */
   Tally fixed(String prefix, String rest) {
     Tally known = find(prefix, rest);
     return known == null ? add(prefix, rest) : known;
   }
 
-  /** Gives the name a place if it deserves one; null if not. */
+  /** Gives the name a slot if it qualifies, and otherwise returns null. */
   synchronized Tally admit(String prefix, String rest, boolean isDeclared) {
     Tally known = find(prefix, rest);
     if (known != null) {

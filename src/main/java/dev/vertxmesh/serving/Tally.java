@@ -15,7 +15,7 @@ final class Tally {
   /** Buckets are this wide up to 8 ms, and then at most 6 % of their value: 2 KB in all. */
   private static final long RESOLUTION_MICROS = 256;
 
-  private static final long LONGEST_MICROS = 16_000_000;
+  private static final long MAX_MICROS = 16_000_000;
 
   private static final int WARM_UP_STEPS = 12;
 
@@ -34,11 +34,13 @@ final class Tally {
   /** Its place in its table. */
   final int index;
 
-  /** The part that was the first of its connection; null in that part itself. */
+  /**
+   * The subtotal of requests that were the first on their connection; null within that subtotal.
+   */
   final Tally firsts;
 
   private final List<Long> warmUp = new ArrayList<>();
-  private final Histogram latency = new Histogram(RESOLUTION_MICROS, LONGEST_MICROS, 1);
+  private final Histogram latency = new Histogram(RESOLUTION_MICROS, MAX_MICROS, 1);
   private long failed;
   private long rejected;
   private long dropped;
@@ -70,7 +72,7 @@ final class Tally {
   }
 
   synchronized void count(Outcome outcome, long nanos) {
-    long micros = Math.max(0, Math.min(nanos / 1000, LONGEST_MICROS));
+    long micros = Math.max(0, Math.min(nanos / 1000, MAX_MICROS));
     latency.recordValue(micros);
     changed = true;
     if (firsts != null && warmUp.size() < WARM_UP_STEPS) {

@@ -10,10 +10,12 @@ import java.util.regex.Pattern;
 
 /** Durations as text: {@code 250ms}, {@code 10s}, {@code 2m}, {@code 1h}, {@code 1m 30s}. */
 public final class DurationText {
-  /** The longest duration that is accepted: sums of a few such still fit a {@code long}. */
+  /**
+   * The longest accepted duration, chosen so that sums of several cannot overflow a {@code long}.
+   */
   public static final Duration LONGEST = Duration.ofDays(365);
 
-  /** A number, and one of the units as a group of its own. */
+  /** Matches a number and a unit. Each unit has its own capturing group. */
   private static final Pattern PART =
       Pattern.compile(
           "([0-9]{1,12}(?:\\.[0-9]{1,3})?)"
@@ -90,7 +92,9 @@ public final class DurationText {
     return seconds % 3600 != 0 ? seconds / 60 + "m" : seconds / 3600 + "h";
   }
 
-  /** A duration for people: {@code 13.5s}; below a second in whole milliseconds. */
+  /**
+   * Formats a duration for display, as in {@code 13.5s}, or in whole milliseconds below one second.
+   */
   public static String spoken(Duration duration) {
     long milliseconds = duration.toMillis();
     return milliseconds < 1000 || milliseconds % 1000 == 0

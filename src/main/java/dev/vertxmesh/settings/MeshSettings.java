@@ -20,15 +20,17 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Every setting but those of the HTTP API; a test writes {@code docs/settings.md} from them. */
+/**
+ * Every setting except those of the HTTP API; a test generates {@code docs/settings.md} from them.
+ */
 public final class MeshSettings {
   private static final List<Setting<?>> DECLARED = new ArrayList<>();
 
   /** What a proc does when one of its event loops is blocked, or after a fatal error. */
   public enum HangAction {
-    /** The actor that blocks it has failed; the proc goes on. */
+    /** The blocking actor fails, and the proc keeps running. */
     REPORT,
-    /** The same, then the proc ends. */
+    /** The blocking actor fails, and the proc is terminated. */
     END_PROC
   }
 
@@ -40,7 +42,7 @@ public final class MeshSettings {
     ANY_FAILURE
   }
 
-  /** How logs are written: lines for people, or a JSON object a line. */
+  /** The log format: readable text, or one JSON object per line. */
   public enum LogFormat {
     TEXT,
     JSON
@@ -508,7 +510,7 @@ public final class MeshSettings {
 
   private MeshSettings() {}
 
-  /** Every setting but the families, in declared order. */
+  /** Every setting except the families, in declared order. */
   public static List<Setting<?>> all() {
     return Stream.of(DECLARED, AdminSettings.all()).<Setting<?>>flatMap(List::stream).toList();
   }

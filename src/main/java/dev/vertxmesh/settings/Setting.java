@@ -11,7 +11,7 @@ public final class Setting<T> {
   private final String meaning;
   private final String extremes;
 
-  /** Some settings are read with each message, and nearly always from the same text. */
+  /** Caches the last parsed value, because some settings are read for every message. */
   private volatile Parsed<T> latest;
 
   private record Parsed<T>(String text, T value) {}
@@ -58,7 +58,7 @@ public final class Setting<T> {
     return declared.defaultText();
   }
 
-  /** Whether nobody may see its value: {@link Settings#shown} masks it. */
+  /** Whether the value is secret, so that {@link Settings#shown} masks it. */
   public boolean isSecret() {
     return declared.type().secret();
   }
@@ -77,7 +77,7 @@ public final class Setting<T> {
   }
 
   /**
-   * The value that a text stands for.
+   * Parses a value of this setting.
    *
    * @throws IllegalArgumentException naming the setting, the text, its source, what is wrong, what
    *     is accepted and an example
@@ -91,7 +91,9 @@ public final class Setting<T> {
     return known.value();
   }
 
-  /** What was read before is read as it was; else quotes and comments were not meant. */
+  /**
+   * Parses the text verbatim first, for compatibility, and only then without quotes and comments.
+   */
   private T parsed(String text, String source) {
     Function<String, T> parser = declared.type().parser();
     String plain = text.strip();
@@ -110,7 +112,7 @@ public final class Setting<T> {
     }
   }
 
-  /** A warning if quotes or a comment are part of the value, and may not be meant. */
+  /** Returns a warning if the value contains quotes or a comment that may be unintended. */
   Optional<String> doubt(String text, String source) {
     String meant = UserText.value(text);
     if (meant.equals(text.strip()) || !parse(text, source).equals(text.strip())) {

@@ -16,15 +16,14 @@ import java.util.regex.Pattern;
 /**
  * How the text of a setting becomes its value.
  *
- * @param parser text without surrounding blanks → value; refuses with an IllegalArgumentException
- *     whose message says what is wrong with the text
- * @param secret whether nobody may see the text
+ * @param parser parses trimmed text; throws an IllegalArgumentException that describes the problem
+ * @param secret whether the value must be masked
  */
 record SettingType<T>(String accepts, String example, Function<String, T> parser, boolean secret) {
   private static final String DURATION = "a duration, such as 250ms, 10s, 2m or 1h";
   private static final Pattern BYTES = Pattern.compile("([0-9]{1,12})(?:([kmgt])(?:i?b)?|b)");
   private static final String UNITS = "kmgt";
-  private static final long MOST_BYTES = 1L << 50;
+  private static final long MAX_BYTES = 1L << 50;
 
   private SettingType(String accepts, String example, Function<String, T> parser) {
     this(accepts, example, parser, false);
@@ -40,11 +39,10 @@ record SettingType<T>(String accepts, String example, Function<String, T> parser
     return new SettingType<>(DURATION + "; 0 is off", "10s", DurationText::parseOrZero);
   }
 
-  /** A whole number from {@code least} to {@code most}, both included. */
-  static SettingType<Integer> integer(int least, int most) {
-    String accepts = "a whole number from " + least + " to " + most;
-    return new SettingType<>(
-        accepts, String.valueOf(least), text -> parseInteger(text, least, most));
+  /** A whole number from {@code min} to {@code max}, both included. */
+  static SettingType<Integer> integer(int min, int max) {
+    String accepts = "a whole number from " + min + " to " + max;
+    return new SettingType<>(accepts, String.valueOf(min), text -> parseInteger(text, min, max));
   }
 
   static SettingType<Boolean> bool() {
@@ -85,7 +83,7 @@ record SettingType<T>(String accepts, String example, Function<String, T> parser
     return new SettingType<>(what + ", or nothing", example, Function.identity());
   }
 
-  /** A text that has no quotes or comment of its own, or the empty one. */
+  /** Possibly empty text, from which surrounding quotes and a trailing comment are removed. */
   static SettingType<String> word(String what, String example) {
     return new SettingType<>(what + ", or nothing", example, UserText::value);
   }
@@ -100,17 +98,17 @@ record SettingType<T>(String accepts, String example, Function<String, T> parser
     return new SettingType<>(what + ", or nothing", example, parser);
   }
 
-  /** Any text, the empty one included, that nobody may see. */
+  /** Secret text, which may be empty. */
   static SettingType<String> secret(String what, String example) {
     return new SettingType<>(what + ", or nothing", example, Function.identity(), true);
   }
 
-  /** A web address; nothing is the empty one. */
+  /** An HTTP or HTTPS URL. Empty text gives the empty URI. */
   static SettingType<URI> url(String what, String example) {
     return new SettingType<>(what + ", or nothing", example, SettingType::parseUrl);
   }
 
-  /** A web address that nobody may see, or the empty text. No error quotes it. */
+  /** A secret URL, or empty text. Error messages never quote it. */
   static SettingType<String> secretUrl(String what, String example) {
     Function<String, String> parser =
         text -> {
@@ -140,7 +138,7 @@ record SettingType<T>(String accepts, String example, Function<String, T> parser
         "a size, such as 512B, 64kB, 10MB or 1GB", "10MB", SettingType::parseBytes);
   }
 
-  /** The same, or 0; nothing is {@link Optional#empty}. */
+  /** Like {@link #bytes()}, but also accepts 0. Empty text gives {@link Optional#empty}. */
   static SettingType<Optional<Long>> bytesIfGiven() {
     return new SettingType<>(
         "a size, such as 512kB, 10MB or 1GB; 0 is off; or nothing",
@@ -151,14 +149,14 @@ record SettingType<T>(String accepts, String example, Function<String, T> parser
                 : Optional.of(text.equals("0") ? 0L : parseBytes(text)));
   }
 
-  private static int parseInteger(String text, int least, int most) {
+  private static int parseInteger(String text, int min, int max) {
     if (!text.matches("-?[0-9]{1,18}")) {
       throw new IllegalArgumentException("it is not a whole number");
     }
     long number = Long.parseLong(text);
-    if (number < least || number > most) {
+    if (number < min || number > max) {
       throw new IllegalArgumentException(
-          "it is " + (number < least ? "below " + least : "above " + most));
+          "it is " + (number < min ? "below " + min : "above " + max));
     }
     return Math.toIntExact(number);
   }
@@ -194,7 +192,7 @@ record SettingType<T>(String accepts, String example, Function<String, T> parser
     }
     long amount = Long.parseLong(matcher.group(1));
     long unit = matcher.group(2) == null ? 1 : 1L << (10 * (UNITS.indexOf(matcher.group(2)) + 1));
-    if (amount == 0 || amount > MOST_BYTES / unit) {
+    if (amount == 0 || amount > MAX_BYTES / unit) {
       throw new IllegalArgumentException("it is out of range");
     }
     return amount * unit;

@@ -28,8 +28,8 @@ public final class Settings {
 
   private static final int POLLS_PER_LEASE = 3;
 
-  private static final Duration SHORTEST_QUORUM_TIMEOUT = Duration.ofSeconds(5);
-  private static final int MOST_PROBLEMS = 20;
+  private static final Duration MIN_QUORUM_TIMEOUT = Duration.ofSeconds(5);
+  private static final int MAX_PROBLEMS = 20;
 
   private final List<SettingsLayer> layers;
 
@@ -39,11 +39,11 @@ public final class Settings {
   private Settings(List<SettingsLayer> given) {
     layers = given.stream().sorted(Comparator.comparing(SettingsLayer::source)).toList();
     List<String> problems =
-        layers.stream().flatMap(SettingsLayer::problems).limit(MOST_PROBLEMS + 1).toList();
+        layers.stream().flatMap(SettingsLayer::problems).limit(MAX_PROBLEMS + 1).toList();
     if (!problems.isEmpty()) {
-      String more = problems.size() > MOST_PROBLEMS ? "\nFurther problems are not shown." : "";
+      String more = problems.size() > MAX_PROBLEMS ? "\nFurther problems are not shown." : "";
       throw new IllegalArgumentException(
-          problems.stream().limit(MOST_PROBLEMS).collect(Collectors.joining("\n")) + more);
+          problems.stream().limit(MAX_PROBLEMS).collect(Collectors.joining("\n")) + more);
     }
     for (SettingsLayer layer : layers) {
       layer.texts().keySet().forEach(key -> winners.put(key, layer));
@@ -55,7 +55,7 @@ public final class Settings {
   }
 
   /**
-   * The defaults under these layers.
+   * Applies these layers over the defaults.
    *
    * @throws IllegalArgumentException if a layer has an unknown key or a bad value, overridden or
    *     not; the message has a line for each of the first twenty
@@ -86,7 +86,7 @@ public final class Settings {
   }
 
   /**
-   * These settings with one layer more, at the place of its source.
+   * Returns these settings with an additional layer, at the precedence of its source.
    *
    * @throws IllegalArgumentException as {@link #of}
    */
@@ -149,7 +149,9 @@ public final class Settings {
     return source(setting.name());
   }
 
-  /** Entry → text, by entry; layers add to each other, and the later source wins an entry. */
+  /**
+   * Returns the entries of a family, sorted by name. Layers are merged, and the later source wins.
+   */
   public Map<String, String> entries(PrefixSetting family) {
     Map<String, String> entries = new TreeMap<>();
     Map<String, String> given = explicit();
@@ -160,7 +162,7 @@ public final class Settings {
     return Collections.unmodifiableMap(entries);
   }
 
-  /** Setting name → text of all that a layer set, to hand on to a proc. */
+  /** Returns the explicitly set values by setting name, to pass on to a proc. */
   public Map<String, String> explicit() {
     Map<String, String> texts = new TreeMap<>();
     winners.forEach((key, winner) -> texts.put(key, winner.texts().get(key).strip()));
@@ -178,12 +180,11 @@ public final class Settings {
    * @throws IllegalArgumentException naming the settings concerned and a remedy
    */
   public void requireSound() {
-    if (get(MeshSettings.QUORUM_TIMEOUT).compareTo(SHORTEST_QUORUM_TIMEOUT) < 0) {
+    if (get(MeshSettings.QUORUM_TIMEOUT).compareTo(MIN_QUORUM_TIMEOUT) < 0) {
       throw new IllegalArgumentException(
           "%s leaves procs too little time to exit before they are replaced. Raise it to %s or more."
               .formatted(
-                  written(MeshSettings.QUORUM_TIMEOUT),
-                  DurationText.spoken(SHORTEST_QUORUM_TIMEOUT)));
+                  written(MeshSettings.QUORUM_TIMEOUT), DurationText.spoken(MIN_QUORUM_TIMEOUT)));
     }
     Duration poll = get(MeshSettings.SUPERVISION_POLL_FREQUENCY);
     Duration lease = get(MeshSettings.ORPHAN_TIMEOUT);

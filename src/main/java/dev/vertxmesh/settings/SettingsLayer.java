@@ -20,17 +20,20 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The keys and texts that one source gave. {@link Settings} puts the layers over each other. */
+/** The keys and values from one source. {@link Settings} merges the layers. */
 public final class SettingsLayer {
   private static final String ROOT = "mesh.";
   private static final String VARIABLES = "MESH_";
   private static final Pattern SERVICE_ADDRESS = Pattern.compile("(tcp|udp|sctp)://.*");
   private static final int MOST_BYTES = 1 << 20;
 
-  /** Longer than any key, and short enough to be compared with all of them at once. */
-  private static final int LONGEST_KEY = 200;
+  /** Longer than any valid key, and short enough to keep the search for similar keys fast. */
+  private static final int MAX_KEY_LENGTH = 200;
 
-  /** By what no file of settings can have: a first letter, or a key with neither dot nor value. */
+  /**
+   * Recognizes other formats by syntax that a settings file cannot have: a leading character, or a
+   * key without a dot or a value.
+   */
   private static final Map<Pattern, String> OTHER_FORMATS =
       Map.of(
           Pattern.compile("\\A\\s*<"), "XML",
@@ -38,8 +41,11 @@ public final class SettingsLayer {
           Pattern.compile("(?m)^\\["), "INI or TOML",
           Pattern.compile("(?m)^---\\s*$|^\\s*[A-Za-z][\\w-]*:[ \\t]*(#.*)?$"), "YAML");
 
-  /** What others may mean by our first word, and the variables of the command and of replicas. */
-  private static final Set<String> OF_OTHERS =
+  /**
+   * Names that are not settings: those of other software called "mesh", and the variables of the
+   * command and of replicas.
+   */
+  private static final Set<String> IGNORED_NAMES =
       Set.of(
           "MESH_HOME",
           "MESH_API_TOKEN",
@@ -57,7 +63,7 @@ public final class SettingsLayer {
   /** The file that it was read from; empty for other sources. */
   private Optional<Path> origin = Optional.empty();
 
-  /** Who can give a value, the later winning over the earlier. */
+  /** The sources of values, in increasing precedence. */
   enum Source {
     CONFIGURATION_FILE,
     ENVIRONMENT,
@@ -113,7 +119,7 @@ public final class SettingsLayer {
         Source.CONFIGURATION_FILE, "file " + name, texts(properties, ""), List.of());
   }
 
-  /** Other formats can be read as keys and texts too, which nobody would understand. */
+  /** Rejects other formats, which would parse as properties and cause confusing errors. */
   private static void requireProperties(String text) {
     for (Map.Entry<Pattern, String> format : OTHER_FORMATS.entrySet()) {
       if (format.getKey().matcher(text).find()) {
@@ -134,7 +140,7 @@ public final class SettingsLayer {
     List<String> warnings = new ArrayList<>();
     for (String variable : new TreeSet<>(variables.keySet())) {
       String text = variables.get(variable);
-      if (!variable.startsWith(VARIABLES) || text.isBlank() || OF_OTHERS.contains(variable)) {
+      if (!variable.startsWith(VARIABLES) || text.isBlank() || IGNORED_NAMES.contains(variable)) {
         continue;
       }
       Optional<String> key = keyOf(variable);
@@ -155,8 +161,8 @@ public final class SettingsLayer {
   }
 
   /**
-   * The system properties whose keys begin with {@code mesh.}; the others are ignored. What is like
-   * no setting may be somebody else's, and is a warning.
+   * The system properties whose keys begin with {@code mesh.}; the others are ignored. A key that
+   * resembles no setting may belong to other software, so it only causes a warning.
    */
   public static SettingsLayer systemProperties(Properties properties) {
     Map<String, String> texts = texts(properties, ROOT);
@@ -165,7 +171,7 @@ public final class SettingsLayer {
     texts.keySet().removeAll(foreign);
     List<String> warnings =
         foreign.stream()
-            .filter(key -> !OF_OTHERS.contains(Setting.environmentName(key)))
+            .filter(key -> !IGNORED_NAMES.contains(Setting.environmentName(key)))
             .map(key -> unknown("System property " + key, nearest(key)))
             .toList();
     return new SettingsLayer(Source.SYSTEM_PROPERTY, "system property", texts, warnings);
@@ -185,7 +191,7 @@ public final class SettingsLayer {
     return new SettingsLayer(Source.COMMAND_LINE, "command line", texts, List.of());
   }
 
-  /** The same, with the entries of families that its file has now. */
+  /** Returns a copy with the entries of families reloaded from its file. */
   SettingsLayer renewed() {
     if (origin.isEmpty()) {
       return this;
@@ -209,7 +215,7 @@ public final class SettingsLayer {
     return texts;
   }
 
-  /** What was ignored, and what may not be meant as it is written; one sentence each. */
+  /** Returns one warning for each ignored or probably unintended value. */
   Stream<String> warnings() {
     return Stream.concat(
         warnings.stream(),
@@ -218,7 +224,7 @@ public final class SettingsLayer {
             .flatMap(one -> one.doubt(texts.get(one.name()), describe(one.name())).stream()));
   }
 
-  /** Who set this key, in words: {@code file mesh.properties}, {@code environment MESH_…}. */
+  /** Describes the source of a key: {@code file mesh.properties}, {@code environment MESH_…}. */
   String describe(String key) {
     return source == Source.ENVIRONMENT ? name + " " + Setting.environmentName(key) : name;
   }
@@ -242,20 +248,22 @@ public final class SettingsLayer {
                 .formatted(shown(key), describe(key), nearest(key)));
   }
 
-  /** A token on a line of its own is read as a key: a long word with digits and without a dot. */
+  /**
+   * Masks a key that looks like a token on a line of its own: a long word with digits and no dot.
+   */
   private static String shown(String key) {
     return key.matches("(?=.*[0-9])[^.]{16,}") ? Settings.MASK : cut(key);
   }
 
   private static String cut(String key) {
-    return key.substring(0, Math.min(key.length(), LONGEST_KEY));
+    return key.substring(0, Math.min(key.length(), MAX_KEY_LENGTH));
   }
 
   private static boolean isKnown(String key) {
     return MeshSettings.find(key).isPresent() || family(key).isPresent();
   }
 
-  /** Whether at most a quarter of a key is not as that of a setting. */
+  /** Whether the key differs from a setting's in at most a quarter of its characters. */
   private static boolean isMistyped(String unknown) {
     return 4 * UserText.distance(cut(unknown), closest(unknown)) <= unknown.length();
   }

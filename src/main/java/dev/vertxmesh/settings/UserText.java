@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Texts as people and their editors leave them: files, values and paths. */
+/** Tolerant parsing of files, values and paths that users write. */
 public final class UserText {
   private static final String BYTE_ORDER_MARK = "\ufeff";
   private static final String BLANK = "[\\s\\p{Z}\ufeff\u200b\u2060]";
@@ -37,19 +37,19 @@ public final class UserText {
   /**
    * The text of a file in UTF-8 or UTF-16, without a byte order mark.
    *
-   * @param most how many bytes it may have
+   * @param maxBytes the maximum size in bytes
    * @throws IllegalArgumentException whose message says what is wrong with the file
    */
-  public static String read(Path file, int most) {
-    return decode(bytes(file, most));
+  public static String read(Path file, int maxBytes) {
+    return decode(bytes(file, maxBytes));
   }
 
-  /** As {@link #read}, not decoded. */
-  public static byte[] bytes(Path file, int most) {
+  /** Like {@link #read}, but without decoding. */
+  public static byte[] bytes(Path file, int maxBytes) {
     try (InputStream in = Files.newInputStream(file)) {
-      byte[] bytes = in.readNBytes(most + 1);
-      if (bytes.length > most) {
-        throw new IllegalArgumentException("it has more than " + most + " bytes");
+      byte[] bytes = in.readNBytes(maxBytes + 1);
+      if (bytes.length > maxBytes) {
+        throw new IllegalArgumentException("it has more than " + maxBytes + " bytes");
       }
       return bytes;
     } catch (NoSuchFileException missing) {
@@ -61,7 +61,7 @@ public final class UserText {
     }
   }
 
-  /** As {@link #read}, of what is in memory. */
+  /** Decodes bytes in the same way as {@link #read}. */
   public static String decode(byte[] bytes) {
     try {
       String text = charset(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
@@ -71,7 +71,7 @@ public final class UserText {
     }
   }
 
-  /** UTF-16 has a mark, or a zero beside the first letter. */
+  /** Detects UTF-16 by a byte order mark, or by a zero byte next to the first character. */
   private static Charset charset(byte[] bytes) {
     int first = bytes.length < 2 ? 0 : bytes[0] & 0xff;
     int second = bytes.length < 2 ? 0 : bytes[1] & 0xff;
@@ -83,8 +83,8 @@ public final class UserText {
   }
 
   /**
-   * How many characters of what was typed are to be inserted, deleted or replaced. What the key has
-   * before that costs nothing: the typed text may lack leading parts, as {@code poll-frequency}.
+   * Returns the edit distance. Skipping a prefix of the key is free, because users may omit leading
+   * parts, as in {@code poll-frequency}.
    */
   public static int distance(String typed, String key) {
     int[] row = new int[key.length() + 1];
@@ -100,7 +100,7 @@ public final class UserText {
     return row[key.length()];
   }
 
-  /** What is meant by a value: it has no quotes around it, and no comment after it. */
+  /** Removes surrounding quotes and a trailing comment. */
   static String value(String text) {
     String plain = strip(text);
     Matcher quoted = QUOTED.matcher(plain);
@@ -111,12 +111,12 @@ public final class UserText {
     return before.equals(plain) ? plain : value(before);
   }
 
-  /** Without blanks, and in small letters. */
+  /** Removes whitespace, and converts to lower case. */
   static String compact(String text) {
     return BLANKS.matcher(text).replaceAll("").toLowerCase(Locale.ROOT);
   }
 
-  /** Without blanks at either end, also those that {@link String#strip} leaves. */
+  /** Trims whitespace, including the characters that {@link String#strip} keeps. */
   static String strip(String text) {
     int start = 0;
     int end = text.length();
@@ -134,8 +134,8 @@ public final class UserText {
   }
 
   /**
-   * The items of a list that is separated by commas; a comma too many does no harm. A text of
-   * commas and blanks is an item, for nobody knows what is meant.
+   * Splits a comma-separated list, ignoring empty items. Text that has only commas and whitespace
+   * is ambiguous, and is returned as one item.
    */
   public static List<String> items(String text) {
     List<String> items = new ArrayList<>();
@@ -148,8 +148,7 @@ public final class UserText {
   }
 
   /**
-   * The path that is meant: as a shell does, {@code ~} and variables are replaced. If there is a
-   * file of that very name, it is meant.
+   * Expands {@code ~} and variables as a shell does, unless a file has that literal name.
    *
    * @throws IllegalArgumentException if there is no such variable
    */

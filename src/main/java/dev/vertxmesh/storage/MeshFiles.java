@@ -172,8 +172,9 @@ final class MeshFiles {
   }
 
   /**
-   * A cluster that was formed separately can spawn a name that is taken here. That cannot be told
-   * from a stop and a spawn that this host has missed. Within one epoch, two states have diverged.
+   * A cluster that was formed separately can spawn a name that is taken here. That cannot be
+   * distinguished from a stop and a spawn that this host has missed. Within one epoch, two states
+   * have diverged.
    */
   private void keep(StoredMesh replaced, StoredMesh successor) throws IOException {
     String generation =

@@ -39,7 +39,7 @@ public final class MeshStore implements ControllerStore {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
   /** A host that has just started gets its quorum within this time. */
-  private static final Duration QUORUM_PATIENCE = Duration.ofSeconds(10);
+  private static final Duration QUORUM_WAIT = Duration.ofSeconds(10);
 
   private static final Duration QUORUM_INTERVAL = Duration.ofMillis(100);
 
@@ -61,7 +61,7 @@ public final class MeshStore implements ControllerStore {
   private boolean caughtUp;
 
   /**
-   * What the store uses of its host.
+   * The store's dependencies on its host.
    *
    * @param loop the context on which the store runs
    * @param reserveEpoch makes all later epochs exceed the given one
@@ -156,7 +156,7 @@ public final class MeshStore implements ControllerStore {
         });
   }
 
-  /** Each revision passes on the remnants of its name, until their time is over. */
+  /** Each revision inherits the remnants of its name until they expire. */
   private StoredMesh withRemnants(StoredMesh mesh, List<Remnant> added) {
     List<Remnant> all = new ArrayList<>(replica.remnants(mesh.name()));
     // A deletion may be repeated.
@@ -231,7 +231,7 @@ public final class MeshStore implements ControllerStore {
   public Future<Optional<ControllerRecord>> find(String mesh) {
     return onLoop(
         () ->
-            awaitMajority(ports.scheduler().now().plus(QUORUM_PATIENCE))
+            awaitMajority(ports.scheduler().now().plus(QUORUM_WAIT))
                 .compose(read -> registry.restore(mesh))
                 .compose(restored -> registry.latest(mesh))
                 .map(
@@ -293,7 +293,7 @@ public final class MeshStore implements ControllerStore {
         });
   }
 
-  /** If the disks fail, memory has to do: ranks must still be restarted. */
+  /** Falls back to memory if the disks fail, because ranks must still be restarted. */
   private Future<?> fence(StoredMesh claimed) {
     return replication
         .fence(claimed, Durability.DISK)

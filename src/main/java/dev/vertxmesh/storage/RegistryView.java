@@ -32,8 +32,8 @@ final class RegistryView {
   private static final Logger LOG = LoggerFactory.getLogger(RegistryView.class);
   private static final Duration STOP_DEADLINE = Duration.ofSeconds(10);
 
-  /** A registry that answers at all does so sooner. */
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  /** A responsive registry answers within this time. */
+  private static final Duration REGISTRY_TIMEOUT = Duration.ofSeconds(1);
 
   private final MeshStore.Ports ports;
   private final Records<MeshRecord> listings;
@@ -57,7 +57,7 @@ final class RegistryView {
 
   // To the registry
 
-  /** Shows a confirmed record; false if a later controller has written to the registry. */
+  /** Publishes a confirmed record; false if a later controller has written to the registry. */
   Future<Boolean> publish(ControllerRecord record) {
     return write(record.mesh(), () -> controllers.put(record));
   }
@@ -66,7 +66,7 @@ final class RegistryView {
     return write(record.mesh(), () -> controllers.remove(record));
   }
 
-  /** A stalled registry holds no controller up, and no more than one worker thread per mesh. */
+  /** A stalled registry must not block a controller, or more than one worker thread per mesh. */
   private Future<Boolean> write(String mesh, Supplier<Future<Boolean>> write) {
     if (writing.containsKey(mesh)) {
       writing.put(mesh, Optional.of(() -> write(mesh, write)));
@@ -75,7 +75,7 @@ final class RegistryView {
     writing.put(mesh, Optional.empty());
     Future<Boolean> written =
         write.get().andThen(done -> writing.remove(mesh).ifPresent(Runnable::run));
-    return ports.scheduler().within(PATIENCE, "the registry", written).otherwise(true);
+    return ports.scheduler().within(REGISTRY_TIMEOUT, "the registry", written).otherwise(true);
   }
 
   /**

@@ -214,7 +214,7 @@ final class Replication {
     }
   }
 
-  /** Whether these other hosts are a majority without this one, or all that there are. */
+  /** Whether these hosts form a majority without this one, or are all the other hosts. */
   private boolean knowAllThatWasConfirmed(Set<String> others) {
     Quorum quorum = hosts.quorum();
     return quorum.isMajority(others)

@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 final class Round {
 
   private static final Duration FIRST_PAUSE = Duration.ofMillis(10);
-  private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
+  private static final Duration MAX_PAUSE = Duration.ofMillis(500);
   private static final Duration RESEND_AFTER = Duration.ofSeconds(2);
 
   private final Hosts hosts;
@@ -91,7 +91,7 @@ final class Round {
 
   private void tick() {
     timer = hosts.scheduler().after(pause, this::tick);
-    pause = Collections.min(List.of(pause.plus(pause), LONGEST_PAUSE));
+    pause = Collections.min(List.of(pause.plus(pause), MAX_PAUSE));
     Duration now = hosts.scheduler().now();
     List<String> due = replicas();
     due.removeIf(node -> !isDue(node));
@@ -173,7 +173,7 @@ final class Round {
     }
   }
 
-  /** Half of the voters can have quorum, but they do only once the others are unreachable. */
+  /** Exactly half of the voters suffice only once the others are unreachable. */
   private boolean isMajority(Set<String> agreed) {
     if (agreed.isEmpty() || !quorum.holds() || !quorum.isMajority(agreed)) {
       return false;

@@ -136,8 +136,8 @@ record StoredMesh(
   }
 
   /**
-   * Whether this has a confirmed command that {@code other} has missed, although that is no older,
-   * or has another controller in the same term.
+   * Whether this has a confirmed command that {@code other} has missed, although {@code other} is
+   * at least as recent or has another controller in the same term.
    */
   boolean overrules(StoredMesh other) {
     return persistent
@@ -156,7 +156,7 @@ record StoredMesh(
         && !listing.get().node().equals(other.listing.get().node());
   }
 
-  /** This state in a term after all that both know, from which the next controller continues. */
+  /** Returns this state with a term above both, from which the next controller continues. */
   private StoredMesh reinstatedOver(StoredMesh outdated) {
     long term = Math.max(takeovers(), outdated.takeovers()) + 1;
     return new StoredMesh(
@@ -183,8 +183,8 @@ record StoredMesh(
   }
 
   /**
-   * The later revision, else {@code other}, with the later claim that is still open, else ours. If
-   * one overrules the other, it becomes the later one.
+   * Combines the later revision ({@code other} on a tie) with the later open claim (ours on a tie).
+   * A state that overrules the other is reinstated as the later one.
    */
   StoredMesh merge(StoredMesh other) {
     if (overrules(other)) {

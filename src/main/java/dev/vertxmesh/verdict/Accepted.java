@@ -60,7 +60,7 @@ public record Accepted(List<String> names) {
     return fits(pattern, subject) || fits(pattern, subject.substring(subject.indexOf(' ') + 1));
   }
 
-  /** Takes each part at its first place, so that no pattern needs backtracking. */
+  /** Matches each part at its first occurrence, so that no pattern needs backtracking. */
   private static boolean fits(String pattern, String text) {
     String[] parts = pattern.split("\\*", -1);
     if (parts.length == 1 || !text.startsWith(parts[0])) {

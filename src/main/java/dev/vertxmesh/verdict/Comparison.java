@@ -32,11 +32,11 @@ final class Comparison {
 
   private static final int OVERALL_TESTS = 3;
 
-  /** A route is missing if the new version has had none of so many expected requests. */
+  /** A route is missing if the new version has had none of this many expected requests. */
   private static final int MISSED = 8;
 
-  private static final int FEWEST_HOLDS = 5;
-  private static final long SHORTEST_HOLD_MILLIS = 100;
+  private static final int MIN_HOLDS = 5;
+  private static final long MIN_HOLD_MILLIS = 100;
   private static final double HELD_SHARE = 0.15;
   private static final int HELD_FACTOR = 4;
 
@@ -143,7 +143,7 @@ final class Comparison {
     return all;
   }
 
-  /** Counts the requests of that name as the bad ones among so many. */
+  /** Counts the requests of that name as bad, out of the given totals. */
   private static Counts part(Map<String, Pair> pairs, String name, long oldAll, long newAll) {
     long before = pairs.getOrDefault(name, IDLE).before().requests();
     long after = pairs.getOrDefault(name, IDLE).after().requests();
@@ -151,7 +151,7 @@ final class Comparison {
   }
 
   private static Evidence withoutRoutes(Evidence evidence, long warmUpMicros) {
-    long excused = SHORTEST_HOLD_MILLIS + warmUpMicros / 1_000;
+    long excused = MIN_HOLD_MILLIS + warmUpMicros / 1_000;
     return new Evidence(
         evidence.millis(),
         List.of(),
@@ -168,7 +168,7 @@ final class Comparison {
     return FALSE_ALARMS / (RouteComparison.TESTS * routes.size() + OVERALL_TESTS);
   }
 
-  /** In what the new version is worse. */
+  /** The ways in which the new version is worse. */
   List<Finding> findings() {
     double each = falseAlarmsOfEachTest();
     Optional<Finding> overall = overall(each);
@@ -186,11 +186,11 @@ final class Comparison {
     if (findings.isEmpty()) {
       overall.ifPresent(findings::add);
     }
-    heldLoop(findings.isEmpty() ? FEWEST_HOLDS : 1).ifPresent(findings::add);
+    heldLoop(findings.isEmpty() ? MIN_HOLDS : 1).ifPresent(findings::add);
     return findings;
   }
 
-  /** What differs, and is no reason for a rollback. These name no path that a client chose. */
+  /** Differences that do not justify a rollback. They never include a client-chosen path. */
   List<String> warnings() {
     List<String> warnings = new ArrayList<>();
     if (sessions.areLost()) {
@@ -281,8 +281,9 @@ final class Comparison {
   }
 
   /**
-   * A request for an unknown path has no route, so a lost route shows as one that the new version
-   * never serves, and about as many more that it does not find. A scanner shows only the second.
+   * A request for an unknown path has no route. A lost route therefore has two signs: the new
+   * version never serves it, and has about as many additional not-found responses. A scanner causes
+   * only the second.
    */
   private List<Finding> missingRoutes(int leastExpected) {
     Counts all = notFound.total();

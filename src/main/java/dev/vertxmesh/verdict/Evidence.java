@@ -62,10 +62,11 @@ public record Evidence(
    * @param unanswered given up without a response after 10 seconds or more
    * @param latency until the response began; for those without one, until they were counted
    * @param overdue how many were seen waiting for a second; they are not in {@code requests} yet
-   * @param declared true if the name is a template of the application, and no path of a client
+   * @param declared true if the name is a template of the application, rather than a client's path
    * @param denied how many of the rejected ones got 401 or 403; empty for none
    * @param stalled how many were seen waiting for 10 seconds; empty for none
-   * @param warmUp the mean latency of a replica's first 8, 16, 32 and so on, in microseconds
+   * @param warmUp the mean latency of a replica's first 8, 16, 32 and so on requests, in
+   *     microseconds
    */
   public record Route(
       String name,
@@ -249,7 +250,7 @@ public record Evidence(
     this(millis, routes, exceptions, holds, Optional.empty(), Optional.empty());
   }
 
-  /** The {@link #firsts}; where connections are not known, each request is one of its own. */
+  /** The {@link #firsts}; where connections are not known, each request counts as a connection. */
   List<Route> byConnection() {
     return firsts.orElseGet(() -> Stream.concat(routes.stream(), Stream.of(total())).toList());
   }

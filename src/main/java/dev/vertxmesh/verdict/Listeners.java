@@ -37,7 +37,7 @@ final class Listeners {
       lost(old, fresh, Sample::ports)
           .forEach(port -> findings.add(new Finding("port " + port, "open", notOpen)));
     }
-    // An application that has tried another port instead has one more than before.
+    // An application that fell back to another port has more open ports than before.
     if (refusal.isPresent()
         && findings.isEmpty()
         && bindFailure(old).isEmpty()

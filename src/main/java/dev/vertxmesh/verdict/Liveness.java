@@ -16,14 +16,14 @@ public final class Liveness {
   private static final long FAILING_FOR = 8_000;
   private static final long FULL_FOR = 15_000;
 
-  /** The share of a heap from which it is full. */
+  /** The usage ratio at which a heap counts as full. */
   public static final double FULL = 0.9;
 
   /** If most replicas are unhealthy, the cause is probably outside, and may pass by itself. */
-  private static final long OUTAGE_PATIENCE = 60_000;
+  private static final long OUTAGE_GRACE = 60_000;
 
   private static final long FIRST_BACKOFF = 10_000;
-  private static final long LONGEST_BACKOFF = 600_000;
+  private static final long MAX_BACKOFF = 600_000;
 
   private final ToLongFunction<String> blockedLimit;
   private final Periods periods = new Periods();
@@ -79,7 +79,7 @@ public final class Liveness {
     }
     outageSince = outage ? outageSince.or(() -> Optional.of(now)) : Optional.empty();
     troubledAt = unhealthy.isEmpty() ? troubledAt : now;
-    backoff = now - troubledAt >= LONGEST_BACKOFF ? FIRST_BACKOFF : backoff;
+    backoff = now - troubledAt >= MAX_BACKOFF ? FIRST_BACKOFF : backoff;
   }
 
   private boolean failsOnlyItsHealthPath(Sample sample) {
@@ -113,7 +113,7 @@ public final class Liveness {
     return now - since.computeIfAbsent(sample.replica(), first -> now);
   }
 
-  /** Why each unhealthy replica is, the one that has been for longest first. */
+  /** The reason for each unhealthy replica, longest unhealthy first. */
   public Map<String, String> unhealthy() {
     return new LinkedHashMap<>(unhealthy);
   }
@@ -127,12 +127,12 @@ public final class Liveness {
   public Optional<Replacement> next(long now) {
     if (unhealthy.isEmpty()
         || now < notBefore
-        || outageSince.filter(since -> now - since < OUTAGE_PATIENCE).isPresent()) {
+        || outageSince.filter(since -> now - since < OUTAGE_GRACE).isPresent()) {
       return Optional.empty();
     }
-    backoff = isOutage() ? Math.max(backoff, 2 * OUTAGE_PATIENCE) : backoff;
+    backoff = isOutage() ? Math.max(backoff, 2 * OUTAGE_GRACE) : backoff;
     notBefore = now + backoff;
-    backoff = Math.min(2 * backoff, LONGEST_BACKOFF);
+    backoff = Math.min(2 * backoff, MAX_BACKOFF);
     String replica = unhealthy.keySet().iterator().next();
     // If it cannot be replaced, the others have their turn first.
     String reason = unhealthy.remove(replica);

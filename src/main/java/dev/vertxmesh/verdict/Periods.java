@@ -32,7 +32,7 @@ final class Periods {
         .reduce(Evidence.NONE, Evidence::plus);
   }
 
-  /** Why the first replica that is unhealthy is. */
+  /** The reason of the first unhealthy replica, if any. */
   static Optional<String> unhealthy(List<Sample> samples) {
     return samples.stream().flatMap(sample -> sample.unhealthy().stream()).findFirst();
   }

@@ -17,7 +17,7 @@ public final class Regression {
 
   private static final int PERIODS = 15;
 
-  /** A route without a past counts as if so many requests had succeeded. */
+  /** A route without history is presumed to have had this many successful requests. */
   private static final int PRESUMED = 50;
 
   private final Accepted accepted;
@@ -31,7 +31,7 @@ public final class Regression {
     this.reference = reference;
   }
 
-  /** Takes samples of the replicas, and returns in what they have become worse. */
+  /** Takes samples of the replicas, and returns how they have become worse. */
   public Optional<Finding> observe(List<Sample> samples) {
     List<Sample> healthy = samples.stream().filter(one -> one.unhealthy().isEmpty()).toList();
     if (2 * healthy.size() < samples.size()) {

@@ -18,16 +18,18 @@ final class RouteComparison {
   /** How many tests each route has. */
   static final int TESTS = 4;
 
-  /** A request is slow if it takes so many times the old version's p90, and the margin more. */
+  /** A request is slow if it exceeds this multiple of the old version's p90, plus the margin. */
   private static final int SLOWDOWN = 3;
 
   private static final long MARGIN_MICROS = 50_000;
   private static final double P90 = 0.9;
 
-  /** A new replica may be so many times slower than an old one was after as many requests. */
+  /** A new replica may be this many times slower than an old one was after as many requests. */
   private static final int COLD_FACTOR = 2;
 
-  /** So many denials on connections that were denied before show that logging in does not help. */
+  /**
+   * This many denials on connections that were denied before show that logging in does not help.
+   */
   private static final int REPEATED_DENIALS = 8;
 
   final Symptom errors = new Symptom(0.02, 3);
@@ -49,7 +51,7 @@ final class RouteComparison {
       return new Counts(before.errors(), before.requests(), after.errors(), after.requests());
     }
 
-    /** An old replica may not report its denials apart, so all its rejections count. */
+    /** An old replica may not report its denials separately, so all its rejections count. */
     Counts rejected(boolean denied) {
       long denials = after.denied().orElse(0L);
       return new Counts(
@@ -118,7 +120,8 @@ final class RouteComparison {
   /**
    * Decides whether latency and denials count now.
    *
-   * @param cold whether any route is as cold as before; a rare one may share its cache
+   * @param cold whether any route is warming up as the old version did; a rare route may share its
+   *     cache
    * @param logins whether clients log in again
    */
   void weigh(WarmUp warmUp, boolean cold, boolean logins) {
@@ -167,7 +170,7 @@ final class RouteComparison {
 
   /** The latency from which a request is slow, in microseconds. */
   static long slowFrom(Route old, WarmUp warmUp) {
-    // A control that has just started has finished only its quick requests.
+    // A control replica that has just started has finished only its quick requests.
     long open = old.overdue() - old.latency().above(Evidence.OVERDUE_MICROS);
     long p90 =
         open > (1 - P90) * old.requests() ? Evidence.STALLED_MICROS : old.latency().quantile(P90);

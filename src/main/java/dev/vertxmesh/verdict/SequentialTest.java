@@ -20,8 +20,11 @@ final class SequentialTest {
 
   private static final int SMALLEST_BLOCK = 8;
 
-  /** So many requests of one version wait for the other; older ones are not of the same time. */
-  private static final int MOST_UNMATCHED = 16;
+  /**
+   * The maximum number of one version's requests that wait to be matched. Older ones are no longer
+   * concurrent.
+   */
+  private static final int MAX_UNMATCHED = 16;
 
   /** Replicas are sampled some milliseconds apart, which can make one block very convincing. */
   private static final double STRONGEST_BLOCK = 500;
@@ -74,7 +77,7 @@ final class SequentialTest {
   /** Adds what both versions have served in one period. */
   void add(Counts period) {
     total = total.plus(period);
-    if (!open.hasBoth() && open.oldAll + open.newAll > MOST_UNMATCHED) {
+    if (!open.hasBoth() && open.oldAll + open.newAll > MAX_UNMATCHED) {
       open = Counts.NONE;
     }
     open = open.plus(period);

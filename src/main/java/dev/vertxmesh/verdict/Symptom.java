@@ -9,7 +9,7 @@ import dev.vertxmesh.verdict.SequentialTest.Counts;
  */
 final class Symptom {
 
-  /** Whether it is held against the version, or may be the mark of a new JVM. */
+  /** Whether the symptom counts against the version, or may be due to a cold JVM. */
   enum Standing {
     COUNTS,
     /** It may pass, and the trial waits for that. */
@@ -84,7 +84,7 @@ final class Symptom {
         && surplus >= STANDARD_DEVIATIONS * Math.sqrt(variance);
   }
 
-  /** Whether the requests are worse, and the connections do not show it or it is excused. */
+  /** Whether the requests are worse, but that is either unconfirmed by connections or excused. */
   boolean isUnproven(double falseAlarms) {
     return standing != Standing.PASSED && requests.isWorse(falseAlarms);
   }

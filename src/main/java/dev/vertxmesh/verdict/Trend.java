@@ -6,7 +6,7 @@ import java.util.List;
 /** How the requests of the new version have developed since its youngest replica became ready. */
 final class Trend {
 
-  /** So many requests show a trend if nearly all are bad, and so many in any case. */
+  /** The number of requests that show a trend if nearly all are bad. {@link #MANY} always do. */
   private static final int FEW = 16;
 
   static final int MANY = 100;
@@ -14,7 +14,7 @@ final class Trend {
   private static final double NEARLY_ALL = 0.95;
   private static final double FALLING = 0.9;
   private static final double FALLING_EVENLY = 0.94;
-  private static final int FEWEST_PERIODS = 8;
+  private static final int MIN_PERIODS = 8;
 
   /** The totals after each period with requests. */
   private final List<Totals> history = new ArrayList<>(List.of(Totals.NONE));
@@ -68,14 +68,14 @@ final class Trend {
     return total().all >= FEW && total().bad >= NEARLY_ALL * total().all;
   }
 
-  /** Whether there are enough requests to say that it does not fall. */
+  /** Whether there are enough requests to say that the cost is not falling. */
   boolean isSteady() {
     if (!isAllBad()) {
       return total().all >= MANY && !isFalling();
     }
     // The very first requests are slower in any version.
     Totals late = latest(0.4);
-    return history.size() > FEWEST_PERIODS
+    return history.size() > MIN_PERIODS
         && late.mean() >= FALLING_EVENLY * latest(0.8).plus(late, -1).mean();
   }
 }

@@ -26,11 +26,13 @@ public final class Trial {
   /** With fewer requests, a version has had too little traffic for a comparison. */
   private static final int ENOUGH_REQUESTS = 20;
 
-  /** A trial lasts so many times its minimum while it lacks requests, or has a suspicion. */
+  /**
+   * The factors by which a trial may exceed its minimum while it lacks requests or has a suspicion.
+   */
   private static final int WAIT_FOR_TRAFFIC = 2;
 
   private static final int WAIT_FOR_PROOF = 12;
-  private static final long LONGEST_EXTENSION = 60_000;
+  private static final long MAX_EXTENSION = 60_000;
 
   /** How long a further replica of a proven version is on trial at least. */
   private static final long BRIEF = 1_000;
@@ -46,13 +48,16 @@ public final class Trial {
   private static final double OLD_SHARE = 0.3;
 
   /** The share of its connections that a version sheds at first. */
-  private static final double GENTLY = 0.15;
+  private static final double INITIAL_SHED_SHARE = 0.15;
 
-  /** How many new connections a suspicion needs in each interval, and if it does much harm. */
+  /**
+   * The new connections per interval that are needed to test a suspicion; fewer if the fault is
+   * harmful.
+   */
   private static final int WANTED_CONNECTIONS = 50;
 
   private static final int WANTED_IF_HARMFUL = 4;
-  private static final int MOST_FINDINGS = 10;
+  private static final int MAX_FINDINGS = 10;
 
   private final Accepted accepted;
   private final Optional<Long> warmUp;
@@ -74,7 +79,7 @@ public final class Trial {
   private long newRequests;
   private long recentConnections;
   private long unread;
-  private double pressure = GENTLY;
+  private double pressure = INITIAL_SHED_SHARE;
   private Optional<Long> warmingAt = Optional.empty();
   private boolean hasPassed;
 
@@ -149,7 +154,7 @@ public final class Trial {
           suspect
               ? recentConnections < (harmful ? WANTED_IF_HARMFUL : WANTED_CONNECTIONS)
               : recentNew == 0 && recentOld > 0;
-      pressure = lacking ? Math.min(1, 2 * pressure) : Math.max(GENTLY, pressure / 2);
+      pressure = lacking ? Math.min(1, 2 * pressure) : Math.max(INITIAL_SHED_SHARE, pressure / 2);
       balancedAt = now;
       recentOld = 0;
       recentNew = 0;
@@ -167,9 +172,9 @@ public final class Trial {
     double fair = fairShare();
     long all = recentOld + recentNew;
     if (recentNew < NEW_SHARE * fair * all) {
-      return new Shed(recentNew == 0 ? pressure : GENTLY, 0);
+      return new Shed(recentNew == 0 ? pressure : INITIAL_SHED_SHARE, 0);
     }
-    return recentOld < OLD_SHARE * (1 - fair) * all ? new Shed(0, GENTLY) : Shed.NONE;
+    return recentOld < OLD_SHARE * (1 - fair) * all ? new Shed(0, INITIAL_SHED_SHARE) : Shed.NONE;
   }
 
   /** What the old version had served when the trial began. */
@@ -181,7 +186,7 @@ public final class Trial {
    * The verdict; empty while it is too early for one.
    *
    * @param elapsed how long the latest replica has been on trial
-   * @param minimum how long that must be, unless the version is worse
+   * @param minimum the minimum duration of the trial, unless the version is worse
    */
   public Optional<Verdict> verdict(long elapsed, long minimum) {
     return decide(elapsed, minimum, minimum);
@@ -221,7 +226,7 @@ public final class Trial {
     }
     if (!findings.isEmpty()) {
       return Optional.of(
-          new Verdict(Result.WORSE, requests, findings.stream().limit(MOST_FINDINGS).toList()));
+          new Verdict(Result.WORSE, requests, findings.stream().limit(MAX_FINDINGS).toList()));
     }
     boolean lacksTraffic =
         comparison.hasUntriedRoutes()
@@ -272,7 +277,7 @@ public final class Trial {
               name -> all.add("--accept '" + name + "' matched no route, address or port in use"));
     }
     return new Verdict(
-        result, requests, List.of(), Optional.of(all.stream().limit(MOST_FINDINGS).toList()));
+        result, requests, List.of(), Optional.of(all.stream().limit(MAX_FINDINGS).toList()));
   }
 
   private Result result(long requests) {
@@ -292,6 +297,6 @@ public final class Trial {
   }
 
   private static long extended(long minimum, int factor) {
-    return Math.max(minimum, Math.min(factor * minimum, LONGEST_EXTENSION));
+    return Math.max(minimum, Math.min(factor * minimum, MAX_EXTENSION));
   }
 }

@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
  * How a version compares with the one before it, while both served.
  *
  * @param requests how many requests of the new version were compared
- * @param findings in what the new version is worse; empty unless the result is {@code WORSE}
+ * @param findings the ways in which the new version is worse; empty unless the result is {@code
+ *     WORSE}
  * @param warnings what was not measured, or differs without being a reason for a rollback
  */
 public record Verdict(
@@ -99,7 +100,7 @@ public record Verdict(
         .replaceAll(route -> templates.contains(route.group(1)) ? "$1" : "$2 /* (path not shown)");
   }
 
-  /** One line that says why the version is worse, and how one that is meant to be can pass. */
+  /** One line that says why the version is worse, and how to accept an intended change. */
   public String cause() {
     Finding first = findings.get(0);
     return "the new version is worse: %s%s; if that is intended, deploy with %s--min-healthy 0s"

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("a token goes to the server that was named, alone")
+@DisplayName("a token is sent only to the named server")
 final class ClusterSessionTest {
   private static final String TOKEN = "a-long-random-text";
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("an installed command, beside which there is no pom.xml")
+@DisplayName("the launcher in a binary installation")
 @Tag("slow")
 class LauncherTest {
 

@@ -50,7 +50,7 @@ class ActorSpawnTest {
   }
 
   @Test
-  @DisplayName("a misspelt mesh below is named, with those that there are")
+  @DisplayName("a misspelt parent mesh is refused, listing the existing meshes")
   void misspelt() {
 
     assertThat(mesh.spawnFails(Order.actors("scores", "pol")))
@@ -100,7 +100,7 @@ class ActorSpawnTest {
   }
 
   @Test
-  @DisplayName("nothing changes: the spawn fails, naming the ranks that do not run")
+  @DisplayName("a spawn without progress fails, naming the ranks that are not running")
   void idle() {
     mesh.setting("mesh.actor.spawn-max-idle", "200ms");
     procs.get(1).startsNothing();
@@ -116,7 +116,7 @@ class ActorSpawnTest {
   }
 
   @Test
-  @DisplayName("an agent that says again and again that a rank starts is no progress")
+  @DisplayName("repeated reports that a rank is starting do not count as progress")
   void hangingStart() {
     mesh.setting("mesh.actor.spawn-max-idle", "1s");
     procs.get(1).startsNothing();
@@ -134,7 +134,8 @@ class ActorSpawnTest {
   }
 
   @Test
-  @DisplayName("an agent refuses: its own refusal, with its name, at once; the rest is undone")
+  @DisplayName(
+      "an agent's refusal fails the spawn at once, names the agent, and undoes the other starts")
   void agentRefuses() {
     mesh.setting("mesh.supervision.poll-frequency", "1s");
     procs.get(1).refusesSpawns(ErrorCode.FORBIDDEN, "class X may not be spawned");
@@ -162,7 +163,7 @@ class ActorSpawnTest {
   }
 
   @Test
-  @DisplayName("an agent is mute: the spawn fails, and says which ranks may be left")
+  @DisplayName("an unresponsive agent fails the spawn, which lists the ranks that may still run")
   void agentIsMute() {
     mesh.setting("mesh.actor.spawn-max-idle", "200ms");
     mesh.setting("mesh.actor.stop-timeout", "300ms");
@@ -176,7 +177,8 @@ class ActorSpawnTest {
   }
 
   @Test
-  @DisplayName("a stop during the spawn fails the spawn at once, and ends what has begun")
+  @DisplayName(
+      "a stop during the spawn fails the spawn at once, and stops the ranks already started")
   void stopDuringSpawn() {
     mesh.setting("mesh.actor.spawn-max-idle", "30s");
     procs.get(1).startsNothing();
@@ -191,7 +193,7 @@ class ActorSpawnTest {
   }
 
   @Test
-  @DisplayName("a rank that ends before its host watches for it fails the spawn")
+  @DisplayName("a rank that terminates before its host watches it fails the spawn")
   void endsBeforeItIsWatched() {
     mesh.setting("mesh.actor.spawn-max-idle", "30s");
     alpha.holdsAnswers();
@@ -209,7 +211,7 @@ class ActorSpawnTest {
   }
 
   @Test
-  @DisplayName("an agent that does not know the mesh yet fails no spawn")
+  @DisplayName("an agent that does not know the mesh yet does not fail the spawn")
   void notKnownYet() {
     procs.get(1).startsNothing();
     Future<MeshState> spawning = mesh.spawning(Order.actors("scores", "workers"));
@@ -224,7 +226,7 @@ class ActorSpawnTest {
   }
 
   @Test
-  @DisplayName("a name that is taken is refused, and the mesh that has it goes on")
+  @DisplayName("a duplicate name is refused, and the existing mesh keeps running")
   void nameTaken() {
     mesh.spawn(Order.actors("scores", "workers"));
 
@@ -236,7 +238,7 @@ class ActorSpawnTest {
   }
 
   @Test
-  @DisplayName("the name of an ended mesh is free again while it is retained")
+  @DisplayName("the name of a terminated mesh can be reused during its retention")
   void nameOfAnEndedMesh() {
     long first = mesh.spawn(Order.actors("scores", "workers")).epoch();
     mesh.stop("scores");
@@ -250,7 +252,7 @@ class ActorSpawnTest {
   }
 
   @Test
-  @DisplayName("a parent that is unknown, of another kind, or on its way out is refused")
+  @DisplayName("a parent that is unknown, of another kind, or stopping is refused")
   void parents() {
     mesh.meshRecord("cluster", "hosts", "hosts=2", List.of("alpha", "beta"));
     mesh.spawn(Order.procs("crew").put("hosts", 2));
@@ -274,7 +276,7 @@ class ActorSpawnTest {
   }
 
   @Test
-  @DisplayName("agents refuse for one reason: told once, with their ranks, also in the failures")
+  @DisplayName("identical refusals from several agents are reported once, with all their ranks")
   void allAgentsRefuse() {
     procs.forEach(proc -> proc.refusesSpawns(ErrorCode.BAD_REQUEST, "class X is missing"));
 
@@ -288,7 +290,7 @@ class ActorSpawnTest {
   }
 
   @Test
-  @DisplayName("ranks that fail while the others are stopped are told as well")
+  @DisplayName("ranks that fail while the others are stopped are reported as well")
   void severalCauses() {
     procs.forEach(FakeAgent::startsNothing);
     procs.forEach(FakeAgent::stopsNothing);
@@ -306,7 +308,7 @@ class ActorSpawnTest {
   }
 
   @Test
-  @DisplayName("what an agent still has of an earlier mesh of that name does not count")
+  @DisplayName("an agent's state from an earlier mesh of the same name is ignored")
   void earlierMeshOfThatName() {
     MeshState state = mesh.spawn(Order.actors("scores", "workers"));
     procs.get(1).tellsEpoch("scores", state.epoch() - 1);

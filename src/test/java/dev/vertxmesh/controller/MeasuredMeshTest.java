@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What alerts tell a stop by: it is read once a quarter of a minute, so the last value counts. */
 @Timeout(180)
-@DisplayName("how many ranks are to run, as a controller measures it")
+@DisplayName("the desired rank count in a controller's metrics")
 @Tag("slow")
 class MeasuredMeshTest {
 

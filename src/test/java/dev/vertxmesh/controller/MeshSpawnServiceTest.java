@@ -69,7 +69,7 @@ class MeshSpawnServiceTest {
   }
 
   @Test
-  @DisplayName("Plain JSON spawns, looks, and stops; the answers are JSON")
+  @DisplayName("Plain JSON requests can spawn, inspect and stop a mesh, and get JSON replies")
   void byPlainJson() {
     JsonObject up = send("mesh.spawn", "spawn-mesh", order());
 
@@ -84,8 +84,8 @@ class MeshSpawnServiceTest {
   }
 
   @Test
-  @DisplayName("an order that cannot be read, or carried out, is refused with a sentence")
-  void badOrders() {
+  @DisplayName("a malformed or impossible request is refused with an explanation")
+  void badRequests() {
     assertRefused(order().put("kind", "planets"), ErrorCode.BAD_REQUEST, "field 'kind'", "actors");
     assertRefused(withoutType(), ErrorCode.BAD_REQUEST, "'type' is missing");
     assertRefused(order().put("mesh", "host.x"), ErrorCode.BAD_REQUEST, "reserved");
@@ -151,8 +151,8 @@ class MeshSpawnServiceTest {
   }
 
   @Test
-  @DisplayName("A JSON owner is told in JSON; a mesh without an owner is resident")
-  void ownerIsTold() {
+  @DisplayName("A JSON owner is notified in JSON; a mesh without an owner is resident")
+  void ownerIsNotified() {
     send("mesh.spawn", "spawn-mesh", order().put("owner", owner(60_000)));
     procs.get(1).fails("scores", 1, "boom");
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(60)
-@DisplayName("another host goes on with a controller")
+@DisplayName("controller failover")
 @Tag("slow")
 class TakeoverTest {
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@DisplayName("what the pages under docs quote exists")
+@DisplayName("messages and settings quoted in the docs exist")
 class PagesTest {
 
   private static final Path MAIN = Path.of("src", "main", "java", "dev");

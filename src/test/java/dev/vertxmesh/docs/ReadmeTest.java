@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("README.md and docs say what there is")
+@DisplayName("README.md and the docs match the code")
 class ReadmeTest {
 
   private static final Path EXAMPLES = Path.of("src", "test", "java", "examples");

@@ -58,7 +58,7 @@ final class ExitHistoryTest {
     }
     assertThat(open().of("shop"))
         .contains(exit(1, true), exit(DAY, true), exit(2 * DAY, true), exit(2 * DAY + 870, true));
-    assertThat(state.toFile().list()).hasSize(2 * ExitHistory.MOST_OF_A_KIND);
+    assertThat(state.toFile().list()).hasSize(2 * ExitHistory.MAX_PER_KIND);
   }
 
   @Test

@@ -76,7 +76,7 @@ class ExitReporterTest {
   }
 
   @Test
-  @DisplayName("`false`: Failed with exit code 1; `true` never came up either")
+  @DisplayName("A process that exits before it is ready has failed, even with exit code 0")
   void exitsBeforeReady() {
     host.running("false").start();
     host.spawn(FIRST);
@@ -116,7 +116,7 @@ class ExitReporterTest {
   }
 
   @Test
-  @DisplayName("A proc that cannot be entered in the registry: Failed, without other advice")
+  @DisplayName("A proc that cannot be registered: Failed, without other advice")
   void notEntered() {
     host.directory.entering = Future.failedFuture("the registry does not answer");
     host.start();
@@ -128,7 +128,7 @@ class ExitReporterTest {
   }
 
   @Test
-  @DisplayName("SIGKILL of a proc: Failed, signal 9, with its last output, told once")
+  @DisplayName("SIGKILL of a proc: Failed, signal 9, with its last output, reported once")
   void killedByHand() throws Exception {
     host.start();
     host.up(FIRST);
@@ -146,7 +146,7 @@ class ExitReporterTest {
   }
 
   @Test
-  @DisplayName("SIGKILL and the kernel's counter risen: probably for lack of memory")
+  @DisplayName("SIGKILL with a risen OOM counter is reported as probably out of memory")
   void killedForLackOfMemory() throws Exception {
     Path groups = Files.createDirectories(host.machine().resolve("proc/self")).resolve("cgroup");
     Files.writeString(groups, "0::/box\n");
@@ -170,7 +170,8 @@ class ExitReporterTest {
   }
 
   @Test
-  @DisplayName("A killed proc: who it was, when it started, was last seen and ended")
+  @DisplayName(
+      "The report of a killed proc has its identity, and its start, last heartbeat and exit times")
   void postMortem() throws Exception {
     Instant before = Instant.now();
     host.start();
@@ -207,7 +208,8 @@ class ExitReporterTest {
   }
 
   @Test
-  @DisplayName("A JVM that runs out of memory says so; a program that exits with code 3 has not")
+  @DisplayName(
+      "An out-of-memory JVM is reported as such, unlike a program that merely exits with code 3")
   void outOfMemory() {
     host.behaving("greedy").start();
     host.spawn(FIRST);
@@ -224,7 +226,7 @@ class ExitReporterTest {
   }
 
   @Test
-  @DisplayName("A proc that exits: by code 1 it failed, by code 0 it stopped; last words told")
+  @DisplayName("Exit code 1 is a failure and 0 is a stop, and the proc's final message is reported")
   void exitCodes() {
     host.start();
     host.up(Ranks.range(0, 2));
@@ -242,7 +244,8 @@ class ExitReporterTest {
   }
 
   @Test
-  @DisplayName("SIGSTOP of a proc: Timeout, no dump and why, and it is killed")
+  @DisplayName(
+      "A proc frozen by SIGSTOP times out and is killed, and the report explains the missing dump")
   void hangs() throws Exception {
     host.start("mesh.hang-timeout", "1s");
     host.up(FIRST);
@@ -259,8 +262,8 @@ class ExitReporterTest {
   }
 
   @Test
-  @DisplayName("What hangs in a proc is told to who listens, and the proc goes on")
-  void handsHangsOn() {
+  @DisplayName("A hang report is forwarded to its receivers, and the proc keeps running")
+  void forwardsHangReports() {
     host.start();
     host.up(FIRST);
 
@@ -273,7 +276,7 @@ class ExitReporterTest {
   }
 
   @Test
-  @DisplayName("A proc that asks for its end is killed, after what hangs was told")
+  @DisplayName("A proc that asks to be terminated is killed after its hang report is forwarded")
   void endsAsTheWatchdogAsks() {
     host.start();
     host.up(FIRST);
@@ -298,7 +301,8 @@ class ExitReporterTest {
   }
 
   @Test
-  @DisplayName("all procs silent at once: the host doubts itself first, then gives them up")
+  @DisplayName(
+      "if all procs miss their heartbeats, the host first suspects itself, and then gives them up")
   void allSilent() throws Exception {
     host.start("mesh.hang-timeout", "1s", "mesh.observer.hold", "1s");
     host.up(Ranks.range(0, 2));
@@ -311,7 +315,7 @@ class ExitReporterTest {
   }
 
   @Test
-  @DisplayName("A stop asks the proc's agent first; what it exits with is the detail of Stopped")
+  @DisplayName("A stop asks the proc's agent first, and the Stopped event includes the exit code")
   void stopsByItself() {
     host.start("mesh.process.exit-timeout", "1h");
     host.up(FIRST);
@@ -337,8 +341,8 @@ class ExitReporterTest {
   }
 
   @Test
-  @DisplayName("A stop of a proc whose agent the cluster does not know goes over the lifeline")
-  void stopsByLifeline() {
+  @DisplayName("A proc whose agent is unknown to the cluster is stopped over the control socket")
+  void stopsOverControlSocket() {
     host.behaving("obedient").start("mesh.process.exit-timeout", "1h");
     host.up(FIRST);
 
@@ -348,7 +352,7 @@ class ExitReporterTest {
   }
 
   @Test
-  @DisplayName("A stop of a proc that does not listen: TERM once the exit timeout is over")
+  @DisplayName("A proc that ignores the stop request gets SIGTERM after the exit timeout")
   void endsByTerm() {
     host.start();
     host.up(FIRST);
@@ -359,7 +363,9 @@ class ExitReporterTest {
   }
 
   @Test
-  @DisplayName("A stop of a proc that ignores all: KILL after both graces, Stopped")
+  @DisplayName(
+      "A proc that also ignores SIGTERM is killed after both grace periods, and reported as"
+          + " Stopped")
   void ignoresTerm() {
     host.behaving("deaf").start("mesh.process.terminate-timeout", "200ms");
     host.up(FIRST);
@@ -388,7 +394,7 @@ class ExitReporterTest {
   }
 
   @Test
-  @DisplayName("Ended procs are forgotten after the retention, and with the last one the mesh")
+  @DisplayName("Exited procs are removed after the retention, and their mesh with the last one")
   void forgotten() {
     host.running("false").start("mesh.ended.retention", "500ms");
     host.spawn(FIRST);
@@ -399,7 +405,7 @@ class ExitReporterTest {
   }
 
   @Test
-  @DisplayName("At most so many ended procs are kept")
+  @DisplayName("The number of retained exited procs is limited")
   void fewAreKept() {
     host.running("false").start("mesh.ended.limit", 1);
     host.spawn(Ranks.range(0, 3));

@@ -28,7 +28,7 @@ class HostAgentClusterTest {
   @TempDir Path home;
 
   @Test
-  @DisplayName("Configured by JSON alone, it is known to the cluster until its goodbye")
+  @DisplayName("A host configured only by JSON is registered in the cluster until it shuts down")
   void isKnown() {
     try (TestCluster cluster = TestCluster.of(2)) {
       Vertx here = cluster.node(0);

@@ -98,7 +98,7 @@ class HostAgentTest {
   }
 
   @Test
-  @DisplayName("A successor gets a request before it counts as running, and a first proc none")
+  @DisplayName("Only a successor proc gets a warm-up request before it counts as running")
   void warmsUpSuccessors() {
     host.start();
     List<String> requests = new CopyOnWriteArrayList<>();
@@ -162,7 +162,8 @@ class HostAgentTest {
   }
 
   @Test
-  @DisplayName("Equal hosts of one machine get names of their own; a name that was chosen does not")
+  @DisplayName(
+      "Unnamed hosts on one machine get numbered names, but an explicit name is never changed")
   void neighbours() {
     host.start();
     HostRecord here = host.directory.hosts.get(HOST);
@@ -204,7 +205,7 @@ class HostAgentTest {
   }
 
   @Test
-  @DisplayName("What a spawn may not ask for is refused as a whole, by a sentence")
+  @DisplayName("A spawn that requests anything forbidden is refused entirely, with an explanation")
   void refusals() {
     host.start("mesh.host.max-procs", 2, "mesh.host.classpath.gone", "/no/such/dir/*");
 
@@ -222,7 +223,7 @@ class HostAgentTest {
   }
 
   @Test
-  @DisplayName("A repeated spawn starts nothing and tells again; an older epoch is refused")
+  @DisplayName("A repeated spawn starts nothing and repeats the report; an older epoch is refused")
   void repeated() {
     host.start();
     host.up(FIRST);
@@ -253,7 +254,7 @@ class HostAgentTest {
   }
 
   @Test
-  @DisplayName("A mesh that is spawned again begins anew: its earlier procs end, also other ranks")
+  @DisplayName("Spawning a mesh again stops all its earlier procs, including those of other ranks")
   void spawnedAgain() {
     host.start();
     host.up(Ranks.range(0, 2));
@@ -272,8 +273,8 @@ class HostAgentTest {
   }
 
   @Test
-  @DisplayName("The next life of a rank ends the one before, and only it is reported")
-  void nextLife() {
+  @DisplayName("A new incarnation stops the previous one, and only the new one is reported")
+  void nextIncarnation() {
     host.start();
     host.up(FIRST);
     long first = host.pid(0);
@@ -327,7 +328,7 @@ class HostAgentTest {
   }
 
   @Test
-  @DisplayName("An attached host: its procs end, then it answers, and takes new ones")
+  @DisplayName("stop-host stops the procs before it answers, and the host then accepts new ones")
   void stopAttached() {
     host.start();
     host.up(Ranks.range(0, 2));
@@ -342,7 +343,7 @@ class HostAgentTest {
   }
 
   @Test
-  @DisplayName("A host that ends its procs finds their controller where another host has it now")
+  @DisplayName("A host that stops its procs finds their controller after a failover")
   void movesOutAfterTakeover() {
     host.start();
     String mesh = "moving";
@@ -381,7 +382,7 @@ class HostAgentTest {
   }
 
   @Test
-  @DisplayName("The host itself is a rank: Running, then Stopping, then Stopped at its goodbye")
+  @DisplayName("The host reports itself as a rank: Running, Stopping, and Stopped at shutdown")
   void hostItself() {
     host.start();
     assertThat(hostStatus()).isEqualTo(Status.RUNNING);
@@ -397,7 +398,7 @@ class HostAgentTest {
   }
 
   @Test
-  @DisplayName("Undeployed: the procs end first, are reported, and the record goes")
+  @DisplayName("Undeploying stops and reports the procs, and then removes the host's record")
   void undeployed() {
     host.start();
     host.up(Ranks.range(0, 2));
@@ -411,7 +412,7 @@ class HostAgentTest {
   }
 
   @Test
-  @DisplayName("Undeployed with procs that end for nobody: killed after the clean-up timeout")
+  @DisplayName("Undeploying kills procs that have not exited within the cleanup timeout")
   void undeployedByForce() {
     host.behaving("deaf")
         .start("mesh.cleanup-timeout", "300ms", "mesh.process.terminate-timeout", "1h");
@@ -424,7 +425,7 @@ class HostAgentTest {
   }
 
   @Test
-  @DisplayName("Killed procs get KILL at once, and are stopped: it was asked for")
+  @DisplayName("A kill request sends SIGKILL at once, and the procs are reported as stopped")
   void killed() {
     host.behaving("deaf").start("mesh.process.terminate-timeout", "1h");
     host.up(FIRST);
@@ -435,7 +436,7 @@ class HostAgentTest {
   }
 
   @Test
-  @DisplayName("A record that the cluster lost is written again: when it comes back, and in time")
+  @DisplayName("A lost host record is rewritten when the cluster returns, and periodically")
   void knownAgain() {
     host.start("mesh.registry.reconcile-interval", "1h");
     host.directory.hosts.clear();
@@ -451,7 +452,7 @@ class HostAgentTest {
   }
 
   @Test
-  @DisplayName("A stream tells the changes to a second receiver; an unknown mesh is said so")
+  @DisplayName("A stream reports changes to a second receiver, and identifies an unknown mesh")
   void streams() {
     host.start();
     assertThat(stream("nobody").known()).isFalse();
@@ -478,7 +479,9 @@ class HostAgentTest {
   }
 
   @Test
-  @DisplayName("Wait for a status: when it is met; unknown at once; else unavailable in time")
+  @DisplayName(
+      "wait-status answers when the status is reached or the mesh is unknown, and otherwise times"
+          + " out")
   void waits() {
     host.start();
     assertThat(get(waitFor(MESH, Status.RUNNING, LIMIT)).known()).isFalse();

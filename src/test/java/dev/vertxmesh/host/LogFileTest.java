@@ -55,7 +55,7 @@ class LogFileTest {
   }
 
   @Test
-  @DisplayName("below the limit nothing is cut, and there is no copy")
+  @DisplayName("a log below the limit is not rotated")
   void belowTheLimit() throws IOException {
     write("one\n");
     assertThat(log.cut(4)).isFalse();
@@ -76,8 +76,8 @@ class LogFileTest {
   }
 
   @Test
-  @DisplayName("positions go on counting: who reads on misses nothing that is kept")
-  void readsOnAcrossCuts() throws IOException {
+  @DisplayName("positions survive rotation, so a reader misses no retained output")
+  void readsAcrossRotations() throws IOException {
     StringBuilder seen = new StringBuilder();
     StringBuilder written = new StringBuilder();
     long from = 0;
@@ -99,7 +99,7 @@ class LogFileTest {
   }
 
   @Test
-  @DisplayName("what is kept is the end of what was written, without a gap")
+  @DisplayName("the retained output is the most recent, without gaps")
   void nothingIsLostButTheOldest() throws IOException {
     StringBuilder written = new StringBuilder();
     for (int line = 0; line < 1000; line++) {
@@ -115,7 +115,7 @@ class LogFileTest {
   }
 
   @Test
-  @DisplayName("a log is bounded while a process appends, which knows nothing of the cuts")
+  @DisplayName("a log stays bounded while a process that is unaware of rotation appends to it")
   void writerAppends() throws Exception {
     int limit = 10_000;
     try (BufferedWriter writer =
@@ -150,7 +150,7 @@ class LogFileTest {
   }
 
   @Test
-  @DisplayName("The end of a log begins with a line, and reaches into the copy")
+  @DisplayName("The tail starts at a line boundary, and extends into the rotated copy")
   void tail() throws IOException {
     write("one\ntwo\nthree\n");
     assertThat(log.read(false, -1, 8, true).text()).isEqualTo("three\n");
@@ -161,7 +161,7 @@ class LogFileTest {
   }
 
   @Test
-  @DisplayName("A character is never cut in two; what is no UTF-8 is read all the same")
+  @DisplayName("A read never splits a character, and tolerates invalid UTF-8")
   void characters() throws IOException {
     write("grün €\n");
     long from = 0;

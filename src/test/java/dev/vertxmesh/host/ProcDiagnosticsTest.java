@@ -73,7 +73,7 @@ class ProcDiagnosticsTest {
   }
 
   @Test
-  @DisplayName("A killed proc is reported as any other that ends by signal 9")
+  @DisplayName("A killed proc is reported as any other that dies from signal 9")
   void kill() {
     HostState.Proc proc = startProc("mesh.host.drills", "true");
     assertRefused(ErrorCode.NOT_FOUND, "no proc 'nobody'", drill("nobody", Fault.KILL, null));
@@ -88,7 +88,7 @@ class ProcDiagnosticsTest {
   }
 
   @Test
-  @DisplayName("A frozen proc goes on when the time is over; a later freeze replaces an earlier")
+  @DisplayName("A frozen proc resumes when the time is over; a later freeze replaces an earlier")
   void freezeAndThaw() {
     HostState.Proc proc = startProc("mesh.host.drills", "true", "mesh.hang-timeout", "0");
     long pid = get(drill(proc.id(), Fault.FREEZE, Duration.ofHours(1))).pid();
@@ -100,7 +100,7 @@ class ProcDiagnosticsTest {
   }
 
   @Test
-  @DisplayName("A host that stops thaws its procs first, so that they end in order")
+  @DisplayName("A host that stops thaws its procs first, so that they shut down gracefully")
   void stopWhileFrozen() {
     host.behaving("obedient");
     HostState.Proc proc = startProc("mesh.host.drills", "true", "mesh.hang-timeout", "0");

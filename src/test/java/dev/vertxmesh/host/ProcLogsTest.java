@@ -37,7 +37,7 @@ class ProcLogsTest {
   }
 
   @Test
-  @DisplayName("Procs are known by any of their files; others' files are nobody's")
+  @DisplayName("Procs are found by any of their log files, and unrelated files are ignored")
   void procs() throws IOException {
     write("w.0.e1.out", 1);
     write("w.0.e1.2.err", 1);
@@ -49,7 +49,7 @@ class ProcLogsTest {
   }
 
   @Test
-  @DisplayName("of the ended the latest stay, each with all its files; the others go")
+  @DisplayName("only the most recently exited procs keep their files")
   void retention() throws IOException {
     write("w.0.e1.out", 1);
     write("w.0.e1.out.1", 1);
@@ -69,8 +69,8 @@ class ProcLogsTest {
   }
 
   @Test
-  @DisplayName("each log is cut by itself")
-  void cuts() throws IOException {
+  @DisplayName("each log is rotated independently")
+  void rotates() throws IOException {
     write("w.0.e1.out", 1);
     Files.writeString(folder.resolve("w.0.e1.err"), "short\n");
     ProcLogs.Folder logs = new ProcLogs.Folder(folder, 8, 2);

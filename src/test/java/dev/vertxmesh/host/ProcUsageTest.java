@@ -20,7 +20,7 @@ class ProcUsageTest {
   @TempDir Path home;
 
   @Test
-  @DisplayName("A host tells what its procs use, as far as the kernel tells it")
+  @DisplayName("A host reports the resource usage of its procs, where the kernel provides it")
   void usage() throws IOException {
     try (HostFixture host = new HostFixture(home)) {
       host.start();

@@ -90,7 +90,7 @@ class UploadedJarsTest {
   }
 
   @Test
-  @DisplayName("A jar is named by its content: the same again is the same, and keeps its date")
+  @DisplayName("A jar is named by its content, so uploading it again keeps its name and date")
   void names() throws IOException {
     start();
     Path jar = jar("a.txt", 10);
@@ -105,7 +105,7 @@ class UploadedJarsTest {
   }
 
   @Test
-  @DisplayName("What is no jar is refused, and leaves nothing")
+  @DisplayName("A file that is not a jar is refused, and leaves nothing behind")
   void broken() throws IOException {
     start();
     Path jar = jar("a.txt", 5000);
@@ -117,7 +117,7 @@ class UploadedJarsTest {
   }
 
   @Test
-  @DisplayName("One that is too large, or not allowed, is refused before its content is read")
+  @DisplayName("A jar that is too large, or not allowed, is refused before its content is read")
   void notAllowed() throws IOException {
     start("mesh.host.jar-limit", "4kB");
     AtomicBoolean asked = new AtomicBoolean();
@@ -189,7 +189,7 @@ class UploadedJarsTest {
   }
 
   @Test
-  @DisplayName("What procs have stays, and the ten that they had last")
+  @DisplayName("Cleanup keeps the jars in use and the ten most recently used")
   void tidy() throws IOException {
     Path jars = Files.createDirectories(elsewhere.resolve("jars"));
     for (int age = 0; age < 13; age++) {

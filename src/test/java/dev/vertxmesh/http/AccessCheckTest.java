@@ -23,7 +23,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("Who reads the HTTP API over TCP")
+@DisplayName("Read access to the HTTP API over TCP")
 final class AccessCheckTest {
 
   private static final String HOSTS = "/api/v1/hosts";

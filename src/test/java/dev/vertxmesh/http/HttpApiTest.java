@@ -99,7 +99,7 @@ final class HttpApiTest {
           /api/v1/hosts?x=1                        | 400 | bad_request        | accepts nothing
           /api/v1/meshes/scores/stop               | 405 | method_not_allowed | does not take GET
           """)
-  @DisplayName("what cannot be answered is refused in the envelope, saying what was wrong")
+  @DisplayName("an invalid request gets an error envelope that names the problem")
   void refusals(String path, int status, String code, String words) {
     Answer answer = api.get(path);
     assertThat(answer.status()).as(answer.body().toString()).isEqualTo(status);
@@ -147,7 +147,7 @@ final class HttpApiTest {
     "/api/v1/events,200",
     "/api/v1/logs/workers.1.1?follow=true,200"
   })
-  @DisplayName("HEAD is answered as GET is, without the body, and the connection goes on")
+  @DisplayName("HEAD is answered as GET is, without the body, and the connection continues")
   void head(String path, int status) {
     api.close();
     api =
@@ -200,7 +200,7 @@ final class HttpApiTest {
     "/meshes/,404",
     "/mesh/nothing.js,404"
   })
-  @DisplayName("below the path of its published address it serves the same, and still at the root")
+  @DisplayName("the API is served both under the path of its published address and at the root")
   void publishedPath(String path, int status) {
     api.close();
     SettingsLayer published =
@@ -229,14 +229,14 @@ final class HttpApiTest {
     "localhost.evil.example,403",
     "127.0.0.1.evil.example,403"
   })
-  @DisplayName("a page whose name was made to point here reads nothing")
+  @DisplayName("a foreign Host header is refused, which prevents DNS rebinding")
   void hostHeader(String host, int status) {
     Answer answer = api.send(api.options(HttpMethod.GET, "/api/v1/hosts").setHost(host), "");
     assertThat(answer.status()).isEqualTo(status);
   }
 
   @Test
-  @DisplayName("no answer may be framed, guessed at, read by other sites, or kept")
+  @DisplayName("response headers forbid framing, content sniffing, cross-origin reads and caching")
   void headers() {
     Answer answer = api.get("/api/v1/hosts");
     assertThat(answer.headers().get("Content-Security-Policy")).contains("default-src 'self'");
@@ -247,7 +247,7 @@ final class HttpApiTest {
   }
 
   @Test
-  @DisplayName("more questions at once than are allowed get 503, and the next ones answers")
+  @DisplayName("requests beyond the concurrency limit get 503, and later requests succeed")
   void busy() {
     Promise<List<HostRecord>> slow = Promise.promise();
     api.cluster.slowly = Optional.of(slow.future());
@@ -265,7 +265,7 @@ final class HttpApiTest {
   }
 
   @Test
-  @DisplayName("a question that the cluster does not answer in time fails")
+  @DisplayName("a request that the cluster does not answer in time fails")
   void late() {
     impatient();
     api.cluster.slowly = Optional.of(Promise.<List<HostRecord>>promise().future());
@@ -275,7 +275,7 @@ final class HttpApiTest {
   }
 
   @Test
-  @DisplayName("a failure inside is 500, in the envelope, without a stack")
+  @DisplayName("an internal failure returns 500 in the error envelope, without a stack trace")
   void broken() {
     api.cluster.slowly =
         Optional.of(io.vertx.core.Future.failedFuture(new IllegalStateException("broken inside")));
@@ -286,7 +286,7 @@ final class HttpApiTest {
   }
 
   @Test
-  @DisplayName("a stop with the token is done, and says what is left")
+  @DisplayName("an authorized stop is carried out, and reports the remaining ranks")
   void stop() {
     Answer answer =
         api.post(
@@ -335,7 +335,7 @@ final class HttpApiTest {
   }
 
   @Test
-  @DisplayName("while writes are off the token opens nothing")
+  @DisplayName("while writes are disabled, even the token permits no change")
   void writesOff() {
     again(false);
     Answer answer = api.post("meshes/scores/stop", "{}");
@@ -360,7 +360,7 @@ final class HttpApiTest {
           {"deadline": "2h"}        | at most
           {"rank": "1"}             | 'rank' is not known
           """)
-  @DisplayName("a body that makes no sense stops nothing")
+  @DisplayName("an invalid body stops nothing")
   void badBody(String body, String words) {
     Answer answer = api.post("meshes/scores/stop", body);
     assertThat(answer.status()).as(answer.body().toString()).isEqualTo(400);
@@ -382,7 +382,7 @@ final class HttpApiTest {
   }
 
   @Test
-  @DisplayName("a jar goes to the host as it comes; who may change nothing sends none")
+  @DisplayName("a jar is streamed to the host, and uploading needs write access")
   void jar() {
     Answer answer =
         api.post("jars/scores.jar?modified=2026-01-02T03:04:05Z", "x".repeat(3_000_000));
@@ -468,8 +468,8 @@ final class HttpApiTest {
           meshes/scores/drill   | {"fault": "freeze", "rank": 1, "for": "3s"}      | drill scores/1, FREEZE, PT3S
           hosts/alpha/drain     | {"reason": "new kernel", "deadline": "1m"}       | drain alpha, new kernel, PT1M
           """)
-  @DisplayName("an order is carried out as it was given")
-  void orders(String path, String body, String order) {
+  @DisplayName("a command is carried out as given")
+  void commands(String path, String body, String order) {
     api.cluster.meshes = List.of(FakeCluster.SCORES, FakeCluster.WORKERS);
     Answer answer = api.post(path, body);
     assertThat(answer.status()).as(answer.body().toString()).isBetween(200, 201);
@@ -509,8 +509,8 @@ final class HttpApiTest {
           meshs                | {"mesh": "w", "kind": "procs"}      | 404 | there is no /api/v1/meshs
           hosts/alpha/drain    | {"ranks": "0"}                      | 400 | reason, deadline
           """)
-  @DisplayName("an order that makes no sense is refused, and changes nothing")
-  void badOrders(String path, String body, int status, String words) {
+  @DisplayName("an invalid command is refused, and changes nothing")
+  void badCommands(String path, String body, int status, String words) {
     api.cluster.meshes = List.of(FakeCluster.SCORES, FakeCluster.WORKERS);
     Answer answer = api.post(path, body);
     assertThat(answer.status()).as(answer.body().toString()).isEqualTo(status);
@@ -528,7 +528,7 @@ final class HttpApiTest {
         "text/plain",
         "nonsense"
       })
-  @DisplayName("a body is JSON, whatever type its sender claims: curl calls it a form")
+  @DisplayName("a body is parsed as JSON whatever its content type, because curl sends a form type")
   void claimedType(String type) {
     for (String text : List.of("5 %, a&b=c;d", "%zz" + "y".repeat(200_000), "=".repeat(2000))) {
       api.cluster.orders.clear();
@@ -544,7 +544,7 @@ final class HttpApiTest {
   }
 
   @Test
-  @DisplayName("a body of many levels arrives, and one of too many is refused")
+  @DisplayName("a deeply nested body is accepted up to the nesting limit")
   void nested() {
     String deep = "[".repeat(950) + "]".repeat(950);
     api.post("meshes/scores/cast", "{\"body\": " + deep + "}");
@@ -554,7 +554,7 @@ final class HttpApiTest {
   }
 
   @Test
-  @DisplayName("a kill of procs names the actors that went with them")
+  @DisplayName("a kill of procs names the actors that died with them")
   void killedAlong() {
     api.cluster.meshes = List.of(FakeCluster.SCORES, FakeCluster.WORKERS);
     JsonObject killed = api.post("meshes/workers/kill", "").json();
@@ -657,7 +657,7 @@ final class HttpApiTest {
   }
 
   @Test
-  @DisplayName("who sends half a request is cut off; who listens stays")
+  @DisplayName("a client with an incomplete request is disconnected, but a streaming client is not")
   void halfSent() {
     impatient();
     List<Future<Void>> all = new ArrayList<>();
@@ -684,7 +684,7 @@ final class HttpApiTest {
   }
 
   @Test
-  @DisplayName("above their number the connection that rests longest makes room, if one rests")
+  @DisplayName("at the connection limit, the longest-idle connection is closed, if there is one")
   void connections() throws IOException {
     ClientConnections two = new ClientConnections(2, Duration.ofHours(1));
     AtomicInteger opened = new AtomicInteger();
@@ -751,7 +751,7 @@ final class HttpApiTest {
   }
 
   @Test
-  @DisplayName("who follows something is told that the host stops")
+  @DisplayName("streaming clients are notified when the host stops")
   void followStoppingHost() {
     ApiFixture.Listening listening = api.listen("/api/v1/meshes/scores/events?follow=true");
     Awaitility.await().until(() -> listening.frames().size() == 1);
@@ -775,7 +775,7 @@ final class HttpApiTest {
   }
 
   @Test
-  @DisplayName("a mesh is followed: what has happened, what happens, and its end")
+  @DisplayName("following a mesh delivers past events, new events and its termination")
   void followMesh() {
     ApiFixture.Listening listening = api.listen("/api/v1/meshes/scores/events?follow=true");
     Awaitility.await().until(() -> listening.frames().size() == 1);

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("each alert fires when it should, and ends when it is over")
+@DisplayName("each alert fires and resolves when it should")
 class AlertsTest {
 
   private static final Path RULES = Path.of("docs/alerts/vertx-mesh.rules.yml");

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("dashboard and alerts name metrics that there are")
+@DisplayName("the dashboard and the alerts use only existing metrics")
 class DashboardFilesTest {
 
   private static final String DASHBOARD = "docs/grafana/vertx-mesh.json";

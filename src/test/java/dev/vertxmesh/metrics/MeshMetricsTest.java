@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("what stations report is what Prometheus reads")
+@DisplayName("the reports of agents and controllers are exposed to Prometheus")
 class MeshMetricsTest {
 
   private final Vertx vertx = Vertx.vertx();

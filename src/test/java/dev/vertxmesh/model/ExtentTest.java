@@ -41,7 +41,7 @@ class ExtentTest {
   }
 
   @Test
-  @DisplayName("unity has no dimensions and one rank")
+  @DisplayName("the unit extent has no dimensions and one rank")
   void unityHasOneRank() {
     assertThat(Extent.unity().ranks()).isEqualTo(1);
     assertThat(Extent.unity().labels()).isEmpty();
@@ -64,7 +64,7 @@ class ExtentTest {
   }
 
   @Test
-  @DisplayName("the place of a rank reads like a dictionary")
+  @DisplayName("the coordinates of a rank are formatted like a dictionary")
   void place() {
     assertThat(grid.place(4)).isEqualTo("{hosts: 1/2, procs: 1/3}");
   }
@@ -90,7 +90,7 @@ class ExtentTest {
   }
 
   @Test
-  @DisplayName("an extent without ranks, or with more than an int counts, is refused")
+  @DisplayName("an extent without ranks, or with more than fit in an int, is refused")
   void refusesImpossibleSizes() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Extent.of("hosts", 0))
@@ -126,7 +126,7 @@ class ExtentTest {
   }
 
   @Test
-  @DisplayName("a label has at most 64 characters and is there once")
+  @DisplayName("a label has at most 64 characters and is unique")
   void refusesLongAndRepeatedLabels() {
     assertThat(Extent.of("x".repeat(64), 2).ranks()).isEqualTo(2);
     assertThatIllegalArgumentException().isThrownBy(() -> Extent.of("x".repeat(65), 2));
@@ -136,7 +136,7 @@ class ExtentTest {
   }
 
   @Test
-  @DisplayName("the text form round-trips, unity as the empty text")
+  @DisplayName("the text form round-trips, with the unit extent as an empty string")
   void textRoundTrips() {
     assertThat(Extent.parse("hosts=2,procs=3")).isEqualTo(grid);
     assertThat(grid).hasToString("hosts=2,procs=3");
@@ -160,13 +160,13 @@ class ExtentTest {
         "hosts=99999999999",
         " "
       })
-  @DisplayName("text of another form is refused")
+  @DisplayName("malformed text is refused")
   void refusesOtherText(String text) {
     assertThatIllegalArgumentException().isThrownBy(() -> Extent.parse(text));
   }
 
   @Test
-  @DisplayName("the error of a text names the term, the text and the form")
+  @DisplayName("a parse error names the bad term, the input and the expected form")
   void errorOfTextHelps() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Extent.parse("hosts=2,procs"))

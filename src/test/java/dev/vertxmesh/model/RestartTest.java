@@ -13,7 +13,7 @@ class RestartTest {
 
   @ParameterizedTest
   @CsvSource({"5, 60000", "2147483647, 60000", "3, 1500", "1, 1", "7, 31536000000"})
-  @DisplayName("each policy is read again from its text")
+  @DisplayName("each policy round-trips through its text form")
   void text(int most, long windowMillis) {
     Restart policy = Restart.onFailure().atMost(most, Duration.ofMillis(windowMillis)).all();
     assertThat(Restart.parse(policy.toString())).isEqualTo(policy);

@@ -153,7 +153,7 @@ class ClusterConfigFilesTest {
     "localhost,127.0.0.1,true,true",
     "10.0.*.*,10.0.*.*,true,false"
   })
-  @DisplayName("A node listens on the address that is meant, of IPv6 too")
+  @DisplayName("A node listens on the intended address, including IPv6")
   void interfaces(String given, String address, boolean ipv4, boolean local) {
     Settings settings =
         Settings.of(SettingsLayer.commandLine(Map.of("mesh.cluster.interface", given)));
@@ -166,7 +166,7 @@ class ClusterConfigFilesTest {
   }
 
   @Test
-  @DisplayName("Members in the options replace the way of joining that the file names")
+  @DisplayName("Members in the options replace the file's discovery method")
   void membersReplaceDiscovery() {
     JoinConfig join =
         HazelcastConfigs.load(
@@ -248,7 +248,7 @@ class ClusterConfigFilesTest {
   }
 
   @Test
-  @DisplayName("Blanks that a page of the web made no-break spaces are blanks")
+  @DisplayName("No-break spaces pasted from a web page are read as spaces")
   void noBreakSpaces(@TempDir Path folder) throws IOException {
     String yaml = "hazelcast:\n\u00a0 cluster-name:\u00a0shop\n";
     assertThat(load(Files.writeString(folder.resolve("c.yaml"), yaml)).getClusterName())

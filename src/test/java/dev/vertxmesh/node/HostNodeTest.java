@@ -31,7 +31,7 @@ class HostNodeTest {
   @TempDir Path directory;
 
   @Test
-  @DisplayName("A host whose Hazelcast another has shut down is not alive, and ends")
+  @DisplayName("A host whose Hazelcast is shut down externally is not alive, and exits")
   void clusterLost() throws IOException, InterruptedException {
     Settings settings =
         Settings.of(
@@ -72,7 +72,7 @@ class HostNodeTest {
   }
 
   @ParameterizedTest
-  @DisplayName("a host that is alone is ready once it would have found those that started with it")
+  @DisplayName("a lone host becomes ready only after it has had time to discover other hosts")
   @CsvSource({"loopback.xml,0", "lan.xml,10", "kubernetes.xml,50"})
   void searchesFirst(String file, int seconds) {
     Config config =

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("the settings of a process hold for all in it that names no others")
+@DisplayName("process settings apply wherever no others are given")
 class ProcessSettingsTest {
 
   private static final String FILE = MeshSettings.CLUSTER_CONFIG.name();

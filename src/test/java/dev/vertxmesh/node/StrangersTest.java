@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("Who does not belong to the cluster")
+@DisplayName("Access by users and nodes outside the cluster")
 @Tag("slow")
 class StrangersTest {
 
@@ -149,7 +149,7 @@ class StrangersTest {
   }
 
   @Test
-  @DisplayName("another user of the machine gives no orders; programs of this user do")
+  @DisplayName("the event bus accepts commands from this user, but not from other local users")
   void eventBus() throws IOException, InterruptedException {
     assumeTrue(Relay.canBeStranger(), "only root can start processes of others");
     try (Relay stranger = Relay.to(busPort(local), true, directory);
@@ -162,7 +162,7 @@ class StrangersTest {
 
   @Test
   @SuppressWarnings("LockOnNonEnclosingClassLiteral")
-  @DisplayName("a program that has ended before it is known is not called another user's")
+  @DisplayName("a client that exits before it is identified is not reported as another user")
   void endedAtOnce() throws IOException {
     try (LogLines log = LogLines.of(EventBusTransport.class)) {
       synchronized (PeerUser.class) {
@@ -174,7 +174,7 @@ class StrangersTest {
   }
 
   @Test
-  @DisplayName("a web page in a browser of this user sends nothing to the event bus")
+  @DisplayName("a web page in a browser of this user cannot send to the event bus")
   void webPage() throws IOException {
     try (Socket page = new Socket(InetAddress.getLoopbackAddress(), busPort(local))) {
       page.setSoTimeout((int) SHORT.toMillis());
@@ -212,7 +212,7 @@ class StrangersTest {
   }
 
   @Test
-  @DisplayName("a node does not join what another user has put at the port of a member")
+  @DisplayName("a node does not join another user's process on a member's port")
   void falseMember() throws IOException {
     assumeTrue(Relay.canBeStranger(), "only root can start processes of others");
     String cluster = "plain-" + UUID.randomUUID();
@@ -296,7 +296,7 @@ class StrangersTest {
   }
 
   @Test
-  @DisplayName("a node joins while hundreds of connections say nothing")
+  @DisplayName("a node joins while hundreds of connections are idle")
   void silence() throws IOException {
     List<Socket> silent = new ArrayList<>();
     try {
@@ -314,7 +314,7 @@ class StrangersTest {
   }
 
   @Test
-  @DisplayName("without a certificate of the cluster nobody gives orders")
+  @DisplayName("commands are refused without a certificate of the cluster")
   void noCertificate() throws GeneralSecurityException {
     SSLContext anonymous = SSLContext.getInstance("TLS");
     anonymous.init(null, new TrustManager[] {new Trusting()}, null);

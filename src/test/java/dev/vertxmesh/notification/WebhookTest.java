@@ -195,7 +195,7 @@ class WebhookTest {
     CompletableFuture<HttpServerRequest> held = new CompletableFuture<>();
     endpoint.answer(held::complete);
     List<String> events =
-        IntStream.rangeClosed(0, Webhook.MOST_QUEUED + 2).mapToObj(n -> "e" + n).toList();
+        IntStream.rangeClosed(0, Webhook.MAX_QUEUED + 2).mapToObj(n -> "e" + n).toList();
     post(events.toArray(String[]::new));
     await().until(held::isDone);
     endpoint.answer(request -> request.response().end());

@@ -33,18 +33,18 @@ class CgroupMemoryTest {
             "low 0\nhigh 0\nmax 3\noom 1\noom_kill 4\noom_group_kill 7\n");
 
     CgroupMemory memory = begun();
-    assertThat(memory.explainsEnd()).isFalse();
+    assertThat(memory.claimOomKill()).isFalse();
 
     Files.writeString(file, "oom_kill 6\n");
     memory.begin();
-    assertThat(memory.explainsEnd()).isTrue();
-    assertThat(memory.explainsEnd()).as("two were killed at once").isTrue();
-    assertThat(memory.explainsEnd()).as("one that somebody killed later").isFalse();
+    assertThat(memory.claimOomKill()).isTrue();
+    assertThat(memory.claimOomKill()).as("two were killed at once").isTrue();
+    assertThat(memory.claimOomKill()).as("one that somebody killed later").isFalse();
 
     Files.writeString(file, "oom_kill 3\n");
-    assertThat(memory.explainsEnd()).as("another group of that name").isFalse();
+    assertThat(memory.claimOomKill()).as("another group of that name").isFalse();
     Files.writeString(file, "oom_kill 4\n");
-    assertThat(memory.explainsEnd()).isTrue();
+    assertThat(memory.claimOomKill()).isTrue();
   }
 
   @Test
@@ -56,26 +56,26 @@ class CgroupMemoryTest {
     write("sys/fs/cgroup/memory/memory.oom_control", counter + "2\n");
     CgroupMemory memory = begun();
     write("sys/fs/cgroup/memory/memory.oom_control", counter + "3\n");
-    assertThat(memory.explainsEnd()).isTrue();
+    assertThat(memory.claimOomKill()).isTrue();
 
     write("sys/fs/cgroup/memory/docker/ab/memory.oom_control", counter + "7\n");
     memory = begun();
     write("sys/fs/cgroup/memory/docker/ab/memory.oom_control", counter + "8\n");
-    assertThat(memory.explainsEnd()).isTrue();
+    assertThat(memory.claimOomKill()).isTrue();
   }
 
   @Test
   @DisplayName("no OOM kill is reported if the counter is unreadable")
   void unknown() throws IOException {
     CgroupMemory memory = begun();
-    assertThat(memory.explainsEnd()).isFalse();
+    assertThat(memory.claimOomKill()).isFalse();
 
     write("proc/self/cgroup", "nonsense\n0::/\n");
     Path file = write("sys/fs/cgroup/memory.events", "oom_kill many\n");
-    assertThat(memory.explainsEnd()).isFalse();
+    assertThat(memory.claimOomKill()).isFalse();
 
     Files.writeString(file, "oom_kill 5\n");
-    assertThat(memory.explainsEnd()).as("since when is unknown").isFalse();
+    assertThat(memory.claimOomKill()).as("since when is unknown").isFalse();
   }
 
   private Path write(String file, String text) throws IOException {

@@ -54,7 +54,7 @@ class LaunchedProcessTest {
 
   @Test
   @DisplayName(
-      "A process is killed although its group cannot be looked at; the rest is ended after it")
+      "A process is killed even if its group cannot be inspected, and its descendants afterwards")
   void noGroup() throws Exception {
     process.groupsAfterDeath = true;
     process.groups = false;
@@ -64,7 +64,7 @@ class LaunchedProcessTest {
   }
 
   @Test
-  @DisplayName("Who waits for an end hears that the rest could not be ended")
+  @DisplayName("Termination fails if the descendants cannot be terminated")
   void neverAnyGroup() {
     process.groups = false;
 
@@ -72,7 +72,7 @@ class LaunchedProcessTest {
   }
 
   @Test
-  @DisplayName("Who ends a process that KILL does not end hears so")
+  @DisplayName("Termination fails if the process survives SIGKILL")
   void outlastsKill() {
     process.immortal = true;
     launched.killLimit = Duration.ofMillis(100);

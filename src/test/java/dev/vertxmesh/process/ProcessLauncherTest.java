@@ -302,7 +302,7 @@ class ProcessLauncherTest {
     assertThat(progress.period()).isEqualTo(timeout.dividedBy(3));
     int looks = 1;
     long sum = milliseconds[0];
-    while (progress.mayGoOn(Duration.ofMillis(sum))) {
+    while (progress.shouldKeepWaiting(Duration.ofMillis(sum))) {
       sum += milliseconds[looks];
       looks++;
     }

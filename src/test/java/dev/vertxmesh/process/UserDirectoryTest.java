@@ -15,7 +15,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("a directory for this user alone")
+@DisplayName("owner-only directories")
 class UserDirectoryTest {
 
   private final String user = System.getProperty("user.name");
@@ -29,7 +29,7 @@ class UserDirectoryTest {
   }
 
   @Test
-  @DisplayName("a user that Java calls '?' has the name that files have for it")
+  @DisplayName("a user that Java reports as '?' is identified by file ownership")
   void userWithoutName() throws IOException {
     System.setProperty("user.name", "?");
     assertThat(UserDirectory.user()).isEqualTo(Files.getOwner(parent).getName());
@@ -38,7 +38,7 @@ class UserDirectoryTest {
   }
 
   @Test
-  @DisplayName("one that others may enter is closed; a link is not followed")
+  @DisplayName("an accessible directory is made owner-only, and a link is not followed")
   void make() throws IOException {
     Path open = Files.createDirectory(parent.resolve("open"));
     Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rwxrwxrwx"));
@@ -57,7 +57,7 @@ class UserDirectoryTest {
   }
 
   @Test
-  @DisplayName("if others have made the usual one, or may enter it, there is another, and it stays")
+  @DisplayName("a stable alternative is used if others own or can access the default directory")
   void taken() throws IOException {
     Path usual = UserDirectory.in(parent);
     Path elsewhere = Files.createDirectory(parent.resolve("elsewhere"));

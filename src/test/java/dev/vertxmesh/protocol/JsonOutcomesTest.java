@@ -21,7 +21,9 @@ class JsonOutcomesTest {
       Outcome.refused(AskReply.Refused.stopping("scores", Ranks.of(2))).asReturned();
 
   @Test
-  @DisplayName("the JSON reply to an ask keeps replies, refusals, ends and what may be sent again")
+  @DisplayName(
+      "the JSON reply to an ask keeps replies, refusals, terminations and the ranks that may be"
+          + " retried")
   void ask() {
     List<Outcome> outcomes =
         List.of(

@@ -26,13 +26,14 @@ import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("Stops that drain: of ranks, of procs, of who blocks and who is frozen")
+@DisplayName("Graceful stops of ranks and procs, including blocked and frozen ones")
 class DrainIT {
 
   private static final Duration LONG = RealCluster.GENEROUS.multipliedBy(10);
 
   @Test
-  @DisplayName("ranks that stop answer what they have, refuse more, and the others go on")
+  @DisplayName(
+      "stopping ranks answer pending asks and refuse new ones, while the others keep running")
   void ranksAnswerFirst() {
     RequestBarrier gate = RequestBarrier.at(VERTX, "test.answers");
     ActorMesh actors =
@@ -71,7 +72,7 @@ class DrainIT {
   }
 
   @Test
-  @DisplayName("who blocks and who is frozen is ended by force, and the answer says so")
+  @DisplayName("blocked and frozen ranks are stopped by force, and the answer reports that")
   void forced() {
     ProcMesh procs = await(HOSTS.spawn(ProcSpec.named("stuck-procs")));
     ActorMesh actors =

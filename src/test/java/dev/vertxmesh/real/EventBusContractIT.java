@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("docs/event-bus.md, lived by a node that knows JSON only")
+@DisplayName("docs/event-bus.md, exercised by a node that uses only JSON")
 class EventBusContractIT {
 
   private static PlainNode node;
@@ -92,7 +92,7 @@ class EventBusContractIT {
   }
 
   @Test
-  @DisplayName("an owner is told of a failure, and of a stop that it did not ask for")
+  @DisplayName("an owner is notified of a failure, and of a stop that it did not ask for")
   void owner() {
     ReceivedEvents owner = node.listen("owner.of.owned");
     JsonObject state = spawn(actors("owned").put("owner", ownedBy("owner.of.owned", 0)));
@@ -162,7 +162,7 @@ class EventBusContractIT {
   }
 
   @Test
-  @DisplayName("what is wrong is refused with a code and a sentence, and leaves nothing")
+  @DisplayName("an invalid request is refused with a code and a message, and leaves nothing behind")
   void refusals() {
     JsonObject body = actors("refused");
     assertThat(refused(body.copy().put("tpye", "x")))

@@ -59,7 +59,9 @@ class FaultRoundsIT {
   @TempDir private static Path directory;
 
   @Test
-  @DisplayName("no orphan, no lost failure, nothing told twice; the registry says what runs")
+  @DisplayName(
+      "repeated faults leave no orphans, lose or duplicate no event, and keep the registry"
+          + " accurate")
   void rounds() {
     int rounds = Integer.getInteger("faults.rounds", DECK);
     long seed = Long.getLong("faults.seed", System.nanoTime());

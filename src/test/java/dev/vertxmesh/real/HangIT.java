@@ -97,7 +97,7 @@ class HangIT {
   }
 
   @Test
-  @DisplayName("it is Timeout, with the stack; the others on that loop are held up by it")
+  @DisplayName("a blocking actor times out with its stack, and the others on its loop are held up")
   void blockedLoop() {
     ActorMesh actors = spawnActors("blocked", procs.at("hosts", 0));
     Map<String, Ranks> loops = loops(actors);
@@ -121,7 +121,7 @@ class HangIT {
   }
 
   @Test
-  @DisplayName("reported also when every event loop that carries actors is blocked")
+  @DisplayName("a hang is reported even when every event loop that carries actors is blocked")
   void everyLoopBlocked() {
     ActorMesh actors = spawnActors("all-blocked", procs.at("hosts", 1));
     Map<String, Ranks> loops = loops(actors);
@@ -142,7 +142,7 @@ class HangIT {
   }
 
   @Test
-  @DisplayName("with hang-action = end-proc the proc is ended, and that is said")
+  @DisplayName("with hang-action = end-proc, the proc is killed and that is reported")
   void endProc() {
     ProcSpec spec = spec("ended-if-hung").setting("mesh.hang-action", "end-proc");
     ProcMesh ended = await(await(MESH.hosts("host-1")).spawn(spec));

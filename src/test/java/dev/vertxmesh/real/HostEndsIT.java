@@ -95,8 +95,8 @@ class HostEndsIT {
 
   @Test
   @DisplayName(
-      "a host: frozen, it gives up no proc; killed, its procs and their children"
-          + " end, every rank failed; its next life ends a proc that could not end itself")
+      "a frozen host keeps its procs; killing it terminates them and fails their ranks; its next"
+          + " run kills orphans")
   void host() {
     List<ProcRecord> procs;
     try (TestJvm host = startHost()) {

@@ -87,7 +87,7 @@ final class HttpApiIT {
 
   @Test
   @Order(1)
-  @DisplayName("a mesh, a rank and a log are over HTTP what they are in the library")
+  @DisplayName("the HTTP API and the library return the same mesh, rank and log")
   void same() {
     assertThat(json("hosts").getJsonArray("hosts")).hasSize(2);
     assertThat(json("procs").getJsonArray("procs")).hasSizeGreaterThanOrEqualTo(4);
@@ -158,7 +158,7 @@ final class HttpApiIT {
 
   @Test
   @Order(2)
-  @DisplayName("while as many questions as are allowed wait for a frozen proc, others get 503")
+  @DisplayName("requests get 503 while the maximum number are waiting for a frozen proc")
   void busy() {
     Map<String, String> settings = new HashMap<>(CLUSTER.settings());
     settings.put("mesh.admin.port", "0");
@@ -190,7 +190,7 @@ final class HttpApiIT {
 
   @Test
   @Order(3)
-  @DisplayName("a killed proc is told at once")
+  @DisplayName("a killed proc is reported at once")
   void killed() {
     List<String> heard = new CopyOnWriteArrayList<>();
     CompletableFuture<?> listening = listen(heard);

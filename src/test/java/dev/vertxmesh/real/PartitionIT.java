@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("a network that is cut and mended, and the only host that dies and returns")
+@DisplayName("network partitions, and the restart of the only host")
 class PartitionIT {
 
   private static final Duration ACTOR_LEASE = Duration.ofSeconds(6);
@@ -107,14 +107,14 @@ class PartitionIT {
   }
 
   @Test
-  @DisplayName("controllers are cut off: the other side goes on with them, and no rank runs twice")
+  @DisplayName("partitioned controllers fail over to the other side, and no rank runs twice")
   void controllersCutOff() {
     cutOffControllers(2, 1);
   }
 
   @Test
   @Tag("endurance")
-  @DisplayName("the same with two hosts of four: those with the oldest one go on")
+  @DisplayName("in an even split of four hosts, the side with the oldest host continues")
   void halfCutOff() {
     cutOffControllers(4, 2);
   }

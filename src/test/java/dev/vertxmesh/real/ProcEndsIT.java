@@ -43,7 +43,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Each case ends a proc of its own; the last proc lives on. */
-@DisplayName("how the end of a process is told")
+@DisplayName("how process exits are reported")
 class ProcEndsIT {
 
   private static final int SURVIVOR = 7;
@@ -167,7 +167,7 @@ class ProcEndsIT {
   }
 
   @Test
-  @DisplayName("a crash of the JVM: told with its report; who asks later is told as much")
+  @DisplayName("a JVM crash is reported with its crash report, also to later callers")
   void crash() {
     ProcRecord proc = processes.get(2);
     await(actors.cast(Ranks.of(on(2).first()), "crash"));

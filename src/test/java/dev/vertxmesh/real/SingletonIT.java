@@ -19,11 +19,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("one in the cluster, for applications of several instances")
+@DisplayName("cluster singletons in applications with several instances")
 class SingletonIT {
 
   @Test
-  @DisplayName("both instances get the one that runs; it comes back; another order is refused")
+  @DisplayName(
+      "two applications share one singleton, which restarts; a different specification is refused")
   void oneOfAll() {
     List<Future<ActorMesh>> instances =
         List.of(

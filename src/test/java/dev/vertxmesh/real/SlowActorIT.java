@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("an actor that is slower than what it is sent")
+@DisplayName("backpressure from a slow actor")
 class SlowActorIT {
 
   private static final int MOST = 200;
@@ -63,7 +63,7 @@ class SlowActorIT {
 
   @Test
   @DisplayName(
-      "refuses casts before they fill the memory of its proc, and earlier if it has a limit")
+      "a slow actor refuses casts before they exhaust its proc's memory, or at its inbox limit")
   void memory() {
     ReceivedEvents events = new ReceivedEvents();
     ProcSpec spec = ProcSpec.named("small").jvmOptions("small").onFailure(events);

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * ten more turns at least, so that each is that of the same work.
  */
 @Tag("endurance")
-@DisplayName("Soak, A13: what comes and goes leaves nothing")
+@DisplayName("Soak: repeated spawns and stops leak nothing")
 class SoakIT {
 
   private static final Logger LOG = LoggerFactory.getLogger(SoakIT.class);

@@ -32,7 +32,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("what the agent of a proc tells who asks it")
+@DisplayName("the state streams and status waits of a proc agent")
 class StreamsIT {
 
   private static final String PROC = ProcessList.of(MESH, PROCS.name()).get(0).id();
@@ -94,7 +94,7 @@ class StreamsIT {
   }
 
   @Test
-  @DisplayName("a stream tells of Running, Stopping and Stopped, in that order")
+  @DisplayName("a stream reports Running, Stopping and Stopped, in that order")
   void streamTellsTheWholeLife() {
     RequestBarrier start = RequestBarrier.at(VERTX, "a6.start");
     RequestBarrier stop = RequestBarrier.at(VERTX, "a6.stop");

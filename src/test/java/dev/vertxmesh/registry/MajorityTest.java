@@ -10,7 +10,7 @@ import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("who may act for the cluster")
+@DisplayName("which side of a partition has quorum")
 class MajorityTest {
 
   private static final Voter OLDEST = voter("alpha", 1);

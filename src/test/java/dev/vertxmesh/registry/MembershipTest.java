@@ -95,7 +95,8 @@ class MembershipTest {
 
   @Test
   @DisplayName(
-      "A lite node hears that the last host left, is told so by its calls, and hears of a new host")
+      "A lite node is notified when the last host leaves and a new one joins, and its calls fail"
+          + " in between")
   void clusterLostAndBack() throws InterruptedException {
     try (TestCluster cluster = TestCluster.of(1, 1)) {
       Vertx lite = cluster.node(1);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-@DisplayName("stations live on the loop on which messages from other nodes arrive")
+@DisplayName("agents run on the event loop that receives messages from other nodes")
 @ExtendWith(VertxExtension.class)
 @Tag("slow")
 class EventBusLoopTest {

@@ -23,14 +23,14 @@ class LocalHealthTest {
   }
 
   @Test
-  @DisplayName("an observer whose timers are in time judges, and waits no longer than usual")
+  @DisplayName("a node whose timers fire on time may declare failures without extra delay")
   void inTime() {
     assertThat(self.timer(ms(1000), ms(0))).isEqualTo(Change.NOTHING);
     assertThat(self.mayJudge(ms(0))).isTrue();
   }
 
   @Test
-  @DisplayName("a late timer: said once, with the numbers; verdicts held")
+  @DisplayName("a late timer is reported once with its delay, and suspends failure detection")
   void late() {
     assertThat(self.timer(ms(10_000), ms(0))).isEqualTo(Change.DEGRADED);
     assertThat(self.reason())
@@ -45,7 +45,7 @@ class LocalHealthTest {
   }
 
   @Test
-  @DisplayName("late again: held until the limit after the last late timer, said once")
+  @DisplayName("another late timer extends the suspension without a second report")
   void lateAgain() {
     self.timer(ms(2000), ms(0));
     assertThat(self.timer(ms(3000), ms(4000))).isEqualTo(Change.NOTHING);
@@ -54,7 +54,7 @@ class LocalHealthTest {
   }
 
   @Test
-  @DisplayName("who asks before the late timer has fired is held as well")
+  @DisplayName("failure detection is suspended even before the overdue timer has fired")
   void overdue() {
     self.expect(ms(500));
     assertThat(self.mayJudge(ms(1500))).isTrue();
@@ -63,7 +63,7 @@ class LocalHealthTest {
 
   @ParameterizedTest
   @CsvSource({"1, 1, false", "1, 2, false", "2, 2, true", "2, 4, false", "3, 4, true"})
-  @DisplayName("it doubts itself when it loses sight of more than half, of two at least")
+  @DisplayName("health degrades when more than half of at least two peers are unreachable")
   void sight(int lost, int watched, boolean doubts) {
     assertThat(self.sight(lost, watched, ms(0)))
         .isEqualTo(doubts ? Change.DEGRADED : Change.NOTHING);
@@ -71,7 +71,8 @@ class LocalHealthTest {
   }
 
   @Test
-  @DisplayName("verdicts are held once for each loss of sight, and it recovers with the sight")
+  @DisplayName(
+      "each loss of contact suspends failure detection once, and health recovers with contact")
   void lossOfSight() {
     assertThat(self.sight(3, 4, ms(0))).isEqualTo(Change.DEGRADED);
     assertThat(self.reason()).isEqualTo("it cannot reach 3 of the 4 peers that it monitors");
@@ -87,7 +88,7 @@ class LocalHealthTest {
   }
 
   @Test
-  @DisplayName("the limits of one observer: no later than its interval, held no longer than")
+  @DisplayName("the lateness threshold and the suspension time can be capped per observer")
   void limits() {
     assertThat(LIMITS.lateAtMost(ms(250))).isEqualTo(new Limits(ms(250), ms(5000)));
     assertThat(LIMITS.lateAtMost(ms(2500))).isEqualTo(LIMITS);
@@ -97,7 +98,7 @@ class LocalHealthTest {
 
   @ParameterizedTest
   @CsvSource({"0, 1", "1, 0", "-1, 1"})
-  @DisplayName("limits that are none are refused")
+  @DisplayName("invalid limits are rejected")
   void refused(long late, long hold) {
     assertThatThrownBy(() -> new Limits(ms(late), ms(hold)))
         .isInstanceOf(IllegalArgumentException.class)
@@ -105,7 +106,7 @@ class LocalHealthTest {
   }
 
   @Test
-  @DisplayName("after a long freeze it believes no departure until the cluster may have merged")
+  @DisplayName("after a long freeze departures are ignored until the cluster may have merged")
   void departures() {
     self.timer(ms(5000), ms(0));
     assertThat(self.maySeeDepartures(ms(0))).as("a short pause removes nobody").isTrue();
@@ -120,7 +121,7 @@ class LocalHealthTest {
   }
 
   @Test
-  @DisplayName("a long hold hides no freeze in which the cluster removes a node")
+  @DisplayName("departures after a freeze are ignored even with a long suspension time")
   void longHold() {
     LocalHealth patient = new LocalHealth(new Limits(ms(1000), ms(60_000)));
     patient.timer(ms(18_000), ms(20_000));

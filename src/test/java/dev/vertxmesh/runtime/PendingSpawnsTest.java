@@ -31,7 +31,7 @@ class PendingSpawnsTest {
   }
 
   @Test
-  @DisplayName("A stop of another mesh, an older term or other ranks does not")
+  @DisplayName("A stop for another mesh, an older epoch or other ranks does not revoke the spawn")
   void otherStopsDoNot() {
     stop("others", 7, Ranks.of(2, 3));
     stop("scores", 6, Ranks.of(2, 3));
@@ -42,7 +42,7 @@ class PendingSpawnsTest {
   }
 
   @Test
-  @DisplayName("A check that fails says why, stopped or not")
+  @DisplayName("A failed check reports its cause, even if the spawn was stopped")
   void failedCheckSaysWhy() {
     stop("scores", 8, Ranks.of(2));
     check.fail("no such class");

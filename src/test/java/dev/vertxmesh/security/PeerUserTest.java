@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("Whose process is at the other end")
+@DisplayName("Identifying the user of a loopback connection")
 class PeerUserTest {
 
   @ParameterizedTest

@@ -27,7 +27,7 @@ class SettingTypeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"0", "0s", "0ms", "off"})
-  void zeroIsOffWhereTheSettingHasAnOff(String text) {
+  void zeroDisablesASettingThatCanBeDisabled(String text) {
     assertThat(SettingType.durationOrOff().parser().apply(text)).isZero();
     assertRefused(SettingType.duration(), text, "cannot be turned off");
   }
@@ -54,7 +54,7 @@ class SettingTypeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "s", "-1s", "1,5s", "10 parsecs", "s10", "1m30", "1 month"})
-  void whatIsNoDurationIsRefused(String text) {
+  void invalidDurationsAreRefused(String text) {
     assertRefused(SettingType.durationOrOff(), text, "number followed by ms, s, m or h");
   }
 
@@ -112,7 +112,7 @@ class SettingTypeTest {
   }
 
   @Test
-  void choicesAreShownInLowerCaseAndReadInAny() {
+  void choicesAreShownInLowerCaseAndReadInAnyCase() {
     SettingType<MeshSettings.HangAction> type = SettingType.oneOf(MeshSettings.HangAction.class);
     assertThat(type.parser().apply("end-proc")).isEqualTo(MeshSettings.HangAction.END_PROC);
     assertThat(type.accepts()).isEqualTo("report or end-proc");

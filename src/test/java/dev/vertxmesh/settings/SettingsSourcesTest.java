@@ -76,7 +76,9 @@ class SettingsSourcesTest {
   }
 
   @Test
-  @DisplayName("the address of a Kubernetes service mesh-cluster is no port, but a warning")
+  @DisplayName(
+      "the variable that Kubernetes sets for a service named mesh-cluster causes a warning, and is"
+          + " not read as the port")
   void serviceAddress() {
     Settings settings =
         Settings.of(SettingsLayer.environment(Map.of("MESH_CLUSTER_PORT", "tcp://10.0.0.1:5701")));
@@ -129,7 +131,7 @@ class SettingsSourcesTest {
   }
 
   @Test
-  void aDirectoryIsNoFile() {
+  void aDirectoryIsRefusedAsASettingsFile() {
     assertThatThrownBy(() -> SettingsLayer.file(directory))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("Configuration file " + directory);
@@ -171,7 +173,7 @@ class SettingsSourcesTest {
 
   @ParameterizedTest
   @CsvSource({"UTF-8", "UTF-16LE", "UTF-16BE"})
-  @DisplayName("a byte order mark is no part of the first name")
+  @DisplayName("a byte order mark is not part of the first name")
   void byteOrderMark(String charset) throws IOException {
     String text = "\ufeffmesh.host.name=alpha\r\nmesh.cluster.name=\u5317\r\n";
     Path file = Files.write(directory.resolve("f"), text.getBytes(Charset.forName(charset)));
@@ -189,7 +191,7 @@ class SettingsSourcesTest {
     "'<?xml version=\"1.0\"?>\n<hazelcast/>',XML",
     "'[mesh]\nhost.name = \"alpha\"',INI or TOML"
   })
-  @DisplayName("another format is named, and what to write")
+  @DisplayName("a file in another format is identified, with the expected syntax")
   void otherFormats(String text, String format) {
     assertThatThrownBy(() -> SettingsLayer.file("f", new StringReader(text)))
         .isInstanceOf(IllegalArgumentException.class)
@@ -228,7 +230,7 @@ class SettingsSourcesTest {
 
   @ParameterizedTest
   @CsvSource({"'\"shop\"'", "shop   # the live one", "shop\u00a0"})
-  @DisplayName("a name that may have them keeps them, as ever, with a warning")
+  @DisplayName("a name that may contain quotes or comments keeps them, with a warning")
   void doubtfulNames(String name) {
     Settings settings =
         Settings.of(
@@ -242,7 +244,7 @@ class SettingsSourcesTest {
   }
 
   @Test
-  @DisplayName("paths begin at home as in a shell, unless there is a file of that very name")
+  @DisplayName("a leading ~ expands to the home directory, unless a file has that literal name")
   void home() throws IOException {
     String home = System.getProperty("user.home");
     for (String text : List.of("~/mesh", "${HOME}/mesh", "$HOME/mesh", "\"~/mesh\" # logs")) {
@@ -276,7 +278,7 @@ class SettingsSourcesTest {
   }
 
   @Test
-  @DisplayName("what others mean by mesh is no error, and a mistyped setting is one")
+  @DisplayName("mesh names of other software are tolerated, but a mistyped setting is an error")
   void namesOfOthers() {
     Properties properties = new Properties();
     properties.setProperty("mesh.home", "/opt/mesh");

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("timings with which healthy meshes would end are refused")
+@DisplayName("timeouts that would stop healthy meshes are refused")
 class TimingChecksTest {
 
   private static Settings settings(String name, String text) {

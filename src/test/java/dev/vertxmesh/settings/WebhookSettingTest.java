@@ -15,7 +15,7 @@ class WebhookSettingTest {
 
   @ParameterizedTest
   @ValueSource(strings = {URL, "\"" + URL + "\"", URL + " # operations"})
-  void itIsReadAndNeverShown(String text) {
+  void webhookUrlIsReadAndNeverShown(String text) {
     Settings settings = settings(text);
     assertThat(settings.get(MeshSettings.HOST_WEBHOOK)).isEqualTo(URL);
     assertThat(settings.shown() + " " + settings.warnings()).doesNotContain("T0ps3cr3t");
@@ -30,7 +30,7 @@ class WebhookSettingTest {
         "https://chat.example:70000/T0ps3cr3t",
         "https:///T0ps3cr3t"
       })
-  void anErrorDoesNotQuoteIt(String text) {
+  void errorDoesNotQuoteTheWebhookUrl(String text) {
     StringWriter trace = new StringWriter();
     catchThrowable(() -> settings(text)).printStackTrace(new PrintWriter(trace));
     assertThat(trace.toString())

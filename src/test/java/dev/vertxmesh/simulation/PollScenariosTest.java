@@ -76,7 +76,7 @@ class PollScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void procThatHasExitedIsToldOnceAndNotPolled() {
+  void exitedProcIsReportedOnceAndNotPolled() {
     // Its address stays, so that further polls would be seen.
     report(
         SHOP,
@@ -94,7 +94,7 @@ class PollScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void pollsLeaveOutTheRanksWhoseEndIsKnown() {
+  void pollsOmitRanksKnownToHaveTerminated() {
     spawn(actors("wide").each("actors", 2));
     awaitPolls(proc(0), "wide", 2);
     assertThat(leftOutOfTheLastPoll(proc(0), "wide")).isEqualTo(Ranks.none());
@@ -122,7 +122,7 @@ class PollScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void pollFindsWhatNoReportHasToldAndTellsItOnce() {
+  void pollFindsAnUnreportedChangeAndPublishesItOnce() {
     requests.ignore(withAction(Action.REPORT));
 
     fail(1, "unreported");
@@ -134,7 +134,7 @@ class PollScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void silentProcIsToldOnceAsUnreachableAndNotAsFailed() {
+  void unresponsiveProcIsReportedOnceAsUnreachableAndNotAsFailed() {
     Runnable answerAgain = requests.drop(to(proc(1)));
 
     MeshEvent lost = subscriber.await(Kind.OUT_OF_REACH);
@@ -179,7 +179,7 @@ class PollScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void controllerThatReachesNobodySaysSoUntilItDoesAgain() {
+  void isolatedControllerReportsItsIsolationUntilItRecovers() {
     Runnable answerAgain = requests.drop(withAction(Action.GET_STATES));
 
     subscriber.await(event -> event.kind() == Kind.OUT_OF_REACH && event.ranks().contains(0));
@@ -195,7 +195,7 @@ class PollScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void procThatRefusesAPollIsUnreachableAndPollingGoesOn() {
+  void procThatRefusesAPollIsUnreachableAndPollingContinues() {
     requests.refuse(to(proc(1)).and(pollsOf(SHOP)), ErrorCode.FAILED, "disk full");
 
     assertThat(subscriber.await(Kind.OUT_OF_REACH).cause().message()).contains("disk full");
@@ -218,7 +218,7 @@ class PollScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void endWithoutAnEventIsToldOfTheActorAtThatRank() {
+  void terminationWithoutAnEventIsAttributedToTheActorAtThatRank() {
     report(proc(1), reported(Ranks.of(1), Status.FAILED));
 
     MeshEvent failure = subscriber.await(Kind.FAILED);
@@ -254,7 +254,7 @@ class PollScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void controllerEndsAndStopsNothingIfAnAgentObeysANewerOne() {
+  void supersededControllerExitsWithoutStoppingRanks() {
     requests.refuse(to(proc(1)).and(pollsOf(SHOP)), ErrorCode.STALE_EPOCH, "epoch 9 holds it");
 
     assertThat(subscriber.await(Kind.ENDED).cause().message()).contains("newer controller");

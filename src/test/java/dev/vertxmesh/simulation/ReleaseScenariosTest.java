@@ -320,7 +320,7 @@ class ReleaseScenariosTest extends Scenario {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
-  void lateRegressionIsRolledBackAndItsControlStays(int replicas) {
+  void lateRegressionIsRolledBackAndItsControlReplicaStays(int replicas) {
     create(replicas);
     assertThat(update(V2)).isEqualTo("updated");
     world.run(ofSeconds(30));
@@ -360,7 +360,7 @@ class ReleaseScenariosTest extends Scenario {
   }
 
   @Test
-  void controlSurvivesAFailover() {
+  void controlReplicaSurvivesAFailover() {
     create(3);
     assertThat(update(V2)).isEqualTo("updated");
     faults.failsRequests = actor -> actor.version.equals(V2);
@@ -372,7 +372,7 @@ class ReleaseScenariosTest extends Scenario {
   }
 
   @Test
-  void deploymentSupersedesAControl() {
+  void deploymentSupersedesAControlReplica() {
     create(2);
     assertThat(update(V2)).isEqualTo("updated");
     faults.failsRequests = actor -> !actor.version.equals(V3);

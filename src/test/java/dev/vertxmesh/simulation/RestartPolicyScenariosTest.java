@@ -38,7 +38,7 @@ class RestartPolicyScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void failedActorIsRestartedAndEachStepIsToldOnce() {
+  void failedActorIsRestartedAndEachStepIsReportedOnce() {
     world.start("a");
     Inbox owner = inbox();
     spawn(pool(1));

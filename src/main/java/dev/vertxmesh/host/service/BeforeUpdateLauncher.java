@@ -18,7 +18,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Starts a before-update as a JVM, whose Java agent ends it at its deadline and with this host. */
+/**
+ * Launches a before-update in its own JVM. The Java agent terminates it at its deadline, or when
+ * this host exits.
+ */
 public record BeforeUpdateLauncher(
     Vertx vertx, UploadedJars jars, Planner planner, ProcessLauncher launcher)
     implements BeforeUpdateRuns.Launcher {
@@ -31,7 +34,10 @@ public record BeforeUpdateLauncher(
   private static final int SEARCHED_LINES = 400;
   private static final int QUOTED_LINES = 10;
 
-  /** A host that is not frozen kills it first, and knows why. */
+  /**
+   * A head start for the host, so that it kills the process and knows the cause, unless it is
+   * frozen.
+   */
   private static final Duration HOST_FIRST = Duration.ofSeconds(1);
 
   @Override

@@ -24,12 +24,14 @@ public final class BeforeUpdateRuns {
   private static final int REMEMBERED = 256;
   private static final int MAX_LINE = 300;
 
-  /** Starts the process of a run, which must end itself at the deadline and with its host. */
+  /**
+   * Starts the process of a run, which must exit by itself at the deadline or when its host exits.
+   */
   public interface Launcher {
     Future<Task> launch(String mesh, String run, Start start);
   }
 
-  /** A process that was started; {@code ended} completes once all that it started is gone, too. */
+  /** A running process; {@code ended} completes once it and its descendants have exited. */
   public record Task(Future<End> ended, Runnable kill) {}
 
   /** How a process has ended; {@code failure} is empty for exit code 0. */
@@ -141,7 +143,7 @@ public final class BeforeUpdateRuns {
         .compose(Task::ended)
         .map(
             end -> {
-              // If this host was frozen, the process has ended itself at the deadline.
+              // If this host was frozen, the process has exited by itself at the deadline.
               Optional<String> aborted =
                   Optional.ofNullable(run.abort.future().result())
                       .or(
@@ -164,7 +166,7 @@ public final class BeforeUpdateRuns {
     return text.toString();
   }
 
-  /** Ends all runs, and starts none any more. */
+  /** Aborts all runs, and refuses new ones. */
   public void stop() {
     stopping = true;
     runs.values().forEach(run -> run.abort.tryComplete("the host was stopped"));

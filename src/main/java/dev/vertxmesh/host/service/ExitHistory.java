@@ -40,13 +40,13 @@ public final class ExitHistory {
   public static final int TAIL_BYTES = 16 * 1024;
 
   /** How many failures of a service are kept, and how many of its other exits. */
-  public static final int MOST_OF_A_KIND = 20;
+  public static final int MAX_PER_KIND = 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(ExitHistory.class);
   private static final int FORMAT = 1;
-  private static final int MOST = 500;
+  private static final int MAX_EXITS = 500;
   private static final int ALWAYS_KEPT = 5;
-  private static final String ENDING = ".json";
+  private static final String SUFFIX = ".json";
 
   private final Path folder;
   private final Logs logs;
@@ -64,7 +64,7 @@ public final class ExitHistory {
   public void open(Set<String> adopted) throws IOException {
     List<Stored> all =
         UserDirectory.list(folder).stream()
-            .filter(file -> file.toString().endsWith(ENDING))
+            .filter(file -> file.toString().endsWith(SUFFIX))
             .flatMap(file -> read(file).stream())
             .filter(one -> !(one.running() && adopted.contains(one.exit().proc())))
             .toList();
@@ -86,10 +86,10 @@ public final class ExitHistory {
     exits.put(exit.proc(), exit);
     List<ReplicaExit> alike =
         of(exit.service()).stream().filter(other -> other.failed() == exit.failed()).toList();
-    if (alike.size() > MOST_OF_A_KIND) {
+    if (alike.size() > MAX_PER_KIND) {
       delete(leastInformative(alike));
     }
-    if (exits.size() > MOST) {
+    if (exits.size() > MAX_EXITS) {
       delete(Collections.min(exits.values(), Comparator.comparing(ReplicaExit::ended)));
     }
     if (exits.containsKey(exit.proc())) {
@@ -98,7 +98,10 @@ public final class ExitHistory {
     }
   }
 
-  /** The repetition that follows most closely, so that a crash loop displaces no other crash. */
+  /**
+   * Picks the closest repetition of an exit for eviction, so that a crash loop does not evict other
+   * crashes.
+   */
   private static ReplicaExit leastInformative(List<ReplicaExit> oldestFirst) {
     return IntStream.range(1, oldestFirst.size() - ALWAYS_KEPT)
         .filter(at -> kind(oldestFirst.get(at)).equals(kind(oldestFirst.get(at - 1))))
@@ -133,7 +136,7 @@ public final class ExitHistory {
   }
 
   private Path file(ReplicaExit exit) {
-    return folder.resolve(exit.proc() + ENDING);
+    return folder.resolve(exit.proc() + SUFFIX);
   }
 
   private void write(Stored stored) throws IOException {

@@ -28,11 +28,11 @@ final class KeptService {
 
   private static final Logger LOG = LoggerFactory.getLogger(KeptService.class);
 
-  /** Between two reviews while the controller manages all replicas. */
-  private static final Duration ROUTINE = Duration.ofSeconds(15);
+  /** The review interval while the controller manages all replicas. */
+  private static final Duration ROUTINE_INTERVAL = Duration.ofSeconds(15);
 
-  /** A controller that is handed over, or a host that is starting, needs a moment. */
-  private static final Duration PATIENCE = Duration.ofSeconds(4);
+  /** A grace period for a controller handover or a starting host. */
+  private static final Duration GRACE_PERIOD = Duration.ofSeconds(4);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -82,8 +82,8 @@ final class KeptService {
         && (now().compareTo(nextReview) >= 0 || !standIns.failed().isEmpty())) {
       review(replicas);
     }
-    standIns.checkActors(hasLasted(unsupervisedSince, PATIENCE));
-    if (hasLasted(unsupervisedSince, PATIENCE)) {
+    standIns.checkActors(hasLasted(unsupervisedSince, GRACE_PERIOD));
+    if (hasLasted(unsupervisedSince, GRACE_PERIOD)) {
       standIns.restart();
     }
   }
@@ -101,7 +101,7 @@ final class KeptService {
         host.client()
             .ask(
                 Addresses.controller(mesh), Action.REVIEW_REPLICAS, review, Verdict.class, TIMEOUT);
-    // Without a limit of its own, the request would wait for a registry that is being split.
+    // Without its own timeout, the request would hang on the registry during a partition.
     host.scheduler()
         .within(TIMEOUT, "the review", answer)
         .onSuccess(verdict -> onVerdict(replicas, verdict))
@@ -119,7 +119,7 @@ final class KeptService {
     unsupervisedSince = Optional.empty();
     olderSince = Optional.empty();
     boolean managed = replicas.stream().allMatch(proc -> verdict.assigned().contains(proc.id()));
-    nextReview = managed ? now().plus(ROUTINE) : now();
+    nextReview = managed ? now().plus(ROUTINE_INTERVAL) : now();
     replicas.stream()
         .filter(proc -> verdict.startFirst().contains(proc.id()))
         .forEach(standIns::keep);
@@ -134,7 +134,7 @@ final class KeptService {
       return Future.succeededFuture();
     }
     onUnsupervised();
-    if (!EventBusClient.isNobodyThere(failure) || !hasLasted(unsupervisedSince, PATIENCE)) {
+    if (!EventBusClient.isNobodyThere(failure) || !hasLasted(unsupervisedSince, GRACE_PERIOD)) {
       return Future.succeededFuture();
     }
     return host.scheduler()
@@ -144,11 +144,14 @@ final class KeptService {
         .mapEmpty();
   }
 
-  /** It restarts failed ranks as well, but cannot say when they are ready. */
+  /**
+   * A controller of an earlier release restarts failed ranks as well, but cannot say when they are
+   * ready.
+   */
   private void onOlderController(List<LaunchedProc> replicas) {
     unsupervisedSince = Optional.empty();
     olderSince = olderSince.or(() -> Optional.of(now()));
-    nextReview = now().plus(ROUTINE);
+    nextReview = now().plus(ROUTINE_INTERVAL);
     standIns.failed().forEach(standIns::dismiss);
     drain(
         replicas.stream()

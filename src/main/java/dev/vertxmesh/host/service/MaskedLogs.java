@@ -16,7 +16,7 @@ public record MaskedLogs(
     Function<ReadLog, Future<LogPart>> logs, Procs procs, BeforeUpdateRuns runs) {
 
   /** A longer line is not held back, so that a reader always makes progress. */
-  private static final int LONGEST_LINE = 8192;
+  private static final int MAX_LINE_LENGTH = 8192;
 
   public Future<LogPart> onReadLog(ReadLog request) {
     if (!request.masked().orElse(false)) {
@@ -41,7 +41,7 @@ public record MaskedLogs(
     String rest = text.substring(text.lastIndexOf('\n') + 1);
     // The length in bytes of a malformed character is unknown.
     boolean holdsBack =
-        (running || !part.isLast()) && rest.length() < LONGEST_LINE && !rest.contains("\uFFFD");
+        (running || !part.isLast()) && rest.length() < MAX_LINE_LENGTH && !rest.contains("\uFFFD");
     String held = holdsBack ? rest : "";
     return new LogPart(
         secrets.mask(text.substring(0, text.length() - held.length())),

@@ -51,7 +51,7 @@ public record ReplicaArchive(LaunchPlan plan, Path directory, String key, List<S
           "-Xmx\\w+|-XX:[+-]?(MaxHeapSize|MaxRAM|UseZGC|UseCompressed|UseCompactObjectHeaders"
               + "|CompactStrings|ObjectAlignmentInBytes|UnlockExperimentalVMOptions)[\\w=.]*");
 
-  /** What a JVM has to say about an archive is not the application's output. */
+  /** Keeps the JVM's messages about the archive out of the application's output. */
   private static final List<String> QUIET = List.of("-Xlog:cds*=off", "25-99:-Xlog:aot*=off");
 
   /**
@@ -179,7 +179,7 @@ public record ReplicaArchive(LaunchPlan plan, Path directory, String key, List<S
     return archive;
   }
 
-  /** Removes the archive, and whatever was to become one. */
+  /** Deletes the archive and its intermediate files. */
   public Void discard() throws IOException {
     delete(files());
     return null;

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Looks after the replicas of services where their controllers cannot: see {@link KeptService}.
+ * Supervises the replicas of services where their controllers cannot: see {@link KeptService}.
  * Belongs to the agent's context.
  */
 public final class ReplicaKeeper {
@@ -25,7 +25,7 @@ public final class ReplicaKeeper {
   private static final Duration INTERVAL = Duration.ofSeconds(2);
 
   /**
-   * What the keeper uses of its host.
+   * The keeper's dependencies on its host.
    *
    * @param planner fails for a request that this host cannot run
    */

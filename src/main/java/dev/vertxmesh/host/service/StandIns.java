@@ -31,9 +31,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Restarts the failed start-first replicas of one service without its controller. Only a controller
- * can give out incarnations, so such a stand-in has that of the failed replica, and an id of its
- * own. It is in no report: the controller replaces the failed replica as usual, and the stand-in is
- * drained once that is ready.
+ * can give out incarnations, so such a stand-in reuses the incarnation of the failed replica, with
+ * a new id. It is in no report: the controller replaces the failed replica as usual, and the
+ * stand-in is drained once that is ready.
  */
 final class StandIns {
 

@@ -39,7 +39,7 @@ public record StandaloneLaunch(
       "-XX:(\\+ExitOnOutOfMemoryError|ErrorFile=.*)|-Dvertx.cacheDirBase=.*";
 
   private static final Duration BEAT_WITHOUT_HANG_TIMEOUT = Duration.ofMillis(2500);
-  private static final Duration PORT_PATIENCE_WITHOUT_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration DEFAULT_PORT_WAIT = Duration.ofMinutes(1);
 
   /**
    * Prepares the files of a spawn. Blocks.
@@ -79,12 +79,13 @@ public record StandaloneLaunch(
         OptionTable.HANG_TIMEOUT.of(service).orElse(settings.get(MeshSettings.HANG_TIMEOUT));
     AgentOptions agent =
         new AgentOptions(
-            // As a clustered replica books them, so that a change of runtime can overlap.
+            // The same port booking as a clustered replica, so both can overlap when the runtime
+            // changes.
             cluster + "/" + name,
             OptionTable.HEALTH.of(service),
             expectedPorts,
             // A version may give up a port on purpose, which the release checks then judge.
-            start.isZero() ? PORT_PATIENCE_WITHOUT_TIMEOUT : start.multipliedBy(3).dividedBy(4),
+            start.isZero() ? DEFAULT_PORT_WAIT : start.multipliedBy(3).dividedBy(4),
             hang.isZero() ? BEAT_WITHOUT_HANG_TIMEOUT : hang.dividedBy(4),
             hang,
             settings.get(MeshSettings.LIFELINE_CLOSE_GRACE),
@@ -103,7 +104,10 @@ public record StandaloneLaunch(
     return request.isStandalone() && !request.fastFailover().orElse(false);
   }
 
-  /** The words that start {@code program} with the Java agent, if this host allows it. Blocks. */
+  /**
+   * The command line that starts {@code program} with the Java agent, if this host allows it.
+   * Blocks.
+   */
   public static List<String> command(
       HostAgentOptions host, ServiceDefinition service, Program program, List<String> jvmOptions)
       throws IOException {

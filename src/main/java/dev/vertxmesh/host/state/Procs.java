@@ -146,7 +146,7 @@ public final class Procs {
     return Optional.ofNullable(latestByRank.getOrDefault(mesh, Map.of()).get(rank));
   }
 
-  /** A new proc; the latest incarnation of its rank from now on. */
+  /** Adds a proc, which becomes the latest incarnation of its rank. */
   public LaunchedProc admit(ProcPlan plan) {
     LaunchedProc proc = admitBeside(plan);
     epochs.put(plan.mesh(), plan.epoch());
@@ -156,9 +156,9 @@ public final class Procs {
   }
 
   /**
-   * A new proc that leaves the others of its rank running, and is the latest once they stop. That
-   * of a later mesh is the latest at once, because its controller ignores reports of an earlier
-   * one.
+   * Adds a proc beside the others of its rank; it becomes the latest once they stop. A proc of a
+   * newer mesh of the same name is the latest at once, because its controller ignores reports about
+   * the older mesh.
    */
   public LaunchedProc admitPaired(ProcPlan plan) {
     if (latest(plan.mesh(), plan.rank())
@@ -194,7 +194,10 @@ public final class Procs {
     return proc.isReady() || adopted.contains(proc);
   }
 
-  /** Sets what is called with the proc mesh of each service whose controller reviews replicas. */
+  /**
+   * Sets the listener that is called with the proc mesh of each service whose controller reviews
+   * replicas.
+   */
   public void watchServices(Consumer<String> listener) {
     onService = listener;
     procs.values().forEach(this::announceService);
@@ -227,7 +230,7 @@ public final class Procs {
     return latest(proc.plan().mesh(), proc.plan().rank()).filter(proc::equals).isPresent();
   }
 
-  /** A new proc that is not the latest of its rank yet: the present one may continue. */
+  /** Adds a proc without making it the latest of its rank, so the current one may keep running. */
   public LaunchedProc admitBeside(ProcPlan plan) {
     LaunchedProc proc = new LaunchedProc(plan);
     procs.put(proc.id(), proc);
@@ -235,7 +238,7 @@ public final class Procs {
     return proc;
   }
 
-  /** It is the one of its rank from now on. */
+  /** Makes the proc the latest of its rank. */
   public void promote(LaunchedProc proc) {
     ProcPlan plan = proc.plan();
     latestByRank
@@ -248,7 +251,7 @@ public final class Procs {
     move(proc, proc.state().live(Status.RUNNING));
   }
 
-  /** It is asked to end; changes nothing if it has ended, or was asked before. */
+  /** Records a stop request, unless the proc has exited or is already stopping. */
   public void stopping(LaunchedProc proc, String reason) {
     if (!proc.hasExited()) {
       proc.asked(reason);
@@ -261,7 +264,7 @@ public final class Procs {
     move(proc, proc.isMoving() ? stopped.map(LaunchedProc.State::moving) : stopped);
   }
 
-  /** It has ended without a request. */
+  /** Records an exit that was not requested. */
   public void exited(LaunchedProc proc, Exit exit, List<String> output, ExitEvidence found) {
     move(proc, proc.state().exited(exit, output, found, Instant.now()));
   }
@@ -283,7 +286,7 @@ public final class Procs {
         });
   }
 
-  /** Requests that wait for it are answered before it is logged. */
+  /** Publishes a state change. Waiting requests are answered before it is logged. */
   private void publish(LaunchedProc proc, Status before) {
     ProcPlan plan = proc.plan();
     if (proc.isPaired() && isLatest(proc) && !serves(proc)) {
@@ -307,13 +310,13 @@ public final class Procs {
             proc.reason());
   }
 
-  /** Reports the state of a rank, also if that has not changed: a receiver may not have got it. */
+  /** Reports the state of a rank even if it is unchanged, because a receiver may have missed it. */
   public void repeat(String mesh, int rank) {
     reporter.changed(mesh, Ranks.of(rank));
     waiters.changed(mesh);
   }
 
-  /** Removes a proc that has ended, and its mesh with the last one. */
+  /** Removes an exited proc, and its mesh if no other proc remains. */
   public void forget(LaunchedProc proc) {
     ProcPlan plan = proc.plan();
     procs.remove(proc.id());
@@ -329,7 +332,7 @@ public final class Procs {
     waiters.changed(plan.mesh());
   }
 
-  /** The procs whose process has not ended, in the order of their start. */
+  /** The procs whose process has not exited, in the order of their start. */
   public List<LaunchedProc> live() {
     return procs.values().stream().filter(proc -> !proc.isGone()).toList();
   }
@@ -354,7 +357,10 @@ public final class Procs {
         .flatMap(LaunchedProc::replica);
   }
 
-  /** Those of them that end when this proc begins: of its rank, or of an earlier mesh. */
+  /**
+   * The live procs that {@code next} replaces: those of its rank, or of an earlier mesh of that
+   * name.
+   */
   public List<LaunchedProc> replacedBy(ProcPlan next) {
     return live().stream()
         .filter(proc -> proc.plan().mesh().equals(next.mesh()))
@@ -362,7 +368,7 @@ public final class Procs {
         .toList();
   }
 
-  /** Those of them that are of these ranks, earlier incarnations included. */
+  /** The live procs of these ranks, including earlier incarnations. */
   public List<LaunchedProc> live(String mesh, Ranks ranks) {
     return live().stream()
         .filter(proc -> proc.plan().mesh().equals(mesh) && ranks.contains(proc.plan().rank()))
@@ -380,7 +386,7 @@ public final class Procs {
     return report(mesh, proc -> ranks.contains(proc.plan().rank()));
   }
 
-  /** Without an earlier mesh of that name, which may have had other ranks. */
+  /** Excludes any earlier mesh of that name, which may have had other ranks. */
   private StateReport report(String mesh, Predicate<LaunchedProc> reported) {
     if (mesh.equals(hostMesh)) {
       return new StateReport(mesh, host, true, List.of(new RankReport(Ranks.of(0), hostState)));

@@ -50,9 +50,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The jars that users have sent to hosts, each in a folder with its name: that of its file, and a
- * hash of its content. A host copies from another one what its procs need. It keeps those that they
- * have, and some that they had last, for a restart or the way back.
+ * Stores uploaded jars, each in a folder named after its file and content hash. A host fetches
+ * missing jars from other hosts. It keeps the jars in use, and the most recently used ones for
+ * restarts and rollbacks.
  */
 public final class UploadedJars implements JarCache {
 
@@ -73,7 +73,9 @@ public final class UploadedJars implements JarCache {
   private final Map<String, Future<Void>> copies = new HashMap<>();
   private volatile Set<String> retained = Set.of();
 
-  /** Takes jars by default if {@code isLoopback}: then no other machine can send one. */
+  /**
+   * Accepts uploads by default if {@code isLoopback}, because no other machine can then send one.
+   */
   public UploadedJars(
       Vertx vertx,
       HostAgentOptions options,
@@ -101,7 +103,7 @@ public final class UploadedJars implements JarCache {
         && InternalNames.isUploadedJar(String.valueOf(jar.getParent().getFileName()));
   }
 
-  /** For people: its name, when it was built, and the hash in its folder's name. Blocks. */
+  /** Describes a jar by its name, build time and hash. Blocks. */
   public static String describe(Path jar) throws IOException {
     Instant built = Files.getLastModifiedTime(jar).toInstant().truncatedTo(ChronoUnit.SECONDS);
     String folder = jar.getParent().getFileName().toString();
@@ -109,10 +111,10 @@ public final class UploadedJars implements JarCache {
   }
 
   /**
-   * Takes a jar from a user. From any context.
+   * Stores an uploaded jar. Callable from any context.
    *
    * @param modified when it was built
-   * @param content is only asked for if the host takes such a jar
+   * @param content called only if the host accepts the upload
    * @return its name in class paths
    */
   public Future<String> add(
@@ -240,7 +242,7 @@ public final class UploadedJars implements JarCache {
     return Files.createFile(folder.resolve(ApplicationArchive.fileName(name)));
   }
 
-  /** Gives a whole jar its name. */
+  /** Moves a complete jar to its final location, and returns its name. */
   private String keep(Path jar, Instant modified) throws IOException {
     String file = jar.getFileName().toString();
     try (ZipFile zip = new ZipFile(jar.toFile())) {
@@ -273,9 +275,9 @@ public final class UploadedJars implements JarCache {
   }
 
   /**
-   * Has ready what is a jar among these entries. On the agent's context.
+   * Makes the uploaded jars among these entries available locally. Runs on the agent's context.
    *
-   * @return failed if neither this host nor another one has it
+   * @return fails if no host has one of the jars
    */
   public Future<Void> provide(List<String> classPath) {
     return Future.all(
@@ -312,7 +314,7 @@ public final class UploadedJars implements JarCache {
         .mapEmpty();
   }
 
-  /** The first host that has it. */
+  /** Finds the first host that has the jar. */
   private Future<Source> source(String name) {
     return otherHosts()
         .map(
@@ -379,7 +381,7 @@ public final class UploadedJars implements JarCache {
         false);
   }
 
-  /** Removes what no proc has, but for the jars that procs had last. On the agent's context. */
+  /** Deletes unused jars, except the most recently used. Runs on the agent's context. */
   private void tidy() {
     String commands =
         procs.live().stream()
@@ -409,7 +411,7 @@ public final class UploadedJars implements JarCache {
     return null;
   }
 
-  /** Its date is when it was of use last. */
+  /** The modification time of a folder records its last use. */
   private static void touch(Path folder) throws IOException {
     Files.setLastModifiedTime(folder, FileTime.from(Instant.now()));
   }

@@ -28,7 +28,7 @@ public final class Hooks {
     int accept(FileDescriptor socket, FileDescriptor accepted, InetSocketAddress[] peer)
         throws IOException;
 
-    /** Where a connection to {@code address} must go instead; mostly there. */
+    /** Returns the address to connect to, which is usually {@code address} itself. */
     InetSocketAddress destination(InetSocketAddress address);
 
     /** The last three arguments are those of the system call; the address is 0 for a file. */
@@ -40,7 +40,7 @@ public final class Hooks {
         int length,
         boolean vectored);
 
-    /** Returns the result of its own write; mostly 0, which leaves the write to the JDK. */
+    /** Returns the result of its own write; usually 0, which leaves the write to the JDK. */
     long write(FileDescriptor socket, long address, int length, boolean vectored)
         throws IOException;
 

@@ -37,8 +37,8 @@ final class Connection extends ChannelDuplexHandler {
   }
 
   /**
-   * Goes by names, because an application need not have the codecs that it does not use. A switch
-   * would have their hash codes compiled in, which a relocation changes.
+   * Matches by class name, because an application need not have the codecs that it does not use. A
+   * switch would have their hash codes compiled in, which a relocation changes.
    */
   private static final Map<String, Codec> NAMES =
       Map.of(
@@ -103,7 +103,7 @@ final class Connection extends ChannelDuplexHandler {
     }
   }
 
-  /** Returns the pipeline without this handler. */
+  /** Switches to HTTP/1, and returns the pipeline with this handler removed. */
   private ChannelPipeline leaveForHttp1() {
     if (!(protocol instanceof Http1)) {
       protocol = new Http1(replica.recorder(), server.shedding);

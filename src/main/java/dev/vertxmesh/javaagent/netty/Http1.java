@@ -79,7 +79,10 @@ final class Http1 implements Protocol {
     }
   }
 
-  /** The JVM remembers one interface for each class, and a full response has just been another. */
+  /**
+   * Avoids a slow instanceof: the JVM caches one interface per class, and a full response was just
+   * checked for another.
+   */
   private boolean isLast(Object message) {
     if (message.getClass() != lastContent && message instanceof LastHttpContent) {
       lastContent = message.getClass();

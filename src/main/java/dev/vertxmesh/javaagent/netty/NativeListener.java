@@ -94,7 +94,7 @@ final class NativeListener extends Listener {
         });
   }
 
-  /** The event loop must forget the socket, or it would try to accept without end. */
+  /** The event loop must forget the socket, or it would try to accept forever. */
   @Override
   protected boolean withdraw() throws IOException {
     return onEventLoop(
@@ -105,7 +105,7 @@ final class NativeListener extends Listener {
         });
   }
 
-  /** There nobody accepts or closes meanwhile. */
+  /** Runs a step on the event loop, which excludes a concurrent accept or close. */
   private boolean onEventLoop(Callable<Boolean> step) throws IOException {
     try {
       Callable<Boolean> unlessClosed = () -> channel.isOpen() && step.call();

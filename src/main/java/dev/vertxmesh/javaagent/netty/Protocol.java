@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 /** What a connection speaks. Confined to its event loop, unless a method says otherwise. */
 interface Protocol {
 
-  /** Returns the request that begins with the message; mostly null. */
+  /** Returns the request that begins with the message; usually null. */
   default Call onRead(Object message) {
     return null;
   }

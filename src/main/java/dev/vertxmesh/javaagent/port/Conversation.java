@@ -190,7 +190,7 @@ public final class Conversation {
     }
   }
 
-  /** Must be called before the descriptor can name another socket. */
+  /** Must be called before the descriptor can be reused for another socket. */
   synchronized void onClose() {
     if (unread != null) {
       unread.onClose();

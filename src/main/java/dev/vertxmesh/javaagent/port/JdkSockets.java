@@ -13,8 +13,8 @@ import java.util.List;
 public final class JdkSockets implements Hooks.Sockets {
 
   /**
-   * Code whose ports name one JVM, and which finds a free one by trying: management, and cluster
-   * members. Its sockets are left alone.
+   * Management and clustering libraries, whose ports identify one JVM and are found by trial. Their
+   * sockets are left alone.
    */
   private static final List<String> PEERS =
       List.of("sun.rmi.", "com.hazelcast.", "org.jgroups.", "org.apache.ignite.");
@@ -169,7 +169,9 @@ public final class JdkSockets implements Hooks.Sockets {
       Natives.bind(family, socket, address);
     }
 
-    /** Leaves the application a socket that nobody connects to, since accept fails on its own. */
+    /**
+     * Substitutes an idle socket, because the application's accept would fail on the withdrawn one.
+     */
     @Override
     protected synchronized boolean withdraw() throws IOException {
       try (SocketChannel spare = SocketChannel.open()) {

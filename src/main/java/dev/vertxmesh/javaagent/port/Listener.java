@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A socket that is <i>held</i> listens on a private loopback port, where only this JVM finds it.
  * To <i>open</i> it, the same socket is bound again, to the port that the application asked for, so
- * every selector that waits for it goes on doing so. When it is <i>withdrawn</i>, it leaves that
- * port but stays open for the application, which would take a close for a failure.
+ * every selector that waits for it keeps working. When it is <i>withdrawn</i>, it leaves that port
+ * but stays open for the application, which would take a close for a failure.
  */
 public abstract class Listener {
 
@@ -233,7 +233,7 @@ public abstract class Listener {
     }
   }
 
-  /** Must be called before the descriptor can name another socket. */
+  /** Must be called before the descriptor can be reused for another socket. */
   final synchronized void onClose() {
     actual = null;
     releasePlaceholder();

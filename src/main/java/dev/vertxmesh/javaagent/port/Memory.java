@@ -60,7 +60,7 @@ record Memory(long address, int length, boolean vectored) {
     }
   }
 
-  /** Eight bytes, of which the first is the lowest. */
+  /** Reads eight bytes in little-endian order. */
   static long wordAt(long address) {
     try {
       return (long) WORD.invokeExact((Object) null, address, false);

@@ -4,14 +4,15 @@ import dev.vertxmesh.serving.Recorder;
 
 /**
  * Counts the traffic of a connection whose requests are not recorded: one for each turn of the
- * client. The first turns may be a handshake after which they are, so those count only later.
+ * client. The first turns are counted late, because they may be the handshake of a protocol that is
+ * recorded.
  */
 public final class Unread {
 
   private static final int TLS_HANDSHAKE = 0x16;
   private static final int HANDSHAKE_TURNS = 4;
 
-  /** A client that is never answered takes another turn with so many reads. */
+  /** For a client that is never answered, this many reads count as another turn. */
   private static final int READS_PER_TURN = 16;
 
   private final Recorder recorder;

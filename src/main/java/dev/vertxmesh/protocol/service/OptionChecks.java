@@ -18,7 +18,7 @@ public final class OptionChecks {
   /** Linux limits a variable to 128 KiB, and the configuration reaches the proc in one. */
   private static final int MAX_BYTES = 100_000;
 
-  private static final int MOST_ACCEPTED = 200;
+  private static final int MAX_ACCEPTED = 200;
   private static final int MAX_INSTANCES = 1024;
   private static final long MIN_MEGABYTES = 32;
   private static final long MAX_MEGABYTES = 512 * 1024;
@@ -38,10 +38,10 @@ public final class OptionChecks {
   }
 
   static List<String> accepted(String field, List<String> all) {
-    if (all.size() > MOST_ACCEPTED || all.stream().anyMatch(one -> one == null || one.isBlank())) {
+    if (all.size() > MAX_ACCEPTED || all.stream().anyMatch(one -> one == null || one.isBlank())) {
       throw new IllegalArgumentException(
           "field '%s' takes up to %s routes, addresses or ports, such as 'GET /items/:id'"
-              .formatted(field, MOST_ACCEPTED));
+              .formatted(field, MAX_ACCEPTED));
     }
     return all.stream().map(one -> Checks.line(field, one).strip()).toList();
   }
@@ -62,7 +62,7 @@ public final class OptionChecks {
     return List.copyOf(options);
   }
 
-  /** Checks only requests, because a stored version that has failed with them must be readable. */
+  /** Applies only to requests, because a stored version with such options must remain readable. */
   public static void requireSeparate(List<String> jvmOptions) {
     if (jvmOptions.stream().anyMatch(option -> option.matches("-X(m[snx]|ss|X:[+-])\\w+\\s+-.*"))) {
       throw new IllegalArgumentException(

@@ -24,10 +24,13 @@ public final class GoAway extends Http2ConnectionAdapter {
   /** A pause of unknown length is used after this time, which no usual interval is close to. */
   private static final long IDLE_NANOS = Duration.ofMillis(370).toNanos();
 
-  private static final long SHORTEST_WAIT_NANOS = Duration.ofMillis(2).toNanos();
+  private static final long MIN_WAIT_NANOS = Duration.ofMillis(2).toNanos();
 
-  /** From then on any moment without streams will do, and after twice as long any new stream. */
-  private static final long PATIENCE_NANOS = Duration.ofMillis(500).toNanos();
+  /**
+   * After this time the frame is sent whenever no stream is open, and after twice as long on any
+   * new stream.
+   */
+  private static final long PAUSE_SEARCH_NANOS = Duration.ofMillis(500).toNanos();
 
   private static final Duration SHEDDING_LIMIT = Duration.ofMinutes(1);
 
@@ -82,7 +85,7 @@ public final class GoAway extends Http2ConnectionAdapter {
       measuresPause = false;
       waitNanos = (now - pauseStart) / 2;
     }
-    if (codec.connection().numActiveStreams() > 1 && now - started > 2 * PATIENCE_NANOS) {
+    if (codec.connection().numActiveStreams() > 1 && now - started > 2 * PAUSE_SEARCH_NANOS) {
       context.executor().execute(this::send);
     }
   }
@@ -92,8 +95,8 @@ public final class GoAway extends Http2ConnectionAdapter {
     if (codec.connection().numActiveStreams() == 0 && context.channel().isActive()) {
       measuresPause = true;
       pauseStart = System.nanoTime();
-      if (waitNanos >= SHORTEST_WAIT_NANOS || pauseStart - started < PATIENCE_NANOS) {
-        inPause = sendAfter(Math.max(waitNanos, SHORTEST_WAIT_NANOS));
+      if (waitNanos >= MIN_WAIT_NANOS || pauseStart - started < PAUSE_SEARCH_NANOS) {
+        inPause = sendAfter(Math.max(waitNanos, MIN_WAIT_NANOS));
       } else {
         context.executor().execute(this::send);
       }

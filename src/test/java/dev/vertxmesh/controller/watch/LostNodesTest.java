@@ -7,7 +7,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("what ran on a lost node may run elsewhere")
+@DisplayName("when the ranks of a lost node may restart elsewhere")
 class LostNodesTest {
 
   @ParameterizedTest(name = "lease of {0} s: after {1} s")

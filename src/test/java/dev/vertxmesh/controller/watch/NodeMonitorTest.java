@@ -6,7 +6,7 @@ import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("whether a node that left the cluster has ended")
+@DisplayName("whether a node that left the cluster is really gone")
 class NodeMonitorTest {
 
   private final NodeMonitor.Departures departures =

@@ -21,7 +21,7 @@ class HostAgentOptionsTest {
   @TempDir Path parent;
 
   @Test
-  @DisplayName("the same host of the same cluster begins in the same directory, its user's")
+  @DisplayName("the default directory is stable for a given user, cluster and host")
   void stable() throws IOException {
     Path first = directory("a cluster/1", "alpha");
 
@@ -34,8 +34,7 @@ class HostAgentOptionsTest {
   }
 
   @Test
-  @DisplayName(
-      "a directory that cannot be used, as a volume of another user, is named at the start")
+  @DisplayName("an unusable directory, such as another user's volume, is reported at startup")
   void unusable() throws IOException {
     Path file = Files.createFile(parent.resolve("file"));
     JsonObject config = new JsonObject().put("mesh.host.directory", file.resolve("x").toString());
@@ -45,7 +44,7 @@ class HostAgentOptionsTest {
   }
 
   @Test
-  @DisplayName("procs get the keys that their host has read, whatever becomes of the file")
+  @DisplayName("procs get the keys that their host has read, even if the file changes")
   void keys() throws IOException {
     Path file = KeyFile.make(parent.resolve("keys.p12"));
     JsonObject config =
