@@ -1,14 +1,7 @@
 package dev.vertxmesh.attach;
 
 import com.hazelcast.config.PartitionGroupConfig;
-import com.hazelcast.core.EntryAdapter;
-import com.hazelcast.core.EntryEvent;
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.instance.impl.HazelcastInstanceProxy;
-import com.hazelcast.internal.cluster.Joiner;
-import com.hazelcast.map.IMap;
-import com.hazelcast.multimap.MultiMap;
-import com.hazelcast.spi.impl.NodeEngine;
 import com.hazelcast.spi.properties.ClusterProperty;
 import dev.vertxmesh.attach.AttachMessages.Answer;
 import dev.vertxmesh.attach.AttachMessages.Change;
@@ -18,11 +11,13 @@ import dev.vertxmesh.attach.AttachMessages.Joined;
 import dev.vertxmesh.attach.AttachMessages.News;
 import dev.vertxmesh.attach.AttachMessages.Place;
 import dev.vertxmesh.attach.AttachMessages.Request;
+import dev.vertxmesh.platform.ClusterLocks;
+import dev.vertxmesh.platform.EventBusMaps;
+import dev.vertxmesh.platform.HazelcastMembers;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.registry.Members;
-import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.MembershipChange.Kind;
 import dev.vertxmesh.registry.Membership.Registration;
@@ -38,11 +33,8 @@ import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.spi.cluster.NodeInfo;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
-import io.vertx.spi.cluster.hazelcast.impl.HazelcastNodeInfo;
-import io.vertx.spi.cluster.hazelcast.impl.HazelcastRegistrationInfo;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -63,9 +55,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class AttachedNodes {
 
-  /** Where vertx-hazelcast keeps the consumers of all addresses. */
-  private static final String CONSUMERS = "__vertx.subs";
-
   private static final Logger LOG = LoggerFactory.getLogger(AttachedNodes.class);
 
   /** Ids are never reused, even if the host agent of this JVM is redeployed. */
@@ -77,9 +66,8 @@ public final class AttachedNodes {
   private final VertxInternal vertx;
   private final HazelcastClusterManager manager;
   private final Registry registry;
-  private final IMap<String, HazelcastNodeInfo> places;
-  private final MultiMap<String, HazelcastRegistrationInfo> consumers;
-  private final NodeEngine engine;
+  private final HazelcastInstance hazelcast;
+  private final EventBusMaps maps;
   private final SharedDataServer sharedData;
   private final ContextInternal sweeper;
   private final Map<String, Session> sessions = new ConcurrentHashMap<>();
@@ -109,15 +97,13 @@ public final class AttachedNodes {
     this.vertx = (VertxInternal) vertx;
     this.manager = Registry.manager(vertx);
     this.registry = Registry.of(vertx);
-    HazelcastInstance instance = Registry.hazelcast(vertx);
-    this.places = instance.getMap(Membership.PLACES);
-    this.consumers = instance.getMultiMap(CONSUMERS);
-    this.engine = ((HazelcastInstanceProxy) instance).getOriginal().node.getNodeEngine();
-    this.sharedData = new SharedDataServer(this.vertx, engine);
+    this.hazelcast = Registry.hazelcast(vertx);
+    this.maps = new EventBusMaps(hazelcast);
+    this.sharedData = new SharedDataServer(this.vertx);
     this.sweeper = this.vertx.createEventLoopContext();
     this.listener =
         vertx
-            .executeBlocking(() -> consumers.addEntryListener(new LookUps(), false), false)
+            .executeBlocking(() -> maps.addListener(this::onConsumersChanged), false)
             .onFailure(
                 failure ->
                     LOG.warn(
@@ -150,7 +136,7 @@ public final class AttachedNodes {
     return calls
         .unregister()
         .transform(silent -> listener)
-        .compose(id -> vertx.executeBlocking(() -> consumers.removeEntryListener(id), false))
+        .compose(id -> vertx.executeBlocking(() -> maps.removeListener(id), false))
         .mapEmpty();
   }
 
@@ -160,8 +146,7 @@ public final class AttachedNodes {
    */
   public Future<Integer> reconcile() {
     return sweeper
-        .executeBlocking(
-            () -> places.keySet().stream().anyMatch(this::isGone) ? sweep() : null, true)
+        .executeBlocking(() -> maps.nodes().stream().anyMatch(this::isGone) ? sweep() : null, true)
         .compose(swept -> enterLost());
   }
 
@@ -187,10 +172,9 @@ public final class AttachedNodes {
   }
 
   private static CommonConfig commonConfig(HazelcastInstance member) {
-    Joiner joiner = ((HazelcastInstanceProxy) member).getOriginal().node.getJoiner();
     PartitionGroupConfig groups = member.getConfig().getPartitionGroupConfig();
     return new CommonConfig(
-        joiner == null ? "" : joiner.getType(),
+        HazelcastMembers.joinerType(member),
         Optional.ofNullable(
             member.getConfig().getProperty(ClusterProperty.PARTITION_COUNT.getName())),
         Optional.of(groups.getGroupType().name()).filter(type -> groups.isEnabled()));
@@ -222,18 +206,7 @@ public final class AttachedNodes {
    */
   private Void sweep() {
     sessions.values().forEach(Session::restore);
-    Set<String> swept = new HashSet<>();
-    for (Map.Entry<String, HazelcastRegistrationInfo> one : consumers.entrySet()) {
-      String node = one.getValue().unwrap().nodeId();
-      if (isGone(node) && consumers.remove(one.getKey(), one.getValue())) {
-        swept.add(node);
-      }
-    }
-    for (String node : places.keySet()) {
-      if (isGone(node) && places.remove(node) != null) {
-        swept.add(node);
-      }
-    }
+    Set<String> swept = maps.removeAll(this::isGone);
     if (!swept.isEmpty()) {
       LOG.info("removed the addresses of nodes that are gone: {}", swept);
     }
@@ -252,11 +225,8 @@ public final class AttachedNodes {
   /**
    * Notifies attached nodes when the consumers of an address change, because they cache lookups.
    */
-  private final class LookUps extends EntryAdapter<String, HazelcastRegistrationInfo> {
-    @Override
-    public void onEntryEvent(EntryEvent<String, HazelcastRegistrationInfo> event) {
-      sessions.values().forEach(session -> session.changed(event.getKey()));
-    }
+  private void onConsumersChanged(String address) {
+    sessions.values().forEach(session -> session.changed(address));
   }
 
   /** Its state belongs to its own context: vertx-hazelcast keeps order within a context only. */
@@ -266,13 +236,13 @@ public final class AttachedNodes {
     private final String id;
     private final Consumer<String> tell;
     private final ContextInternal context = vertx.createEventLoopContext();
-    private final ProcLocks locks = new ProcLocks(engine, context);
+    private final ProcLocks locks = new ProcLocks(new ClusterLocks(hazelcast, context));
 
     /** The addresses whose consumers the node has cached, each with the id of its lookup. */
     private final Map<String, Long> lookedUp = new ConcurrentHashMap<>();
 
     private final Set<Registered> registered = new LinkedHashSet<>();
-    private volatile Optional<HazelcastNodeInfo> place = Optional.empty();
+    private volatile Optional<NodeInfo> place = Optional.empty();
     private volatile Optional<ProcRecord> proc = Optional.empty();
 
     private record Registered(String address, RegistrationInfo info) {}
@@ -329,12 +299,12 @@ public final class AttachedNodes {
     }
 
     private Future<Void> listen(Place own) {
-      place = Optional.of(new HazelcastNodeInfo(own.info()));
+      place = Optional.of(own.info());
       return context.executeBlocking(Executors.callable(this::restore, null));
     }
 
     void restore() {
-      place.ifPresent(own -> places.set(node, own));
+      place.ifPresent(own -> maps.putNode(node, own));
     }
 
     private Future<Place> locate(String other) {
@@ -434,7 +404,7 @@ public final class AttachedNodes {
       context.runOnContext(
           turn ->
               Future.join(new ArrayList<>(registered).stream().map(this::unregister).toList())
-                  .transform(done -> context.executeBlocking(() -> places.remove(node)))
+                  .transform(done -> context.executeBlocking(() -> maps.removeNode(node)))
                   .transform(
                       removed ->
                           proc.map(registry.procs()::remove)

@@ -1,21 +1,12 @@
 package dev.vertxmesh.attach;
 
-import com.hazelcast.internal.locksupport.LockSupportService;
-import com.hazelcast.internal.locksupport.operations.LockOperation;
-import com.hazelcast.internal.locksupport.operations.UnlockOperation;
-import com.hazelcast.internal.serialization.Data;
-import com.hazelcast.internal.services.ObjectNamespace;
-import com.hazelcast.map.impl.MapService;
-import com.hazelcast.spi.impl.NodeEngine;
-import com.hazelcast.spi.impl.operationservice.Operation;
 import dev.vertxmesh.model.LogText;
+import dev.vertxmesh.platform.ClusterLocks;
 import io.vertx.core.Future;
-import io.vertx.core.internal.ContextInternal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,8 +18,6 @@ import org.slf4j.LoggerFactory;
 final class ProcLocks {
 
   private static final Logger LOG = LoggerFactory.getLogger(ProcLocks.class);
-  private static final ObjectNamespace LOCKS = MapService.getObjectNamespace("__vertx.map.lock");
-  private static final long NO_LEASE = -1;
 
   /**
    * Hazelcast's locks are re-entrant per thread id, so each request has an id of its own. They are
@@ -36,22 +25,19 @@ final class ProcLocks {
    */
   private static final AtomicLong OWNERS = new AtomicLong(Long.MIN_VALUE);
 
-  private final NodeEngine engine;
-  private final ContextInternal context;
+  private final ClusterLocks locks;
   private final Map<Long, Claim> claims = new HashMap<>();
 
   private record Claim(String name, long owner, Future<Boolean> granted) {}
 
-  ProcLocks(NodeEngine engine, ContextInternal context) {
-    this.engine = engine;
-    this.context = context;
+  ProcLocks(ClusterLocks locks) {
+    this.locks = locks;
   }
 
   /** Acquires a lock, which is then released by {@code id}. */
   Future<Void> acquire(long id, String name, long timeoutMillis) {
     long owner = OWNERS.incrementAndGet();
-    Future<Boolean> granted =
-        invoke(name, key -> new LockOperation(LOCKS, key, owner, NO_LEASE, timeoutMillis));
+    Future<Boolean> granted = locks.lock(name, owner, timeoutMillis);
     claims.put(id, new Claim(name, owner, granted));
     return granted
         .<Void>compose(
@@ -97,22 +83,12 @@ final class ProcLocks {
   }
 
   private Future<Void> unlock(Claim claim) {
-    return invoke(claim.name(), key -> new UnlockOperation(LOCKS, key, claim.owner()))
+    return locks
+        .unlock(claim.name(), claim.owner())
         .onFailure(
             cause ->
                 LOG.warn(
                     "cannot release the clustered lock '{}': {}", claim.name(), cause.toString()))
         .mapEmpty();
-  }
-
-  private Future<Boolean> invoke(String name, Function<Data, Operation> operation) {
-    Data key = engine.toData(name);
-    int partition = engine.getPartitionService().getPartitionId(key);
-    return SharedDataServer.onContext(
-        engine
-            .getOperationService()
-            .<Boolean>invokeOnPartition(
-                LockSupportService.SERVICE_NAME, operation.apply(key), partition),
-        context);
   }
 }

@@ -1,23 +1,9 @@
 package dev.vertxmesh.attach;
 
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.internal.serialization.Data;
-import com.hazelcast.internal.serialization.impl.HeapData;
-import com.hazelcast.internal.util.IterationType;
-import com.hazelcast.internal.util.collection.PartitionIdSet;
-import com.hazelcast.map.impl.MapService;
-import com.hazelcast.map.impl.MapServiceContext;
-import com.hazelcast.map.impl.operation.MapOperation;
-import com.hazelcast.map.impl.operation.MapOperationProvider;
-import com.hazelcast.map.impl.proxy.MapProxyImpl;
-import com.hazelcast.map.impl.query.Query;
-import com.hazelcast.map.impl.query.QueryResult;
-import com.hazelcast.map.impl.query.Target;
-import com.hazelcast.query.Predicates;
-import com.hazelcast.spi.impl.NodeEngine;
-import com.hazelcast.spi.properties.ClusterProperty;
 import dev.vertxmesh.attach.SharedDataMessages.Operation;
 import dev.vertxmesh.attach.SharedDataMessages.Payload;
+import dev.vertxmesh.platform.SerializedMap;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.registry.Registry;
 import io.vertx.core.Future;
@@ -28,17 +14,17 @@ import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.shareddata.Counter;
 import io.vertx.core.spi.cluster.ClusterManager;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletionStage;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
 
 /**
  * Serves clustered maps and counters to the procs of a host. Keys and values stay serialized, so
@@ -47,10 +33,8 @@ import java.util.stream.Stream;
 final class SharedDataServer {
 
   private static final int CACHED_COUNTERS = 1000;
-  private static final long NO_MAX_IDLE = -1;
 
   private final HazelcastInstance hazelcast;
-  private final NodeEngine engine;
   private final ClusterManager manager;
   private final ContextInternal context;
 
@@ -60,7 +44,7 @@ final class SharedDataServer {
   /** The keys that have operations in progress. */
   private final Map<Key, Lane> lanes = new HashMap<>();
 
-  private record Key(String map, Data key) {}
+  private record Key(String map, ByteBuffer key) {}
 
   private record Call(Operation operation, Payload arguments, Promise<Payload> result) {}
 
@@ -111,9 +95,8 @@ final class SharedDataServer {
     }
   }
 
-  SharedDataServer(VertxInternal vertx, NodeEngine engine) {
+  SharedDataServer(VertxInternal vertx) {
     this.hazelcast = Registry.hazelcast(vertx);
-    this.engine = engine;
     this.manager = Registry.manager(vertx);
     this.context = vertx.createEventLoopContext();
   }
@@ -132,16 +115,17 @@ final class SharedDataServer {
     String name = request.headers().get(SharedDataMessages.NAME);
     Payload arguments = Payload.decode((Buffer) request.body());
     return switch (operation) {
-      case OPEN_MAP -> blocking(() -> Payload.ofBoolean(canServe(map(name))));
+      case OPEN_MAP -> blocking(() -> Payload.ofBoolean(map(name).isUsable()));
       case GET, PUT, PUT_IF_ABSENT, REMOVE, REMOVE_IF_PRESENT, REPLACE, REPLACE_IF_PRESENT ->
           lanes
-              .computeIfAbsent(new Key(name, new HeapData(arguments.objects().get(0))), Lane::new)
+              .computeIfAbsent(
+                  new Key(name, ByteBuffer.wrap(arguments.objects().get(0))), Lane::new)
               .add(operation, arguments);
       case CLEAR -> blocking(() -> clear(name));
-      case SIZE -> blocking(() -> Payload.ofNumbers(map(name).size()));
-      case KEYS -> blocking(() -> page(name, IterationType.KEY, arguments.number()));
-      case VALUES -> blocking(() -> page(name, IterationType.VALUE, arguments.number()));
-      case ENTRIES -> blocking(() -> page(name, IterationType.ENTRY, arguments.number()));
+      case SIZE -> blocking(() -> Payload.ofNumbers(hazelcast.getMap(name).size()));
+      case KEYS -> page(map(name)::keys, arguments.number());
+      case VALUES -> page(map(name)::values, arguments.number());
+      case ENTRIES -> page(map(name)::entries, arguments.number());
       case OPEN_COUNTER -> openCounter(name).map(Payload.EMPTY);
       case GET_COUNT -> counter(name).compose(Counter::get).map(Payload::ofNumbers);
       case ADD_AND_GET ->
@@ -157,93 +141,39 @@ final class SharedDataServer {
     return context.executeBlocking(call, false);
   }
 
-  private MapProxyImpl<Object, Object> map(String name) {
-    return (MapProxyImpl<Object, Object>) hazelcast.getMap(name);
-  }
-
-  /** Near caches and partitioning strategies work on deserialized keys, in the calling member. */
-  private boolean canServe(MapProxyImpl<?, ?> map) {
-    return !map.getMapConfig().isNearCacheEnabled()
-        && map.getPartitionStrategy() == null
-        && engine.getProperties().getString(ClusterProperty.PARTITIONING_STRATEGY_CLASS).isEmpty();
+  private SerializedMap map(String name) {
+    return new SerializedMap(hazelcast, name, context);
   }
 
   private Future<Payload> invoke(Operation operation, String name, Payload arguments) {
-    List<HeapData> data = arguments.objects().stream().map(HeapData::new).toList();
-    MapOperation invoked = mapOperation(operation, name, data, arguments.number());
-    invoked.setThreadId(Thread.currentThread().getId());
-    int partition = engine.getPartitionService().getPartitionId(data.get(0));
-    CompletionStage<Object> result =
-        engine
-            .getOperationService()
-            .createInvocationBuilder(MapService.SERVICE_NAME, invoked, partition)
-            .setResultDeserialized(false)
-            .invoke();
-    return onContext(result, context).map(value -> reply(operation, value));
-  }
-
-  /** Bypasses Hazelcast's default executor, which on two cores starts a thread for each result. */
-  static <T> Future<T> onContext(CompletionStage<T> invocation, ContextInternal context) {
-    Promise<T> result = context.promise();
-    invocation.whenCompleteAsync(result::complete, Runnable::run);
-    return result.future();
-  }
-
-  private MapOperation mapOperation(
-      Operation operation, String name, List<HeapData> data, long ttl) {
-    MapOperationProvider provider = maps().getMapOperationProvider(name);
-    Data key = data.get(0);
+    SerializedMap map = map(name);
+    List<byte[]> data = arguments.objects();
+    byte[] key = data.get(0);
     return switch (operation) {
-      case GET -> provider.createGetOperation(name, key);
-      case PUT -> provider.createSetOperation(name, key, data.get(1), ttl, NO_MAX_IDLE);
-      case PUT_IF_ABSENT ->
-          provider.createPutIfAbsentOperation(name, key, data.get(1), ttl, NO_MAX_IDLE);
-      case REMOVE -> provider.createRemoveOperation(name, key);
-      case REMOVE_IF_PRESENT -> provider.createRemoveIfSameOperation(name, key, data.get(1));
-      case REPLACE -> provider.createReplaceOperation(name, key, data.get(1));
+      case GET -> reply(map.get(key));
+      case PUT -> map.set(key, data.get(1), arguments.number()).map(Payload.EMPTY);
+      case PUT_IF_ABSENT -> reply(map.putIfAbsent(key, data.get(1), arguments.number()));
+      case REMOVE -> reply(map.remove(key));
+      case REMOVE_IF_PRESENT -> map.removeIfSame(key, data.get(1)).map(Payload::ofBoolean);
+      case REPLACE -> reply(map.replace(key, data.get(1)));
       case REPLACE_IF_PRESENT ->
-          provider.createReplaceIfSameOperation(name, key, data.get(1), data.get(2));
+          map.replaceIfSame(key, data.get(1), data.get(2)).map(Payload::ofBoolean);
       default -> throw new IllegalArgumentException(operation + " is not an operation on a key");
     };
   }
 
-  private MapServiceContext maps() {
-    return engine.<MapService>getService(MapService.SERVICE_NAME).getMapServiceContext();
-  }
-
-  private Payload reply(Operation operation, Object result) {
-    return switch (operation) {
-      case PUT -> Payload.EMPTY;
-      case REMOVE_IF_PRESENT, REPLACE_IF_PRESENT ->
-          Payload.ofBoolean(engine.<Boolean>toObject(result));
-      default -> serialized(Stream.of(engine.toData(result)));
-    };
-  }
-
-  private static Payload serialized(Stream<Data> objects) {
-    return new Payload(List.of(), objects.filter(Objects::nonNull).map(Data::toByteArray).toList());
+  private static Future<Payload> reply(Future<Optional<byte[]>> value) {
+    return value.map(found -> new Payload(List.of(), found.stream().toList()));
   }
 
   private Payload clear(String name) {
-    map(name).clear();
+    hazelcast.getMap(name).clear();
     return Payload.EMPTY;
   }
 
-  private Payload page(String name, IterationType type, long page) {
-    int count = engine.getPartitionService().getPartitionCount();
-    PartitionIdSet partitions = new PartitionIdSet(count);
-    IntStream.range(0, count)
-        .filter(id -> id % SharedDataMessages.PAGES == page)
-        .forEach(partitions::add);
-    if (partitions.isEmpty()) {
-      return Payload.EMPTY;
-    }
-    Query all =
-        Query.of().mapName(name).predicate(Predicates.alwaysTrue()).iterationType(type).build();
-    QueryResult result =
-        maps().getQueryEngine(name).execute(all, Target.createPartitionTarget(partitions));
-    return serialized(
-        result.getRows().stream().flatMap(row -> Stream.of(row.getKey(), row.getValue())));
+  private Future<Payload> page(Function<IntPredicate, List<byte[]>> query, long page) {
+    return blocking(
+        () -> new Payload(List.of(), query.apply(id -> id % SharedDataMessages.PAGES == page)));
   }
 
   private Future<Counter> counter(String name) {

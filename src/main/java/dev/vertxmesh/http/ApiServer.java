@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -482,7 +483,10 @@ public class ApiServer extends VerticleBase {
   private Future<?> end() {
     streams.close();
     stopRelay.ifPresent(Runnable::run);
-    return Future.join(servers.stream().map(server -> server.shutdown(SHUTDOWN_GRACE)).toList())
+    return Future.join(
+            servers.stream()
+                .map(server -> server.shutdown(SHUTDOWN_GRACE.toMillis(), TimeUnit.MILLISECONDS))
+                .toList())
         .transform(
             closed ->
                 local.isPresent()

@@ -4,6 +4,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.util.Arrays;
+import java.util.Optional;
 
 /** Reflective access to members that the compiler cannot reach. Keep each in a constant. */
 final class PrivateMembers {
@@ -47,6 +49,37 @@ final class PrivateMembers {
       return field.get(owner);
     } catch (IllegalAccessException denied) {
       throw new LinkageError(field.toString(), denied);
+    }
+  }
+
+  /** Returns a public method that only some versions have. */
+  static Optional<Method> optionalMethod(Class<?> owner, String name) {
+    return Arrays.stream(owner.getMethods())
+        .filter(method -> method.getName().equals(name))
+        .findAny();
+  }
+
+  /** Returns the first class that exists, or throws a LinkageError that names the first. */
+  static Class<?> type(String name, String inOlderVersions) {
+    try {
+      return Class.forName(name);
+    } catch (ClassNotFoundException missing) {
+      try {
+        return Class.forName(inOlderVersions);
+      } catch (ClassNotFoundException alsoMissing) {
+        throw new LinkageError(name, alsoMissing);
+      }
+    }
+  }
+
+  /** Calls a method that declares no exception. */
+  static Object call(Method method, Object owner, Object... arguments) {
+    try {
+      return method.invoke(owner, arguments);
+    } catch (ReflectiveOperationException failure) {
+      throw failure.getCause() instanceof RuntimeException thrown
+          ? thrown
+          : new IllegalStateException("cannot call " + method, failure);
     }
   }
 }

@@ -5,6 +5,7 @@ import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
 import com.hazelcast.spi.merge.MergingValue;
 import com.hazelcast.spi.merge.SplitBrainMergePolicy;
+import dev.vertxmesh.platform.HazelcastMembers;
 import dev.vertxmesh.protocol.Term;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
@@ -43,7 +44,7 @@ public final class HighestTermMergePolicy
 
   /** The epoch of a stored record, else its incarnation, else the lowest number of all. */
   private static Term term(MergingValue<Object> value) {
-    return value.getDeserializedValue() instanceof Long counter
+    return HazelcastMembers.valueOf(value) instanceof Long counter
         ? new Term(counter, 0)
         : read(value, HighestTermMergePolicy::termIn, new Term(Long.MIN_VALUE, 0));
   }
@@ -56,7 +57,7 @@ public final class HighestTermMergePolicy
   private static <T> T read(
       MergingValue<Object> value, Function<JsonObject, T> field, T otherwise) {
     try {
-      return value.getDeserializedValue() instanceof HazelcastJsonValue json
+      return HazelcastMembers.valueOf(value) instanceof HazelcastJsonValue json
           ? field.apply(new JsonObject(json.getValue()))
           : otherwise;
     } catch (DecodeException | ClassCastException foreign) {

@@ -9,6 +9,7 @@ import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleListener;
 import com.hazelcast.map.listener.EntryRemovedListener;
+import dev.vertxmesh.platform.EventBusMaps;
 import dev.vertxmesh.registry.Membership.MembershipChange.Kind;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
@@ -42,7 +43,7 @@ public final class Membership implements Members {
   public static final String NODE_ATTRIBUTE = "__vertx.nodeId";
 
   /** The map in which vertx-hazelcast keeps where each node listens. */
-  public static final String PLACES = "__vertx.nodeInfo";
+  public static final String PLACES = EventBusMaps.NODES;
 
   private final Vertx vertx;
   private final Source source;

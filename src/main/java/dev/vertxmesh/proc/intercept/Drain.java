@@ -2,6 +2,7 @@ package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.platform.Registrations;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
@@ -98,7 +99,9 @@ public final class Drain {
   /** Completes when their consumers are withdrawn. */
   private Future<?> withdraw(Collection<Endpoints> leaving, Duration limit) {
     Future<?> withdrawn =
-        Registrations.withdraw(vertx.eventBus(), leaving.stream().flatMap(Drain::serving).toList())
+        Registrations.withdraw(
+                vertx.eventBus(),
+                leaving.stream().flatMap(Drain::serving).map(TrackedConsumer::consumer).toList())
             .onFailure(
                 failure -> LOG.warn("Cannot withdraw the consumers of stopping actors", failure));
     List<TrackedServer> servers =

@@ -1,5 +1,6 @@
 package dev.vertxmesh.proc.intercept;
 
+import dev.vertxmesh.platform.Servers;
 import dev.vertxmesh.serving.netty.GoAway;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -8,7 +9,6 @@ import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.netty.handler.codec.http.websocketx.WebSocketFrameEncoder;
-import io.vertx.core.net.impl.ShutdownEvent;
 import java.time.Duration;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -30,21 +30,20 @@ final class LingeringShutdown extends ChannelInboundHandlerAdapter {
 
   @Override
   public void userEventTriggered(ChannelHandlerContext connection, Object event) {
-    if (event instanceof ShutdownEvent shutdown
-        && !shutdown.timeout().isZero()
-        && !linger.get().isZero()) {
+    Duration timeout = Servers.shutdownTimeout(event);
+    if (!timeout.isZero() && !linger.get().isZero()) {
       Duration quiet = linger.get();
       GoAway.announce(
           connection.pipeline(),
-          shutdown.timeout().minus(quiet).dividedBy(2),
-          () -> shutDownAfter(quiet, connection, shutdown));
+          timeout.minus(quiet).dividedBy(2),
+          () -> shutDownAfter(quiet, connection, event));
     } else {
       connection.fireUserEventTriggered(event);
     }
   }
 
   private static void shutDownAfter(
-      Duration quiet, ChannelHandlerContext connection, ShutdownEvent shutdown) {
+      Duration quiet, ChannelHandlerContext connection, Object shutdown) {
     ScheduledFuture<?> later =
         connection
             .executor()
@@ -53,7 +52,7 @@ final class LingeringShutdown extends ChannelInboundHandlerAdapter {
     connection.channel().closeFuture().addListener(closed -> later.cancel(false));
   }
 
-  private static void shutDown(ChannelHandlerContext connection, ShutdownEvent shutdown) {
+  private static void shutDown(ChannelHandlerContext connection, Object shutdown) {
     ChannelHandlerContext webSocket = connection.pipeline().context(WebSocketFrameEncoder.class);
     if (webSocket != null) {
       connection.pipeline().addAfter(webSocket.name(), null, new GoingAway());

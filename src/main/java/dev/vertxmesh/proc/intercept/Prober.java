@@ -1,6 +1,7 @@
 package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.model.ProbeUrl;
+import dev.vertxmesh.platform.Servers;
 import dev.vertxmesh.runtime.Contexts;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -13,8 +14,6 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.RequestOptions;
-import io.vertx.core.internal.http.HttpServerRequestInternal;
-import io.vertx.core.internal.http.HttpServerRequestWrapper;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -66,10 +65,11 @@ final class Prober {
     Handler<HttpServerRequest> onePath =
         request -> {
           if (request.method().equals(HttpMethod.GET) && request.uri().equals(url.path())) {
+            // A TLS server may redirect plain requests.
             server
                 .handler()
                 .orElseThrow()
-                .handle(server.usesTls() ? new OverTls(request) : request);
+                .handle(server.usesTls() ? Servers.overTls(request) : request);
           } else {
             request.response().setStatusCode(NOT_FOUND).end();
           }
@@ -77,28 +77,5 @@ final class Prober {
     return Contexts.on(
         server.context(),
         () -> vertx.createHttpServer().requestHandler(onePath).listen(0, LOOPBACK));
-  }
-
-  /** A probe that looks like the other requests of a TLS server, which may redirect plain ones. */
-  private static final class OverTls extends HttpServerRequestWrapper {
-
-    OverTls(HttpServerRequest request) {
-      super((HttpServerRequestInternal) request);
-    }
-
-    @Override
-    public boolean isSSL() {
-      return true;
-    }
-
-    @Override
-    public String scheme() {
-      return "https";
-    }
-
-    @Override
-    public String absoluteURI() {
-      return super.absoluteURI().replaceFirst("^http:", "https:");
-    }
   }
 }

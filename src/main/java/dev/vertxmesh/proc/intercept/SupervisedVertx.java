@@ -12,9 +12,10 @@ import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.MessageConsumer;
-import io.vertx.core.http.HttpServerBuilder;
+import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.net.NetServer;
 import io.vertx.core.net.ServerSSLOptions;
 import java.util.Arrays;
 import java.util.concurrent.Callable;
@@ -124,14 +125,15 @@ public final class SupervisedVertx {
   // Servers
 
   private Object supervise(Object created, boolean tls) {
-    if (created instanceof HttpServerBuilder) {
+    // What is not a server is an HttpServerBuilder, a type that Vert.x 5.0 lacks.
+    if (!(created instanceof HttpServer || created instanceof NetServer)) {
       AtomicBoolean builderTls = new AtomicBoolean();
       return Proxies.of(
           created,
           (method, arguments) -> {
             builderTls.compareAndSet(false, enablesTls(arguments));
             Object result = method.invoke(created, arguments);
-            return result == created ? result : supervise(result, builderTls.get());
+            return result instanceof HttpServer ? supervise(result, builderTls.get()) : result;
           });
     }
     return Caller.current()

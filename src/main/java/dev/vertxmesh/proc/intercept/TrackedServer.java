@@ -1,5 +1,7 @@
 package dev.vertxmesh.proc.intercept;
 
+import dev.vertxmesh.platform.RoutedRequest;
+import dev.vertxmesh.platform.Servers;
 import dev.vertxmesh.runtime.Contexts;
 import dev.vertxmesh.serving.Call;
 import dev.vertxmesh.serving.Shedding;
@@ -13,17 +15,14 @@ import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.impl.HttpServerConnection;
 import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.http.HttpServerInternal;
-import io.vertx.core.internal.net.NetServerInternal;
-import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetSocket;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** An actor's HTTP or TCP server: records its requests and shuts it down gracefully. */
@@ -100,13 +99,14 @@ final class TrackedServer {
   private void connect(NetSocket socket) {
     socket.shutdownHandler(
         timeout -> {
-          if (timeout.isZero() || !draining) {
+          // Vert.x 5.0 passes null, and calls this handler only if there is a timeout.
+          if (Duration.ZERO.equals(timeout) || !draining) {
             socket.close();
           }
         });
-    ChannelHandlerContext own = ((NetSocketInternal) socket).channelHandlerContext();
-    if (own.channel().isOpen()) {
-      own.pipeline().addFirst(new Unread());
+    Channel channel = Servers.channelOf(socket);
+    if (channel.isOpen()) {
+      channel.pipeline().addFirst(new Unread());
     }
     connectHandler.handle(socket);
   }
@@ -159,9 +159,7 @@ final class TrackedServer {
   }
 
   boolean isListening() {
-    return !(server instanceof HttpServerInternal http
-        ? http.isClosed()
-        : ((NetServerInternal) server).isClosed());
+    return !Servers.isClosed(server);
   }
 
   boolean isDraining() {
@@ -191,7 +189,7 @@ final class TrackedServer {
       Responses.endKeepAlive(request);
     }
     try {
-      application.handle(hasRouter ? new RoutedRequest(request, call) : request);
+      application.handle(hasRouter ? RoutedRequest.of(request, new Routing(call)) : request);
     } catch (Throwable escaped) {
       call.threw(escaped);
       throw escaped;
@@ -200,9 +198,20 @@ final class TrackedServer {
     }
   }
 
+  private record Routing(Call call) implements RoutedRequest.Listener {
+    @Override
+    public void routed(String mountPoint, String path, boolean exact) {
+      call.routed(mountPoint, path, exact);
+    }
+
+    @Override
+    public void caught(Throwable failure, int status) {
+      call.caught(failure, status);
+    }
+  }
+
   private Responses responses(HttpServerRequest request) {
-    Channel channel =
-        ((HttpServerConnection) request.connection()).channelHandlerContext().channel();
+    Channel channel = Servers.channelOf(request);
     Responses known = channel.attr(RESPONSES).get();
     if (known != null) {
       return known;
@@ -252,9 +261,11 @@ final class TrackedServer {
                   if (server instanceof HttpServer http) {
                     closing = true;
                     connections.forEach(Responses::endKeepAlive);
-                    http.shutdown(timeout).onComplete(closed);
+                    http.shutdown(timeout.toMillis(), TimeUnit.MILLISECONDS).onComplete(closed);
                   } else if (drainsTcp) {
-                    ((NetServer) server).shutdown(timeout).onComplete(closed);
+                    ((NetServer) server)
+                        .shutdown(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                        .onComplete(closed);
                   } else {
                     closed.complete();
                   }

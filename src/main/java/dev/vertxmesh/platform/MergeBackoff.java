@@ -1,4 +1,4 @@
-package dev.vertxmesh.node;
+package dev.vertxmesh.platform;
 
 import java.time.Duration;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package dev.vertxmesh.proc.intercept;
+package dev.vertxmesh.platform;
 
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
@@ -19,31 +19,30 @@ import java.util.stream.Collectors;
  * Stops new messages from being routed to consumers, which still handle those on their way. Vert.x
  * has no API for that: {@code unregister()} discards them.
  */
-final class Registrations {
+public final class Registrations {
+
+  private static final Field HANDLERS = PrivateMembers.field(EventBusImpl.class, "handlerMap");
+  private static final Method REMOVE_FROM_CLUSTER =
+      PrivateMembers.method(
+          EventBusImpl.class, "onLocalUnregistration", HandlerHolder.class, Completable.class);
+  private static final Method REMOVE_FROM_NODE =
+      PrivateMembers.method(EventBusImpl.class, "removeLocalRegistration", HandlerHolder.class);
 
   private final EventBus bus;
   private final Map<?, ?> handlers;
-  private final Method removeFromCluster =
-      Proxies.method(
-          EventBusImpl.class, "onLocalUnregistration", HandlerHolder.class, Completable.class);
-  private final Method removeFromNode =
-      Proxies.method(EventBusImpl.class, "removeLocalRegistration", HandlerHolder.class);
   private final List<Future<Void>> removals = new ArrayList<>();
 
-  private Registrations(EventBus bus) throws ReflectiveOperationException {
-    Field handlerMap = EventBusImpl.class.getDeclaredField("handlerMap");
-    handlerMap.setAccessible(true);
+  private Registrations(EventBus bus) {
     this.bus = bus;
-    this.handlers = (Map<?, ?>) handlerMap.get(bus);
+    this.handlers = (Map<?, ?>) PrivateMembers.read(HANDLERS, bus);
   }
 
   /**
    * Completes when the cluster has removed the registrations; senders learn of it a little later.
    */
-  static Future<?> withdraw(EventBus bus, List<TrackedConsumer> consumers) {
+  public static Future<?> withdraw(EventBus bus, List<? extends MessageConsumer<?>> consumers) {
     Map<String, Set<Object>> byAddress =
         consumers.stream()
-            .map(TrackedConsumer::consumer)
             .collect(Collectors.groupingBy(MessageConsumer::address, Collectors.toSet()));
     try {
       Registrations registrations = new Registrations(bus);
@@ -51,8 +50,8 @@ final class Registrations {
         registrations.withdraw(entry.getKey(), entry.getValue());
       }
       return Future.join(registrations.removals);
-    } catch (ReflectiveOperationException | IllegalStateException unsupportedVersion) {
-      return Future.failedFuture(unsupportedVersion);
+    } catch (ReflectiveOperationException failure) {
+      return Future.failedFuture(failure);
     }
   }
 
@@ -68,7 +67,7 @@ final class Registrations {
     }
     for (HandlerHolder<?> holder : leaving) {
       if (staying.stream().anyMatch(other -> holder.isLocalOnly() || !other.isLocalOnly())) {
-        removeFromNode.invoke(bus, holder);
+        REMOVE_FROM_NODE.invoke(bus, holder);
         holder
             .getContext()
             .closeFuture()
@@ -77,7 +76,7 @@ final class Registrations {
       }
       if (!holder.isLocalOnly()) {
         Promise<Void> removed = Promise.promise();
-        removeFromCluster.invoke(bus, holder, removed);
+        REMOVE_FROM_CLUSTER.invoke(bus, holder, removed);
         removals.add(removed.future());
       }
     }

@@ -1,4 +1,4 @@
-package dev.vertxmesh.node;
+package dev.vertxmesh.platform;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.hazelcast.cluster.Address;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.impl.HazelcastInstanceProxy;
+import dev.vertxmesh.node.TestCluster;
 import dev.vertxmesh.registry.Registry;
 import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;

@@ -1,4 +1,4 @@
-package dev.vertxmesh.node;
+package dev.vertxmesh.platform;
 
 import com.hazelcast.cluster.Address;
 import com.hazelcast.cluster.MembershipEvent;
@@ -15,7 +15,6 @@ import com.hazelcast.internal.cluster.impl.TcpIpJoiner;
 import com.hazelcast.internal.cluster.impl.operations.SplitBrainMergeValidationOp;
 import com.hazelcast.internal.server.ServerConnection;
 import com.hazelcast.internal.server.ServerConnectionManager;
-import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -44,7 +43,6 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
 
   private final String type;
   private final MergeBackoff backoff = new MergeBackoff();
-  private final Ticker ticker = Ticker.system();
   private boolean staysOut;
 
   /**
@@ -83,7 +81,7 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
   public void memberRemoved(MembershipEvent event) {
     onMemberRemoved(event.getMember());
     if (!event.getMember().isLiteMember()) {
-      backoff.onMemberLost(ticker.now());
+      backoff.onMemberLost(now());
     }
   }
 
@@ -106,7 +104,7 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
   }
 
   private Optional<String> obstacle(Address target) {
-    Duration remaining = backoff.remaining(ticker.now());
+    Duration remaining = backoff.remaining(now());
     if (!remaining.isZero()) {
       return Optional.of(
           "it has lost members again soon after a merge, and waits %s s. Check the network"
@@ -163,7 +161,7 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
   @Override
   public void stateChanged(LifecycleEvent event) {
     if (event.getState() == LifecycleState.MERGED) {
-      backoff.onMerged(ticker.now());
+      backoff.onMerged(now());
     }
   }
 
@@ -204,5 +202,9 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
     return !connection.isClient()
         && (connection.getRemoteUuid() == null
             || clusterService.getMember(connection.getRemoteUuid()) == null);
+  }
+
+  private static Duration now() {
+    return Duration.ofNanos(System.nanoTime());
   }
 }

@@ -1,4 +1,4 @@
-package dev.vertxmesh.node;
+package dev.vertxmesh.platform;
 
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;

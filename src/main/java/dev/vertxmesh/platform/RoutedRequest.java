@@ -1,6 +1,5 @@
-package dev.vertxmesh.proc.intercept;
+package dev.vertxmesh.platform;
 
-import dev.vertxmesh.serving.Call;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.internal.http.HttpServerRequestInternal;
 import io.vertx.core.internal.http.HttpServerRequestWrapper;
@@ -19,35 +18,38 @@ import java.util.Objects;
  * route matches. To learn which one, and what it throws, each router gets a first route that passes
  * everything on.
  */
-final class RoutedRequest extends HttpServerRequestWrapper {
+public final class RoutedRequest extends HttpServerRequestWrapper {
+
+  /** Learns what the routers do with one request. */
+  public interface Listener {
+    void routed(String mountPoint, String path, boolean exact);
+
+    void caught(Throwable failure, int status);
+  }
 
   private static final String OBSERVED = "vertx-mesh.observed";
 
   /** Deep enough for a lambda that uses a field of its verticle. */
   private static final int SEARCH_DEPTH = 2;
 
-  private static final Field DELEGATE = delegateField();
+  private static final Field DELEGATE =
+      PrivateMembers.field(HttpServerRequestWrapper.class, "delegate");
 
-  private final Call call;
+  private final Listener listener;
   private RoutingContextInternal routing;
 
-  RoutedRequest(HttpServerRequest request, Call call) {
+  private RoutedRequest(HttpServerRequest request, Listener listener) {
     super((HttpServerRequestInternal) request);
-    this.call = call;
+    this.listener = listener;
   }
 
-  private static Field delegateField() {
-    try {
-      Field field = HttpServerRequestWrapper.class.getDeclaredField("delegate");
-      field.setAccessible(true);
-      return field;
-    } catch (NoSuchFieldException otherVersion) {
-      throw new IllegalStateException("This version of Vert.x is not supported", otherVersion);
-    }
+  /** Returns the request to pass to a handler whose routers are observed. */
+  public static HttpServerRequest of(HttpServerRequest request, Listener listener) {
+    return new RoutedRequest(request, listener);
   }
 
   /** Observes the routers that a request handler is or refers to; returns whether there are any. */
-  static boolean observeRoutersOf(Object handler) {
+  public static boolean observeRoutersOf(Object handler) {
     List<Router> routers = new ArrayList<>();
     collect(handler, SEARCH_DEPTH, routers);
     routers.forEach(RoutedRequest::observe);
@@ -94,20 +96,16 @@ final class RoutedRequest extends HttpServerRequestWrapper {
       if (!context.failed()) {
         request.routing = (RoutingContextInternal) context;
       } else if (context.failure() != null) {
-        request.call.caught(context.failure(), context.statusCode());
+        request.listener.caught(context.failure(), context.statusCode());
       }
     }
     context.next();
   }
 
   private static Object unwrap(Object request) {
-    try {
-      return request instanceof HttpServerRequestWrapper && !(request instanceof RoutedRequest)
-          ? unwrap(DELEGATE.get(request))
-          : request;
-    } catch (IllegalAccessException hidden) {
-      return request;
-    }
+    return request instanceof HttpServerRequestWrapper && !(request instanceof RoutedRequest)
+        ? unwrap(PrivateMembers.read(DELEGATE, request))
+        : request;
   }
 
   @Override
@@ -132,7 +130,7 @@ final class RoutedRequest extends HttpServerRequestWrapper {
           observe(route.getSubRouter());
         }
         if (route.getPath() != null) {
-          call.routed(at.mountPoint(), route.getPath(), route.isExactPath());
+          listener.routed(at.mountPoint(), route.getPath(), route.isExactPath());
         }
         break;
       }

@@ -1,0 +1,60 @@
+package dev.vertxmesh.platform;
+
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.instance.impl.HazelcastInstanceProxy;
+import com.hazelcast.instance.impl.Node;
+import com.hazelcast.internal.cluster.Joiner;
+import com.hazelcast.spi.merge.MergingValue;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.VertxInternal;
+import io.vertx.spi.cluster.hazelcast.impl.ConversionUtils;
+import io.vertx.spi.cluster.hazelcast.impl.HazelcastObjectProviderImpl;
+import io.vertx.spi.cluster.hazelcast.spi.HazelcastObjectProvider;
+import java.lang.reflect.Method;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executors;
+
+/** What the API of a Hazelcast member does not offer, or not in every version. */
+public final class HazelcastMembers {
+
+  /** Hazelcast 5.3 has only the second, which later versions deprecate. */
+  private static final Method MERGING_VALUE =
+      PrivateMembers.optionalMethod(MergingValue.class, "getDeserializedValue")
+          .orElseGet(() -> PrivateMembers.method(MergingValue.class, "getValue"));
+
+  private HazelcastMembers() {}
+
+  /** How {@code member} finds others, which must be the same in a cluster; "" if it does not. */
+  public static String joinerType(HazelcastInstance member) {
+    Joiner joiner = nodeOf(member).getJoiner();
+    return joiner == null ? "" : joiner.getType();
+  }
+
+  /** The maps, locks and counters of vertx-hazelcast, on a member that has no cluster manager. */
+  public static HazelcastObjectProvider sharedData(Vertx vertx, HazelcastInstance member) {
+    HazelcastObjectProviderImpl provider = new HazelcastObjectProviderImpl();
+    provider.onJoin(
+        (VertxInternal) vertx, new ConversionUtils(), member, Executors.newCachedThreadPool());
+    return provider;
+  }
+
+  /** The deserialized value of an entry that is merged after a network partition. */
+  public static Object valueOf(MergingValue<?> entry) {
+    return PrivateMembers.call(MERGING_VALUE, entry);
+  }
+
+  static Node nodeOf(HazelcastInstance member) {
+    return ((HazelcastInstanceProxy) member).getOriginal().node;
+  }
+
+  /** Bypasses Hazelcast's default executor, which on two cores starts a thread for each result. */
+  static <T> Future<T> onContext(CompletionStage<T> invocation, Context context) {
+    Promise<T> result = ((ContextInternal) context).promise();
+    invocation.whenCompleteAsync(result::complete, Runnable::run);
+    return result.future();
+  }
+}
