@@ -141,32 +141,29 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
       throw new IllegalArgumentException(
           "mesh '" + name + "': the lease and the poll interval must not be negative");
     }
-    return new SpawnMesh(
-        InternalNames.requireMesh(name),
-        kind,
-        on,
-        members,
-        on.isPresent() ? 0 : hosts,
-        slice,
-        extent,
-        type,
-        config,
-        threading,
-        classPath,
-        jvmOptions,
-        lease,
-        poll,
-        Optional.empty(),
-        settings,
-        restart,
-        onEscape,
-        inbox,
-        updateOrder,
-        minHealthy,
-        replicas,
-        Optional.empty(),
-        persistent ? Optional.of(true) : Optional.empty(),
-        fastFailover,
-        keyMapping);
+    SpawnMesh.Builder spec = new SpawnMesh.Builder(InternalNames.requireMesh(name), kind);
+    spec.on = on;
+    spec.members = members;
+    spec.hosts = on.isPresent() ? 0 : hosts;
+    spec.slice = slice;
+    spec.extent = extent;
+    spec.type = type;
+    spec.config = config;
+    spec.threading = threading;
+    spec.classPath = classPath;
+    spec.jvmOptions = jvmOptions;
+    spec.lease = lease;
+    spec.poll = poll;
+    spec.settings = settings;
+    spec.restart = restart;
+    spec.onEscape = onEscape;
+    spec.inbox = inbox;
+    spec.updateOrder = updateOrder;
+    spec.minHealthy = minHealthy;
+    spec.replicas = replicas;
+    spec.persistent = persistent ? Optional.of(true) : Optional.empty();
+    spec.fastFailover = fastFailover;
+    spec.keyMapping = keyMapping;
+    return spec.build();
   }
 }

@@ -92,22 +92,19 @@ public final class RollOptions {
   }
 
   RollMesh request(String mesh, Duration deadline) {
-    return new RollMesh(
-        mesh,
-        classPath,
-        Optional.empty(),
-        jvmOptions,
-        type,
-        config,
-        atMost,
-        back,
-        reason,
-        deadline,
-        Optional.empty(),
-        minHealthy,
-        Optional.empty(),
-        accept,
-        watch,
-        version);
+    RollMesh.Builder roll = new RollMesh.Builder(mesh);
+    roll.classPath = classPath;
+    roll.jvmOptions = jvmOptions;
+    roll.type = type;
+    roll.config = config;
+    roll.atMost = atMost;
+    roll.back = back;
+    roll.reason = reason;
+    roll.deadline = deadline;
+    roll.minHealthy = minHealthy;
+    roll.accept = accept;
+    roll.watch = watch;
+    roll.version = version;
+    return roll.build();
   }
 }

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -221,6 +222,50 @@ public final class ControllerMessages {
           classPath.orElse(present).stream()
               .filter(entry -> jar.isEmpty() || !InternalNames.isUploadedJar(entry));
       return Stream.concat(jar.stream(), entries).toList();
+    }
+
+    /** Sets the components by name. One that is not set has the default of an absent JSON field. */
+    public static final class Builder {
+      private final String mesh;
+      public Optional<List<String>> classPath = Optional.empty();
+      public Optional<String> jar = Optional.empty();
+      public Optional<String> jvmOptions = Optional.empty();
+      public Optional<String> type = Optional.empty();
+      public Optional<JsonObject> config = Optional.empty();
+      public Integer atMost;
+      public Boolean back;
+      public String reason;
+      public Duration deadline;
+      public Optional<ServiceDefinition> service = Optional.empty();
+      public Optional<Duration> minHealthy = Optional.empty();
+      public Optional<Duration> stopDeadline = Optional.empty();
+      public Optional<List<String>> accept = Optional.empty();
+      public Optional<Duration> watch = Optional.empty();
+      public Optional<Integer> version = Optional.empty();
+
+      public Builder(String mesh) {
+        this.mesh = mesh;
+      }
+
+      public RollMesh build() {
+        return new RollMesh(
+            mesh,
+            classPath,
+            jar,
+            jvmOptions,
+            type,
+            config,
+            atMost,
+            back,
+            reason,
+            deadline,
+            service,
+            minHealthy,
+            stopDeadline,
+            accept,
+            watch,
+            version);
+      }
     }
   }
 
@@ -505,88 +550,39 @@ public final class ControllerMessages {
 
     /** The same mesh with another update order. */
     public SpawnMesh with(UpdateOrder order) {
-      return copy(extent, hosts, replicas, Optional.of(order), minHealthy);
+      return edit(copy -> copy.updateOrder = Optional.of(order));
     }
 
     /** The same service as a deployment leaves it, which names all of a version's options. */
     public SpawnMesh deployed(RollMesh version, UpdateOrder order) {
-      return copy(extent, hosts, replicas, Optional.of(order), Optional.empty()).with(version);
+      return edit(copy -> copy.minHealthy = Optional.empty()).with(order).with(version);
     }
 
     /** The same mesh with the changes of {@code roll}; refuses those that its kind ignores. */
     public SpawnMesh with(RollMesh roll) {
-      return new SpawnMesh(
-          mesh,
-          kind,
-          on,
-          members,
-          hosts,
-          slice,
-          extent,
-          roll.type().orElse(type),
-          roll.config().orElse(config),
-          threading,
-          roll.entries(classPath),
-          roll.jvmOptions().orElse(jvmOptions),
-          lease,
-          poll,
-          owner,
-          settings,
-          restart,
-          onEscape,
-          inbox,
-          updateOrder,
-          roll.minHealthy().or(() -> minHealthy),
-          replicas,
-          roll.service().or(() -> service),
-          persistent,
-          fastFailover,
-          keyMapping);
+      return edit(
+          copy -> {
+            copy.type = roll.type().orElse(type);
+            copy.config = roll.config().orElse(config);
+            copy.classPath = roll.entries(classPath);
+            copy.jvmOptions = roll.jvmOptions().orElse(jvmOptions);
+            copy.minHealthy = roll.minHealthy().or(() -> minHealthy);
+            copy.service = roll.service().or(() -> service);
+          });
     }
 
     /** The same mesh with other ranks on each member, or on other members. */
     public SpawnMesh resized(Extent each, int hostCount) {
-      return copy(each, hostCount, replicas, updateOrder, minHealthy);
+      return edit(
+          copy -> {
+            copy.extent = each;
+            copy.hosts = hostCount;
+          });
     }
 
     /** The same mesh with another number of replicas. */
     public SpawnMesh withReplicas(int count) {
-      return copy(extent, hosts, Optional.of(count), updateOrder, minHealthy);
-    }
-
-    private SpawnMesh copy(
-        Extent each,
-        int hostCount,
-        Optional<Integer> replicaCount,
-        Optional<UpdateOrder> order,
-        Optional<Duration> healthyFor) {
-      return new SpawnMesh(
-          mesh,
-          kind,
-          on,
-          members,
-          hostCount,
-          slice,
-          each,
-          type,
-          config,
-          threading,
-          classPath,
-          jvmOptions,
-          lease,
-          poll,
-          owner,
-          settings,
-          restart,
-          onEscape,
-          inbox,
-          order,
-          healthyFor,
-          replicaCount,
-          service,
-          persistent,
-          fastFailover,
-          keyMapping);
+      return edit(copy -> copy.replicas = Optional.of(count));
     }
 
     /** Refuses fields that were given, and would be ignored. */
@@ -599,6 +595,101 @@ public final class ControllerMessages {
               .collect(Collectors.joining(", "));
       if (!used && !idle.isEmpty()) {
         throw new IllegalArgumentException(idle + " would have no effect: only for " + user);
+      }
+    }
+
+    private SpawnMesh edit(Consumer<Builder> change) {
+      Builder copy = new Builder(mesh, kind);
+      copy.on = on;
+      copy.members = members;
+      copy.hosts = hosts;
+      copy.slice = slice;
+      copy.extent = extent;
+      copy.type = type;
+      copy.config = config;
+      copy.threading = threading;
+      copy.classPath = classPath;
+      copy.jvmOptions = jvmOptions;
+      copy.lease = lease;
+      copy.poll = poll;
+      copy.owner = owner;
+      copy.settings = settings;
+      copy.restart = restart;
+      copy.onEscape = onEscape;
+      copy.inbox = inbox;
+      copy.updateOrder = updateOrder;
+      copy.minHealthy = minHealthy;
+      copy.replicas = replicas;
+      copy.service = service;
+      copy.persistent = persistent;
+      copy.fastFailover = fastFailover;
+      copy.keyMapping = keyMapping;
+      change.accept(copy);
+      return copy.build();
+    }
+
+    /** Sets the components by name. One that is not set has the default of an absent JSON field. */
+    public static final class Builder {
+      private final String mesh;
+      private final MeshKind kind;
+      public Optional<String> on = Optional.empty();
+      public List<String> members;
+      public Integer hosts;
+      public Optional<Region> slice = Optional.empty();
+      public Extent extent;
+      public String type;
+      public JsonObject config;
+      public SpawnActors.Threading threading;
+      public List<String> classPath;
+      public String jvmOptions;
+      public Optional<Duration> lease = Optional.empty();
+      public Optional<Duration> poll = Optional.empty();
+      public Optional<Owner> owner = Optional.empty();
+      public Map<String, String> settings;
+      public Optional<Restart> restart = Optional.empty();
+      public Optional<EscapeAction> onEscape = Optional.empty();
+      public Optional<Integer> inbox = Optional.empty();
+      public Optional<UpdateOrder> updateOrder = Optional.empty();
+      public Optional<Duration> minHealthy = Optional.empty();
+      public Optional<Integer> replicas = Optional.empty();
+      public Optional<ServiceDefinition> service = Optional.empty();
+      public Optional<Boolean> persistent = Optional.empty();
+      public Optional<Boolean> fastFailover = Optional.empty();
+      public Optional<KeyMapping> keyMapping = Optional.empty();
+
+      public Builder(String mesh, MeshKind kind) {
+        this.mesh = mesh;
+        this.kind = kind;
+      }
+
+      public SpawnMesh build() {
+        return new SpawnMesh(
+            mesh,
+            kind,
+            on,
+            members,
+            hosts,
+            slice,
+            extent,
+            type,
+            config,
+            threading,
+            classPath,
+            jvmOptions,
+            lease,
+            poll,
+            owner,
+            settings,
+            restart,
+            onEscape,
+            inbox,
+            updateOrder,
+            minHealthy,
+            replicas,
+            service,
+            persistent,
+            fastFailover,
+            keyMapping);
       }
     }
   }

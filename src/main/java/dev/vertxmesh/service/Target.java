@@ -44,24 +44,15 @@ record Target(
             .or(() -> kept.flatMap(SpawnMesh::updateOrder))
             .or(OptionTable.UPDATE_ORDER::byDefault)
             .orElseThrow();
-    RollMesh version =
-        new RollMesh(
-            ServiceMessages.procMesh(request.service()),
-            Optional.empty(),
-            Optional.of(jar),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            1,
-            false,
-            "deployment",
-            null,
-            Optional.of(resolved.definition()),
-            OptionTable.MIN_HEALTHY.of(request).or(() -> kept.flatMap(SpawnMesh::minHealthy)),
-            Optional.empty(),
-            OptionTable.ACCEPT.of(request),
-            OptionTable.WATCH.of(request),
-            Optional.empty());
+    RollMesh.Builder roll = new RollMesh.Builder(ServiceMessages.procMesh(request.service()));
+    roll.jar = Optional.of(jar);
+    roll.reason = "deployment";
+    roll.service = Optional.of(resolved.definition());
+    roll.minHealthy =
+        OptionTable.MIN_HEALTHY.of(request).or(() -> kept.flatMap(SpawnMesh::minHealthy));
+    roll.accept = OptionTable.ACCEPT.of(request);
+    roll.watch = OptionTable.WATCH.of(request);
+    RollMesh version = roll.build();
     SpawnMesh spec =
         current
             .map(old -> old.deployed(version, order).withReplicas(replicas))

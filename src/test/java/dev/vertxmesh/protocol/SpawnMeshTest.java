@@ -1,0 +1,43 @@
+package dev.vertxmesh.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.vertxmesh.model.MeshKind;
+import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import io.vertx.core.json.JsonObject;
+import java.lang.reflect.RecordComponent;
+import java.util.Arrays;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class SpawnMeshTest {
+
+  @Test
+  void aBuilderHasTheDefaultsOfJson() {
+    assertThat(new SpawnMesh.Builder("web", MeshKind.PROCS).build())
+        .isEqualTo(Json.read(SpawnMesh.class, JsonObject.of("mesh", "web", "kind", "procs")));
+    assertThat(new RollMesh.Builder("web").build())
+        .isEqualTo(Json.read(RollMesh.class, JsonObject.of("mesh", "web")));
+  }
+
+  /** The compiler does not notice a new component that a copy would lose. */
+  @Test
+  void aCopyHasEveryComponent() {
+    Stream<String> read =
+        new ClassFileImporter()
+                .importClass(SpawnMesh.class)
+                .getMethod("edit", Consumer.class)
+                .getFieldAccesses()
+                .stream()
+                .filter(access -> access.getTargetOwner().isEquivalentTo(SpawnMesh.class))
+                .map(access -> access.getName());
+    assertThat(read)
+        .containsExactlyInAnyOrderElementsOf(
+            Arrays.stream(SpawnMesh.class.getRecordComponents())
+                .map(RecordComponent::getName)
+                .toList());
+  }
+}
