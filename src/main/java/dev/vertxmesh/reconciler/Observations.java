@@ -407,8 +407,21 @@ final class Observations {
       return restarting(
           ranks, slot, draft.words("the mesh is persistent", "the service is resumed"));
     }
+    if (hasLeftWithExternalProc(instance, detected)) {
+      return restarting(ranks, slot, "its proc has stopped, and may return");
+    }
     boolean finished = detected == DetectedBy.SELF && !end.isFailure();
     return slot.settled(finished ? Outcome.FINISHED : Outcome.FAILED);
+  }
+
+  /** Whether an application that shuts down has stopped an actor that restarts without a limit. */
+  private boolean hasLeftWithExternalProc(Instance instance, DetectedBy detected) {
+    Restart restart = draft.policy.restart();
+    return restart.isEnabled()
+        && restart.isForever()
+        && instance.member().host().isEmpty()
+        && instance.stop().isEmpty()
+        && detected == DetectedBy.REQUEST;
   }
 
   /** Whether a rolling update that is still running has started {@code instance}. */

@@ -6,6 +6,7 @@ import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.PlanLoop;
 import dev.vertxmesh.model.Region;
+import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
@@ -18,7 +19,9 @@ import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed.Target;
 import dev.vertxmesh.reconciler.Plan;
 import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -30,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,6 +63,7 @@ public final class ProcWatcher {
   private final Map<Integer, Target> pinned = new HashMap<>();
 
   private final long epoch;
+  private final boolean awaitsReturns;
 
   /** The proc of each block of ranks. */
   private List<ProcListing.Proc> procs;
@@ -91,6 +96,10 @@ public final class ProcWatcher {
     this.procs = known.stream().map(ProcWatcher::alone).toList();
     this.targets = known;
     this.unlisted = known.stream().allMatch(target -> target.member().host().isEmpty());
+    this.awaitsReturns =
+        unlisted
+            && known.stream().noneMatch(target -> Members.isAttached(target.member().node()))
+            && scope.spec().restart().filter(Restart::isForever).isPresent();
   }
 
   private static ProcListing.Proc alone(Target target) {
@@ -109,6 +118,11 @@ public final class ProcWatcher {
 
   public long epoch() {
     return epoch;
+  }
+
+  /** Whether the procs are external, and ranks wait for one that has left to return by its name. */
+  public boolean awaitsReturns() {
+    return awaitsReturns;
   }
 
   public List<Target> listed() {
@@ -300,9 +314,35 @@ public final class ProcWatcher {
 
   /** Completes with whether the controller has sent a listing. */
   private Future<Boolean> ask(Duration maxWait) {
+    if (awaitsReturns) {
+      return findExternal().map(false);
+    }
     return (unlisted ? askForState().map(false) : askForListing(maxWait))
         .recover(failure -> onSilence(failure).map(false))
         .onFailure(failure -> LOG.debug("{}: cannot read its procs", scope.mesh(), failure));
+  }
+
+  /** A mesh of external procs watches only their first JVMs, so the registry is asked instead. */
+  private Future<?> findExternal() {
+    return scope
+        .registry()
+        .procs()
+        .get(listed().stream().map(target -> target.member().name()).collect(Collectors.toSet()))
+        .onSuccess(
+            records -> {
+              procs = listed().stream().map(one -> alone(located(one.member(), records))).toList();
+              update();
+            });
+  }
+
+  private Target located(Member proc, List<ProcRecord> records) {
+    return records.stream()
+        .filter(record -> record.id().equals(proc.name()))
+        .map(ProcRecord::node)
+        .filter(scope.registry().membership()::isPresent)
+        .map(node -> Target.of(new Member(proc.name(), "", node, proc.rank(), proc.incarnation())))
+        .findAny()
+        .orElseGet(() -> Target.of(proc).with(Target.State.PENDING, ""));
   }
 
   private Future<Boolean> askForListing(Duration maxWait) {

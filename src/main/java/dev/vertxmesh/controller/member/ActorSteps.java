@@ -107,6 +107,8 @@ final class ActorSteps extends AgentSteps {
     boolean leaves =
         EventBusClient.isNobodyThere(failure)
             || OlderWording.outcome(failure).equals(Optional.of(RequestOutcome.PROC_CLOSED));
-    return leaves && !proc.host().isEmpty() ? Evidence.UNAVAILABLE : Evidence.REFUSED;
+    return leaves && (!proc.host().isEmpty() || procs.awaitsReturns())
+        ? Evidence.UNAVAILABLE
+        : Evidence.REFUSED;
   }
 }

@@ -7,11 +7,15 @@ import dev.vertxmesh.controller.port.PlanLoop;
 import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.runtime.LocalHealthMonitor;
+import io.vertx.core.Future;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -191,22 +195,23 @@ final class NodeMonitor {
     return mesh.members(observer.targets()).filter(member -> member.node().equals(node));
   }
 
-  /** A host on another node may have taken over the name, and with it the address. */
+  /** A host or an external proc on another node may have taken over the name and its address. */
   private void checkWhoAnswered(String node) {
     membersOn(node)
-        .filter(member -> !member.host().isEmpty())
         .findAny()
-        .ifPresent(
-            member ->
-                scope
-                    .registry()
-                    .hosts()
-                    .get(member.host())
-                    .onSuccess(
-                        found ->
-                            found
-                                .filter(host -> !host.node().equals(Members.memberOf(node)))
-                                .ifPresent(successor -> onUnanswered(node))));
+        .map(this::registeredNode)
+        .orElseGet(() -> Future.succeededFuture(Optional.empty()))
+        .onSuccess(
+            found ->
+                found
+                    .filter(other -> !Members.memberOf(other).equals(Members.memberOf(node)))
+                    .ifPresent(successor -> onUnanswered(node)));
+  }
+
+  private Future<Optional<String>> registeredNode(Member member) {
+    return member.host().isEmpty()
+        ? scope.registry().procs().get(member.name()).map(found -> found.map(ProcRecord::node))
+        : scope.registry().hosts().get(member.host()).map(found -> found.map(HostRecord::node));
   }
 
   private void onUnanswered(String node) {
