@@ -24,6 +24,7 @@ import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.Contexts;
+import dev.vertxmesh.runtime.OrphanCleaner;
 import dev.vertxmesh.service.Services;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.subscription.SubscriptionHub;
@@ -108,6 +109,7 @@ final class MeshClient {
     this.spawner = spawner;
     this.outbox = Outbox.of(vertx);
     this.pending = PendingCalls.of(vertx);
+    OrphanCleaner.of(vertx, settings);
   }
 
   Vertx vertx() {

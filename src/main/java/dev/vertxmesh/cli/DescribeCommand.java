@@ -7,6 +7,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -45,6 +46,9 @@ final class DescribeCommand extends ClientCommand {
     }
     List<JsonObject> places = Json.rows(mesh, "places");
     places.forEach(place -> locate(place, procs, mesh.getJsonObject("lease", new JsonObject())));
+    Optional.ofNullable(mesh.getJsonObject("lease"))
+        .map(lease -> lease.getLong("expires-in-ms"))
+        .ifPresent(left -> mesh.put("keepalive", "expires in " + left / 1000 + "s unless renewed"));
     List<JsonObject> events = Json.rows(mesh, "events");
     console.line(LogText.escape(mesh.getString("sentence")) + "\n");
     for (Map.Entry<String, Object> property : mesh) {

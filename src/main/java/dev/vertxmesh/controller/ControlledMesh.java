@@ -137,7 +137,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
     requests =
         new MeshRequests(
             mesh,
-            new MeshStatus(mesh, members, publisher, events, watch.poller()),
+            new MeshStatus(mesh, members, publisher, events, watch),
             commands,
             deployments,
             members
@@ -180,9 +180,14 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
   public Endpoint endpointFor(String name) {
     long limit = scope.settings().get(MeshSettings.MESSAGE_LIMIT);
     Endpoint endpoint = scope.client().endpoint(Addresses.controller(name), limit);
-    new EventQueries(mesh, publisher, events, owner).serve(endpoint, succession::changed);
+    new EventQueries(mesh, publisher, events, owner).serve(endpoint, this::storeSubscribers);
     requests.serve(endpoint);
     return endpoint.on(Action.FIND_RANKS, FindRanks.class, finder::find);
+  }
+
+  private Future<?> storeSubscribers() {
+    watch.onSubscribed();
+    return succession.changed();
   }
 
   /** The endpoint of this controller, which agents and other controllers use as well. */

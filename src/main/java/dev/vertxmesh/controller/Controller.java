@@ -25,6 +25,7 @@ import dev.vertxmesh.registry.ControllerStore.Fenced;
 import dev.vertxmesh.registry.Lineage;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.runtime.OrphanCleaner;
 import dev.vertxmesh.runtime.RegistrationKeeper;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
@@ -108,13 +109,36 @@ final class Controller {
 
   private Future<Void> spawnMesh() {
     InternalNames.requireMesh(order.spec().mesh());
+    OrphanCleaner orphans = node.orphans(order.settings());
+    return claimName()
+        .recover(refusal -> claimFromOrphan(orphans, refusal))
+        .compose(claimed -> consumer.open())
+        .compose(open -> registered(controlled.spawn()))
+        .recover(failure -> close().transform(closed -> Future.failedFuture(failure)));
+  }
+
+  private Future<Void> claimName() {
     return awaitQuorum(QUORUM_WAIT)
         .compose(quorum -> nextEpoch())
         .map(epoch -> ControllerContext.of(node, order, new Term(epoch, 0)))
         .compose(scope -> new ShapeFinder(scope).find().compose(found -> claim(scope, found)))
-        .compose(claimed -> consumer.open())
-        .compose(open -> registered(controlled.spawn()))
-        .recover(failure -> close().transform(closed -> Future.failedFuture(failure)));
+        .mapEmpty();
+  }
+
+  /** The name may belong to a mesh whose owner has crashed, and become free after its clean-up. */
+  private Future<Void> claimFromOrphan(OrphanCleaner orphans, Throwable refusal) {
+    if (!ErrorCode.CONFLICT.matches(refusal)) {
+      return Future.failedFuture(refusal);
+    }
+    return node.registry()
+        .meshes()
+        .get(order.spec().mesh())
+        .compose(
+            holder ->
+                holder.flatMap(MeshRecord::takeovers).isPresent()
+                    ? Future.<Void>failedFuture(refusal)
+                    : holder.map(orphans::awaitVerdict).orElseGet(Future::succeededFuture))
+        .compose(decided -> claimName());
   }
 
   /** Waits for quorum: a new mesh would replace one of the same name beyond a partition. */

@@ -4,6 +4,7 @@ import dev.vertxmesh.controller.port.ControllerNode;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.runtime.OrphanCleaner;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -13,6 +14,9 @@ import java.util.Optional;
 interface ControllerHost extends ControllerNode {
 
   LocalControllers controllers();
+
+  /** Returns the cleaner of this node, which starts with these settings unless it is running. */
+  OrphanCleaner orphans(Settings settings);
 
   /** Starts {@code controller}, and stops it when it is undeployed or the node shuts down. */
   Future<?> deploy(Controller controller);

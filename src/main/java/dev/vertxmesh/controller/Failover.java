@@ -208,7 +208,7 @@ final class Failover {
   /** Only a majority knows that a resident mesh was never stored, or was deleted. */
   private Future<Void> removeUnlessStored(MeshRecord mesh) {
     if (mesh.takeovers().isEmpty()) {
-      return registry.meshes().remove(mesh).mapEmpty();
+      return node.orphans(settings).removeDeparted(mesh);
     }
     if (!node.quorum().holds()) {
       return Future.succeededFuture();

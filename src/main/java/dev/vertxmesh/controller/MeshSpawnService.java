@@ -16,6 +16,7 @@ import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.OrphanCleaner;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
@@ -103,6 +104,7 @@ public final class MeshSpawnService extends VerticleBase {
   public Future<?> start() {
     Settings settings = given.orElseGet(() -> Settings.ofVerticle(Json.flatten(config())));
     Membership cluster = Registry.of(vertx).membership();
+    OrphanCleaner.of(vertx, settings);
     ActionConsumer orders = consumerAt(Addresses.spawn(), settings);
     membership = Optional.of(cluster.watch(this::onMembership));
     return orders

@@ -9,7 +9,7 @@ import dev.vertxmesh.controller.member.MeshMembers;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.stored.Versions;
-import dev.vertxmesh.controller.watch.Poller;
+import dev.vertxmesh.controller.watch.MeshWatch;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.model.Ranks;
@@ -39,7 +39,7 @@ record MeshStatus(
     MeshMembers members,
     EventPublisher publisher,
     RankEvents events,
-    Poller poller) {
+    MeshWatch watch) {
 
   /**
    * The maximum number of terminations in the state of a mesh. The event pages list all of them.
@@ -67,10 +67,10 @@ record MeshStatus(
         publisher.stalled().intersect(alive),
         events.forced(),
         publisher.subscribers().count(),
-        poller.stalls(),
+        watch.poller().stalls(),
         log.latestEnds(MAX_ENDS, scope.now()),
         log.forgotten(),
-        poller.lease(),
+        watch.lease(),
         Optional.of(mesh.policy().restart())
             .filter(Restart::isEnabled)
             .map(policy -> new MeshState.Restarts(policy, events.recentRestarts(), mesh.pending())),

@@ -9,7 +9,9 @@ import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.AgentMetrics;
 import dev.vertxmesh.runtime.Contexts;
 import dev.vertxmesh.runtime.LocalHub;
+import dev.vertxmesh.runtime.OrphanCleaner;
 import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.settings.Settings;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -49,6 +51,11 @@ record VertxNode(Vertx vertx, Scheduler scheduler, MeshRegistry registry)
         .sharedData()
         .<String, LocalControllers>getLocalMap(LocalControllers.class.getName())
         .computeIfAbsent("", absent -> new LocalControllers(scheduler));
+  }
+
+  @Override
+  public OrphanCleaner orphans(Settings settings) {
+    return OrphanCleaner.of(vertx, settings);
   }
 
   @Override

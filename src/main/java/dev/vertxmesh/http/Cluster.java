@@ -45,6 +45,7 @@ import dev.vertxmesh.protocol.TrafficReport.Query;
 import dev.vertxmesh.registry.ControllerClient;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.registry.Leases;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.Registry;
@@ -64,6 +65,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -166,6 +168,16 @@ class Cluster {
 
   Future<MeshState> state(String name) {
     return mesh.find(name).compose(MeshHandle::state);
+  }
+
+  /** Returns the time until the keepalive of an owned mesh expires, if the map answers promptly. */
+  Future<Optional<Duration>> keepalive(MeshRecord of) {
+    return Registry.of(vertx)
+        .leases()
+        .of(of)
+        .timeout(PROC_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .map(found -> found.map(Leases.Entry::left))
+        .otherwise(Optional.empty());
   }
 
   /** The reports of those procs of an actor mesh or a standalone service that answer promptly. */

@@ -168,10 +168,13 @@ final class ClusterJson {
   }
 
   private static JsonObject lease(long epoch, LeaseStatus lease) {
-    return new JsonObject()
-        .put("epoch", epoch)
-        .put("duration-ms", lease.lease().toMillis())
-        .put("left", list(lease.left(), Json::toJson));
+    JsonObject json =
+        new JsonObject()
+            .put("epoch", epoch)
+            .put("duration-ms", lease.lease().toMillis())
+            .put("left", list(lease.left(), Json::toJson));
+    lease.expiresIn().ifPresent(left -> json.put("expires-in-ms", left.toMillis()));
+    return json;
   }
 
   static JsonObject events(MeshRecord mesh, EventPage page) {

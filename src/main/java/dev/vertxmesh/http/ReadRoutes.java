@@ -181,7 +181,23 @@ record ReadRoutes(
                 described
                     .result()
                     .mergeIn(ClusterJson.events(mesh, found.resultAt(1)))
-                    .mergeIn(found.resultAt(2)));
+                    .mergeIn(found.resultAt(2)))
+        .recover(
+            failure ->
+                cluster
+                    .keepalive(mesh)
+                    .map(left -> left.map(time -> withExpiry(failure, time)).orElse(failure))
+                    .compose(Future::failedFuture));
+  }
+
+  /** Without its controller, all that is known about an owned mesh is when it expires. */
+  private static Throwable withExpiry(Throwable failure, Duration left) {
+    HttpProblem problem = HttpProblem.of(failure);
+    String message =
+        "%s. The keepalive of the mesh expires in %s s; unless its owner renews it, the mesh is then cleaned up";
+    return problem
+        .kind()
+        .because(message.formatted(problem.getMessage(), left.toSeconds()), failure);
   }
 
   /** The field {@code evidence} of a service's replicas; no field for any other mesh. */

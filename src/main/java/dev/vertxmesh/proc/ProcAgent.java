@@ -44,6 +44,7 @@ import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.runtime.Contexts;
 import dev.vertxmesh.runtime.HeldLeases.Lease;
 import dev.vertxmesh.runtime.LeaseMonitor;
+import dev.vertxmesh.runtime.OrphanCleaner;
 import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import dev.vertxmesh.runtime.RegistrationKeeper;
 import dev.vertxmesh.runtime.Scheduler;
@@ -256,6 +257,7 @@ public final class ProcAgent extends AgentVerticle {
         .onSuccess(
             done -> {
               loops.start();
+              directory.registry().ifPresent(external -> OrphanCleaner.of(vertx, settings));
               registration = Optional.of(registrationKeeper());
               registration.get().begin();
               LOG.info("proc {}: starting → running: takes actors at {}", proc(), address());

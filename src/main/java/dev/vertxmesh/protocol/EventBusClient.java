@@ -93,13 +93,17 @@ public class EventBusClient implements Transport {
   public Consumer<EncodedMessage> topic(String address, Action action) {
     // Without a local consumer, Vert.x would ask the cluster for consumers at each message.
     vertx.eventBus().localConsumer(address, ignored -> {});
-    return message ->
-        vertx
-            .eventBus()
-            .publish(
-                address,
-                message.json(),
-                new DeliveryOptions().addHeader(Headers.ACTION, action.text()));
+    return message -> publish(address, action, message);
+  }
+
+  @Override
+  public void publish(String address, Action action, EncodedMessage message) {
+    vertx
+        .eventBus()
+        .publish(
+            address,
+            message.json(),
+            new DeliveryOptions().addHeader(Headers.ACTION, action.text()));
   }
 
   @Override

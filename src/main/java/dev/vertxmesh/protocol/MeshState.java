@@ -409,8 +409,17 @@ public record MeshState(
    * The leases that a controller renews.
    *
    * @param lease how long one lasts after a renewal
+   * @param expiresIn the time until the keepalive of an owned mesh expires, unless it is renewed
    */
-  public record LeaseStatus(@JsonProperty("lease-ms") Duration lease, List<Left> left) {
+  public record LeaseStatus(
+      @JsonProperty("lease-ms") Duration lease,
+      List<Left> left,
+      @JsonProperty("expires-in-ms") Optional<Duration> expiresIn) {
+
+    /** Creates the status of a mesh without a keepalive. */
+    public LeaseStatus(Duration lease, List<Left> left) {
+      this(lease, left, Optional.empty());
+    }
 
     /**
      * The remaining lease of one agent.

@@ -21,6 +21,9 @@ public interface Transport {
   /** Returns a publisher to all consumers of {@code address}; they acknowledge nothing. */
   Consumer<EncodedMessage> topic(String address, Action action);
 
+  /** Publishes a single message, for which a {@link #topic} is not worth keeping. */
+  void publish(String address, Action action, EncodedMessage message);
+
   /** Creates an endpoint that is not open yet, and rejects requests above {@code maxBytes}. */
   Endpoint endpoint(String address, long maxBytes);
 

@@ -19,6 +19,8 @@ public interface MeshRegistry {
 
   Records<MeshRecord> meshes();
 
+  Leases leases();
+
   /** An epoch above all earlier ones. */
   Future<Long> nextEpoch();
 

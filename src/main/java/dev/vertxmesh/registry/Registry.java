@@ -66,6 +66,7 @@ public final class Registry implements MeshRegistry, Shareable {
   private final RecordMap<ProcRecord> procs;
   private final RecordMap<MeshRecord> meshes;
   private final RecordMap<ControllerRecord> controllers;
+  private final Leases leases;
   private final Membership membership;
   private volatile ControllerStore controllerStore;
 
@@ -86,6 +87,8 @@ public final class Registry implements MeshRegistry, Shareable {
     procs = new RecordMap<>(RecordMap.Kind.PROCS, instance, this);
     meshes = new RecordMap<>(RecordMap.Kind.MESHES, instance, this);
     controllers = new RecordMap<>(RecordMap.Kind.CONTROLLERS, instance, this);
+    leases =
+        instance.isPresent() ? new LeaseMap(instance.get(), this) : new LeaseMap.ThroughHost(this);
     controllerStore = new ControllerStore.InMemory(controllers);
     Membership.Source source =
         host.orElseGet(() -> new Membership.HazelcastMember(vertx, manager(vertx), instance.get()));
@@ -172,6 +175,11 @@ public final class Registry implements MeshRegistry, Shareable {
   /** The map underneath {@link #controllers()}. */
   public RecordMap<ControllerRecord> controllerMap() {
     return controllers;
+  }
+
+  @Override
+  public Leases leases() {
+    return leases;
   }
 
   @Override
@@ -345,6 +353,9 @@ public final class Registry implements MeshRegistry, Shareable {
   private Future<List<String>> serve(RecordMap.Call call) {
     if (call.map().equals(EPOCHS)) {
       return nextEpoch().map(epoch -> List.of(epoch.toString()));
+    }
+    if (call.map().equals(LeaseMap.NAME)) {
+      return LeaseMap.serve(leases, call);
     }
     if (call.changes() && !call.map().equals(meshes.name())) {
       return Future.failedFuture("a proc may change the meshes in the registry, and nothing else");

@@ -79,6 +79,10 @@ final class EventSequencer {
     return unknownEpoch;
   }
 
+  long epoch() {
+    return epoch;
+  }
+
   /** The number of the last notice that was returned in order. */
   long last() {
     return last;

@@ -102,8 +102,15 @@ final class MeshSubscription {
   }
 
   void onNotice(Notice notice) {
-    take(List.of(notice));
-    catchUp();
+    // The node that cleans up an orphan sends this event, outside of the controller's sequence.
+    Optional<MeshEvent> lost =
+        notice.failures().stream().filter(event -> event.kind() == Kind.CONTROLLER_LOST).findAny();
+    if (lost.isEmpty()) {
+      take(List.of(notice));
+      catchUp();
+    } else if (notice.epoch() == sequencer.epoch()) {
+      controllerLost(lost.get());
+    }
   }
 
   void onNodeLeft(String node) {
@@ -272,11 +279,14 @@ final class MeshSubscription {
   }
 
   private void controllerLost(DetectedBy learned, String reason) {
+    String message = "timed out reaching controller " + Addresses.controller(mesh) + ": " + reason;
+    controllerLost(event(Kind.CONTROLLER_LOST, Status.TIMEOUT, Cause.of(learned, message)));
+  }
+
+  private void controllerLost(MeshEvent lost) {
     if (closed) {
       return;
     }
-    String message = "timed out reaching controller " + Addresses.controller(mesh) + ": " + reason;
-    MeshEvent lost = event(Kind.CONTROLLER_LOST, Status.TIMEOUT, Cause.of(learned, message));
     LOG.warn("{}", lost);
     confirmAll();
     subscribed.send(lost);

@@ -115,6 +115,7 @@ final class ClientCommandsTest {
         .doesNotContainPattern("(?m)^(status|health|restarts) ")
         .contains("message       killed by signal 9 (KILL)")
         .containsPattern("workers\\.0\\.1 +0 +alpha +18 +52s")
+        .containsPattern("keepalive +expires in 47s unless renewed")
         .containsPattern("1 +1 +failed")
         .contains("last output\n    loading model");
   }

@@ -11,6 +11,7 @@ import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.runtime.AgentMetrics;
 import dev.vertxmesh.runtime.LocalHub;
+import dev.vertxmesh.runtime.OrphanCleaner;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
@@ -28,6 +29,8 @@ public final class SimulatedControllers {
 
     /** Runs {@code work} on this context, and completes on the caller's. */
     Future<Void> call(Supplier<Future<?>> work);
+
+    void execute(Runnable task);
 
     /** Cancels the timers and closes the endpoints of this context. */
     void close();
@@ -50,6 +53,7 @@ public final class SimulatedControllers {
   private final Settings settings;
   private final Node node;
   private final Failover failover;
+  private final OrphanCleaner orphans;
   private final Endpoint handovers;
   private final Map<Controller, Deployment> deployed = new LinkedHashMap<>();
 
@@ -58,6 +62,13 @@ public final class SimulatedControllers {
     this.settings = settings;
     this.node = new Node();
     this.failover = new Failover(node, settings);
+    this.orphans =
+        new OrphanCleaner(
+            host.newDeployment()::execute,
+            host.scheduler(),
+            host.transport(0),
+            host.storage(),
+            settings);
     this.handovers =
         host.transport(0)
             .endpoint(Addresses.spawn(host.storage().membership().localNode()), Long.MAX_VALUE)
@@ -66,7 +77,13 @@ public final class SimulatedControllers {
   }
 
   public Future<?> start() {
+    orphans.start();
     return handovers.open().compose(open -> failover.start());
+  }
+
+  /** Leaves the meshes of lost nodes to their leases, as a node that is no host does. */
+  public void stopFailover() {
+    failover.stop();
   }
 
   /** Spawns a resident mesh. */
@@ -125,6 +142,11 @@ public final class SimulatedControllers {
     @Override
     public LocalControllers controllers() {
       return controllers;
+    }
+
+    @Override
+    public OrphanCleaner orphans(Settings ignored) {
+      return orphans;
     }
 
     @Override

@@ -114,6 +114,9 @@ final class FakeCluster extends Cluster {
   /** What hosts are answered with, when that is not at once. */
   volatile Optional<Future<List<HostRecord>>> slowly = Optional.empty();
 
+  /** If present, no controller answers, and the keepalives expire after this time. */
+  volatile Optional<Duration> orphanExpiry = Optional.empty();
+
   FakeCluster(String name) {
     super(null, null);
     this.name = name;
@@ -319,7 +322,14 @@ final class FakeCluster extends Cluster {
 
   @Override
   Future<MeshState> state(String mesh) {
-    return Future.succeededFuture(state(mesh, Status.FAILED, Ranks.none()));
+    return orphanExpiry.isPresent()
+        ? Future.failedFuture(ErrorCode.UNAVAILABLE.because("no answer"))
+        : Future.succeededFuture(state(mesh, Status.FAILED, Ranks.none()));
+  }
+
+  @Override
+  Future<Optional<Duration>> keepalive(MeshRecord of) {
+    return Future.succeededFuture(orphanExpiry);
   }
 
   private static MeshState state(String mesh, Status ofRank1, Ranks forced) {
@@ -346,7 +356,8 @@ final class FakeCluster extends Cluster {
         Optional.of(
             new LeaseStatus(
                 Duration.ofMinutes(1),
-                List.of(new LeaseStatus.Left("workers.0.1", Duration.ofSeconds(52))))),
+                List.of(new LeaseStatus.Left("workers.0.1", Duration.ofSeconds(52))),
+                Optional.of(Duration.ofSeconds(47)).filter(left -> mesh.equals("scores")))),
         Optional.of(new MeshState.Restarts(Restart.onFailure(), 1, Ranks.of(1))));
   }
 

@@ -53,9 +53,17 @@ final class TestJvm implements AutoCloseable {
     return start(directory, command, Map.of(), json(true, settings));
   }
 
-  /** Starts an application that deploys {@code mesh:host}, as in the README. */
-  static TestJvm embeddedHost(Path directory, Map<String, String> settings) {
-    return start(directory, List.of(), Map.of(), json(true, settings).put("embedded", true));
+  /**
+   * Starts an application that holds cluster data, and closes its Vert.x in a shutdown hook. It
+   * deploys {@code mesh:host} or {@code mesh:proc} if the settings name a host or a proc.
+   *
+   * @param prefix a command that runs the JVM, or none
+   * @param jvmOptions may replace the class path
+   */
+  static TestJvm application(
+      Path directory, Map<String, String> settings, List<String> prefix, String... jvmOptions) {
+    return start(
+        directory, prefix, Map.of(), json(false, settings).put("application", true), jvmOptions);
   }
 
   private static JsonObject json(boolean host, Map<String, String> settings) {
@@ -65,11 +73,16 @@ final class TestJvm implements AutoCloseable {
   }
 
   private static TestJvm start(
-      Path directory, List<String> prefix, Map<String, String> variables, JsonObject arguments) {
+      Path directory,
+      List<String> prefix,
+      Map<String, String> variables,
+      JsonObject arguments,
+      String... jvmOptions) {
     List<String> command = new ArrayList<>(prefix);
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
     command.addAll(List.of("@launcher/jvm.options", "-cp", System.getProperty("java.class.path")));
+    command.addAll(List.of(jvmOptions));
     command.addAll(List.of(TestMain.class.getName(), arguments.encode()));
     try {
       Path output = Files.createTempFile(directory, "jvm", ".log");
@@ -133,6 +146,16 @@ final class TestJvm implements AutoCloseable {
     lease.ifPresent(
         length -> order.put("lease", length.toMillis()).put("poll", length.toMillis() / 8));
     return order;
+  }
+
+  /** Forms a mesh of one external proc. */
+  void watchProc(String mesh, String proc) {
+    awaitDone(order(JsonObject.of("do", "external", "mesh", mesh, "proc", proc)));
+  }
+
+  /** Moves the {@link SteppedClock} of this JVM forward. */
+  void stepClock(Duration step) {
+    awaitDone(order(JsonObject.of("do", "step-clock", "step", step.toMillis())));
   }
 
   void subscribe(String mesh) {

@@ -1,6 +1,7 @@
 package dev.vertxmesh.real;
 
 import static dev.vertxmesh.real.RealCluster.await;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.ActorSpec;
 import dev.vertxmesh.HostSpec;
@@ -13,6 +14,7 @@ import dev.vertxmesh.node.ClusterOptions;
 import dev.vertxmesh.node.ClusteredVertx;
 import dev.vertxmesh.node.HostNode;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.SettingsLayer;
 import io.vertx.core.DeploymentOptions;
@@ -24,11 +26,14 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * A JVM of a test, which may be killed at any moment: a host, or a user's node that joins the
@@ -69,9 +74,10 @@ public final class TestMain {
     JsonObject json = given.getJsonObject("settings");
     Map<String, String> settings = new HashMap<>(RealCluster.SLOW_STARTS);
     json.forEach(entry -> settings.put(entry.getKey(), (String) entry.getValue()));
-    if (given.getBoolean("embedded", false)) {
-      Vertx vertx = embedHost(settings);
-      new TestMain(Mesh.create(vertx), HostSpec.all()).run("", vertx::close);
+    if (given.getBoolean("application", false)) {
+      Vertx vertx = startApplication(settings);
+      new TestMain(Mesh.create(vertx, new MeshOptions(json)), HostSpec.all())
+          .run(Registry.of(vertx).membership().localAddress(), vertx::close);
     } else if (given.getBoolean("host")) {
       settings.put("mesh.admin.enabled", "false");
       HostNode node = await(startHost(settings, given.getJsonArray("members")));
@@ -85,15 +91,37 @@ public final class TestMain {
     }
   }
 
-  private static Vertx embedHost(Map<String, String> settings) {
+  /** Joins the cluster that the settings name as a data member, or founds it. */
+  static Vertx join(Map<String, String> settings) {
     ClusterOptions options =
         new ClusterOptions()
             .clusterName(settings.get("mesh.cluster.name"))
-            .port(Integer.parseInt(settings.get("mesh.cluster.port")))
-            .members(List.of(settings.get("mesh.cluster.members").split(",")));
+            .networkInterface(settings.getOrDefault("mesh.cluster.interface", "127.0.0.1"))
+            .ephemeralPort()
+            .joinDeadline(RealCluster.GENEROUS)
+            .members(Stream.ofNullable(settings.get("mesh.cluster.members")).toList());
+    Optional.ofNullable(settings.get("mesh.cluster.config"))
+        .map(Path::of)
+        .ifPresent(options::configFile);
+    Optional.ofNullable(settings.get("mesh.cluster.keys")).map(Path::of).ifPresent(options::keys);
+    return await(ClusteredVertx.start(options));
+  }
+
+  private static Vertx startApplication(Map<String, String> settings) {
+    Vertx vertx = join(settings);
+    // On a busy machine it may have founded a cluster of its own, which has yet to merge.
+    Optional.ofNullable(settings.get("mesh.cluster.members"))
+        .ifPresent(
+            member ->
+                RealCluster.eventually(
+                    () -> assertThat(ClusteredVertx.memberAddresses(vertx)).contains(member)));
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> await(vertx.close())));
     JsonObject config = new JsonObject(new HashMap<>(settings)).put("mesh.admin.enabled", "false");
-    Vertx vertx = await(ClusteredVertx.start(options));
-    await(vertx.deployVerticle("mesh:host", new DeploymentOptions().setConfig(config)));
+    for (String role : List.of("host", "proc")) {
+      if (settings.containsKey("mesh." + role + ".name")) {
+        await(vertx.deployVerticle("mesh:" + role, new DeploymentOptions().setConfig(config)));
+      }
+    }
     return vertx;
   }
 
@@ -123,6 +151,8 @@ public final class TestMain {
       case "procs" -> spawnProcs(name, order);
       case "actors" -> spawnActors(name, order);
       case "subscribe" -> await(await(mesh.find(name)).subscribe(ReceivedFailure::print));
+      case "external" -> await(mesh.procs(name, order.getString("proc")));
+      case "step-clock" -> SteppedClock.step(duration(order, "step"));
       case "stop" -> stop(name);
       default -> throw new IllegalArgumentException(order.encode());
     }

@@ -14,6 +14,7 @@ final class Cluster {
   private static final long HEARTBEAT_TIMEOUT_MILLIS = 15_000;
   private static final Duration ROUND = Duration.ofSeconds(1);
   private static final double MERGE_CHANCE_PER_ROUND = 0.25;
+  private static final double EXPIRY_CHANCE_PER_ROUND = 0.2;
 
   /** The probability with which a call of the registry fails. */
   double failureRate;
@@ -21,10 +22,14 @@ final class Cluster {
   /** Until when members drop and add each other without agreeing on it. */
   long disagreesUntil = Long.MIN_VALUE;
 
+  /** Whether the calls of {@code mesh.leases} hang until their deadline. */
+  boolean leasesHang;
+
   private final Timeline timeline;
   private final Network network;
   private final List<Side> sides = new ArrayList<>();
   private long wholeAt;
+  private long wallClockOffset;
 
   Cluster(Network network) {
     this.timeline = network.timeline;
@@ -95,7 +100,35 @@ final class Cluster {
         && network.passesMembers(other.machine, one.machine);
   }
 
+  long wallClock() {
+    return timeline.now() + wallClockOffset;
+  }
+
+  void stepWallClock(Duration step) {
+    network.history.step("the wall clock steps by " + step);
+    wallClockOffset += step.toMillis();
+  }
+
+  void clearLeases() {
+    network.history.step("clear mesh.leases");
+    sides.forEach(side -> side.leases.removeIf(any -> true));
+  }
+
+  /** Hazelcast finds expired entries late, and notifies only the members that it reaches then. */
+  private void expireLeases(Side side) {
+    for (Side.Lease lease : side.leases.list()) {
+      if (lease.expiresAt() <= wallClock() && timeline.chance(EXPIRY_CHANCE_PER_ROUND)) {
+        side.leases.remove(lease);
+        side.members.stream()
+            .filter(member -> areConnected(side.ownerOf(lease.record().mesh()), member))
+            .flatMap(member -> member.expiryListeners.stream())
+            .forEach(listener -> listener.accept(lease.record()));
+      }
+    }
+  }
+
   private void round() {
+    sides.forEach(this::expireLeases);
     sides.forEach(Side::clean);
     if (sides.size() > 1 && timeline.chance(MERGE_CHANCE_PER_ROUND)) {
       mergeTwo();

@@ -19,7 +19,8 @@ final class Context implements SimulatedControllers.Deployment {
     this.jvm = jvm;
   }
 
-  void execute(Runnable task) {
+  @Override
+  public void execute(Runnable task) {
     timeline.schedule(this, 0, task);
   }
 

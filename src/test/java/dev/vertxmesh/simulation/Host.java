@@ -230,6 +230,10 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
     return spawned.future();
   }
 
+  void stopFailover() {
+    jvm.execute(controllers::stopFailover);
+  }
+
   Future<Deployed> deploy(DeployService request) {
     Promise<Deployed> deployed = Promise.promise();
     SimulatedDeployer ports = new SimulatedDeployer(this);

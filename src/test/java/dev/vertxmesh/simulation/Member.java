@@ -1,5 +1,6 @@
 package dev.vertxmesh.simulation;
 
+import dev.vertxmesh.registry.LeaseRecord;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** One run of a host in the cluster, and its view of the other members. */
 final class Member implements Members {
@@ -26,6 +28,8 @@ final class Member implements Members {
 
   /** They get each record that is written to the registry, or removed from it. */
   final List<BiConsumer<Object, Boolean>> entryListeners = new ArrayList<>();
+
+  final List<Consumer<LeaseRecord>> expiryListeners = new ArrayList<>();
 
   Side side;
 

@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 
 /**
  * One seed: a random setup, random commands and faults, a recovery, convergence, and a last
- * failover. Of ten seeds, six command meshes, three deploy a service, and one reuses a stopped
- * name.
+ * failover. Of twenty seeds, eleven command meshes, six deploy a service, two reuse a stopped name,
+ * and one has owned meshes.
  */
 final class RandomRun {
 
@@ -44,6 +44,13 @@ final class RandomRun {
       switch (Math.floorMod(seed, 10)) {
         case 0, 5, 7 -> deployService();
         case 3 -> reuseName();
+        case 9 -> {
+          if (Math.floorMod(seed, 20) == 9) {
+            ownMeshes();
+          } else {
+            commandMeshes();
+          }
+        }
         default -> commandMeshes();
       }
       return Optional.empty();
@@ -78,6 +85,24 @@ final class RandomRun {
     if (anyFailed || timeline.chance(persistent ? 0.3 : 0.1)) {
       Settlement.check(world, persistent ? faults::cutPower : () -> crashControllers(faults));
     }
+  }
+
+  private void ownMeshes() {
+    world.start("a", "b", "c");
+    if (timeline.chance(0.7)) {
+      world.hosts().forEach(Host::stopFailover);
+    }
+    OwnedMeshes owned = new OwnedMeshes(world);
+    owned.requireSurvivalOfMapFaults();
+    RandomFaults faults = new RandomFaults(world, false, host -> {});
+    mix(
+        faults,
+        () -> {
+          owned.disturbMap();
+          return () -> true;
+        });
+    faults.recover(0);
+    owned.requireCleanUpAfterCrash();
   }
 
   private void spawnAgain(Host host) {

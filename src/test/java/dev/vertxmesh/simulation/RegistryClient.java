@@ -5,6 +5,8 @@ import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.ControllerStore;
 import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.registry.LeaseRecord;
+import dev.vertxmesh.registry.Leases;
 import dev.vertxmesh.registry.Majority;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Membership.Registration;
@@ -80,6 +82,11 @@ final class RegistryClient implements MeshRegistry {
   @Override
   public Records<MeshRecord> meshes() {
     return new RemoteTable<>(MeshRecord.class, side -> side.meshes);
+  }
+
+  @Override
+  public Leases leases() {
+    return new RemoteLeases();
   }
 
   @Override
@@ -218,6 +225,53 @@ final class RegistryClient implements MeshRegistry {
 
     private void fail() {
       result.fail("Registry: the call failed");
+    }
+  }
+
+  private final class RemoteLeases implements Leases {
+
+    /** A renewal overwrites the entry of any epoch. */
+    @Override
+    public Future<Void> renew(LeaseRecord record) {
+      String key = record.mesh();
+      return callOwner(
+              key,
+              side -> {
+                side.leases.onWrite(
+                    key, cluster.areConnected(side.ownerOf(key), side.backupOf(key)));
+                side.leases.get(key).ifPresent(side.leases::remove);
+                return side.leases.put(
+                    new Side.Lease(record, cluster.wallClock() + record.lease().toMillis()));
+              })
+          .mapEmpty();
+    }
+
+    @Override
+    public Future<Void> remove(LeaseRecord record) {
+      return callOwner(record.mesh(), side -> side.leases.remove(new Side.Lease(record, 0)))
+          .mapEmpty();
+    }
+
+    @Override
+    public Future<Optional<Entry>> get(String mesh) {
+      return callOwner(mesh, side -> side.leases.get(mesh).flatMap(this::unlessExpired));
+    }
+
+    private Optional<Entry> unlessExpired(Side.Lease lease) {
+      long left = lease.expiresAt() - cluster.wallClock();
+      return Optional.of(new Entry(lease.record(), Duration.ofMillis(left)))
+          .filter(any -> left > 0);
+    }
+
+    @Override
+    public Future<Void> onExpiry(Consumer<LeaseRecord> listener) {
+      Context context = member.jvm.context();
+      Consumer<LeaseRecord> onContext = record -> context.execute(() -> listener.accept(record));
+      return callAll(side -> member.expiryListeners.add(onContext)).mapEmpty();
+    }
+
+    private <T> Future<T> callOwner(String key, Function<Side, T> operation) {
+      return call(() -> !cluster.leasesHang && reachesOwnerOf(key), operation);
     }
   }
 

@@ -3,6 +3,7 @@ package dev.vertxmesh.simulation;
 import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.registry.LeaseRecord;
 import dev.vertxmesh.registry.Majority;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.MeshRecord;
@@ -28,6 +29,16 @@ final class Side {
   final Table<ControllerRecord> controllers =
       new Table<>(
           ControllerRecord::mesh, ControllerRecord::term, any -> "", ControllerRecord::generation);
+
+  /** An entry of {@code mesh.leases}, which expires by the wall clock. */
+  record Lease(LeaseRecord record, long expiresAt) {}
+
+  final Table<Lease> leases =
+      new Table<>(
+          one -> one.record().mesh(),
+          one -> new Term(one.record().epoch(), 0),
+          any -> "",
+          any -> 0);
 
   /** The hosts by the rule of the first two releases. Every member has a copy. */
   final Map<String, Majority.Voter> voters = new TreeMap<>();
@@ -75,6 +86,7 @@ final class Side {
     part.procs.merge(procs);
     part.meshes.inherit(meshes, hasOwner, hasBackup);
     part.controllers.inherit(controllers, hasOwner, hasBackup);
+    part.leases.inherit(leases, hasOwner, hasBackup);
     part.epoch = epoch;
     group.forEach(part::add);
     return part;
@@ -88,6 +100,7 @@ final class Side {
     procs.merge(smaller.procs);
     meshes.merge(smaller.meshes);
     controllers.merge(smaller.controllers);
+    leases.merge(smaller.leases);
     reserveEpoch(smaller.epoch);
     smaller.members.forEach(this::add);
   }
@@ -95,6 +108,7 @@ final class Side {
   void repairBackups() {
     meshes.repairBackups();
     controllers.repairBackups();
+    leases.repairBackups();
   }
 
   /** Removes the records of hosts and procs whose members have left. */

@@ -116,7 +116,12 @@ record SimulatedTransport(
 
   @Override
   public Consumer<EncodedMessage> topic(String address, Action action) {
-    return message -> network.publish(message.message());
+    return message -> publish(address, action, message);
+  }
+
+  @Override
+  public void publish(String address, Action action, EncodedMessage message) {
+    network.publish(message.message());
   }
 
   @Override

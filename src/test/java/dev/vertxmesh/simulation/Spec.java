@@ -60,8 +60,11 @@ final class Spec {
 
   /** Sets an owner that must renew the mesh within {@code leaseMillis}, unless that is 0. */
   Spec ownedBy(Inbox owner, int leaseMillis) {
-    return with(
-        "owner", new JsonObject().put("address", owner.address).put("lease-ms", leaseMillis));
+    return ownedBy(owner.address, leaseMillis);
+  }
+
+  Spec ownedBy(String address, int leaseMillis) {
+    return with("owner", new JsonObject().put("address", address).put("lease-ms", leaseMillis));
   }
 
   Spec ownedBy(Inbox owner) {

@@ -17,6 +17,7 @@ final class Violation extends AssertionError {
     SETTLED("8. A refused command is soon either in force and shown, or gone for good"),
     KEEPS_SERVING(
         "9. A healthy start-first replica is ended only by a command, a drain or a ready replacement"),
+    ORPHANS("10. An orphan is cleaned up, and a mesh whose controller is in reach is not"),
     NO_EXCEPTION("No exception escapes");
 
     final String text;

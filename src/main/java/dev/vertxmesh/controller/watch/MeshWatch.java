@@ -14,6 +14,7 @@ import dev.vertxmesh.controller.stored.SavedMesh.Subscriber;
 import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
+import dev.vertxmesh.protocol.MeshState.LeaseStatus;
 import dev.vertxmesh.protocol.MeshState.Place;
 import dev.vertxmesh.reconciler.Policy;
 import dev.vertxmesh.runtime.LocalHealthMonitor;
@@ -37,6 +38,7 @@ public final class MeshWatch implements Poller.Listener, NodeMonitor.Listener {
   private final LocalHealthMonitor health;
   private final Poller poller;
   private final LostNodes lost;
+  private final Keepalive keepalive;
   private Optional<NodeMonitor> nodes = Optional.empty();
   private boolean suspended;
 
@@ -51,6 +53,7 @@ public final class MeshWatch implements Poller.Listener, NodeMonitor.Listener {
     this.health = health;
     this.poller = new Poller(scope, health, this::polls, this);
     this.lost = new LostNodes(mesh, loop, members.observer(), poller);
+    this.keepalive = new Keepalive(scope, publisher.subscribers());
   }
 
   public Poller poller() {
@@ -61,6 +64,19 @@ public final class MeshWatch implements Poller.Listener, NodeMonitor.Listener {
     return lost;
   }
 
+  /** Returns what is left of the agents' leases, and of the keepalive of an owned mesh. */
+  public Optional<LeaseStatus> lease() {
+    List<LeaseStatus.Left> left = poller.leasesLeft();
+    Optional<Duration> expiresIn = keepalive.expiresIn();
+    return scope.lease().isZero() || (left.isEmpty() && expiresIn.isEmpty())
+        ? Optional.empty()
+        : Optional.of(new LeaseStatus(scope.lease(), left, expiresIn));
+  }
+
+  public void onSubscribed() {
+    keepalive.updateSubscribers();
+  }
+
   // Nodes
 
   /** Begins to watch the cluster; the polls begin separately. */
@@ -68,6 +84,7 @@ public final class MeshWatch implements Poller.Listener, NodeMonitor.Listener {
     nodes =
         Optional.of(new NodeMonitor(mesh, loop, members.observer(), health, poller, lost, this));
     health.start();
+    keepalive.start();
   }
 
   /** Finds the nodes that have left since the predecessor of this controller stored its state. */
@@ -174,6 +191,7 @@ public final class MeshWatch implements Poller.Listener, NodeMonitor.Listener {
   /** The mesh has terminated. Subscribers are still dropped when their nodes leave. */
   public void stop() {
     poller.stop();
+    keepalive.stop();
     health.stop();
     lost.close();
   }

@@ -106,18 +106,14 @@ public final class Poller {
     return stalls;
   }
 
-  public Optional<LeaseStatus> lease() {
-    List<LeaseStatus.Left> left =
-        requests.get().stream()
-            .filter(PollRequest::renews)
-            .map(
-                request ->
-                    new LeaseStatus.Left(
-                        request.name(), agents.leaseLeft(request.agent(), scope.now())))
-            .toList();
-    return scope.lease().isZero() || left.isEmpty()
-        ? Optional.empty()
-        : Optional.of(new LeaseStatus(scope.lease(), left));
+  List<LeaseStatus.Left> leasesLeft() {
+    return requests.get().stream()
+        .filter(PollRequest::renews)
+        .map(
+            request ->
+                new LeaseStatus.Left(
+                    request.name(), agents.leaseLeft(request.agent(), scope.now())))
+        .toList();
   }
 
   /** Answers to polls that are under way no longer count. */

@@ -1,0 +1,96 @@
+package dev.vertxmesh.controller.watch;
+
+import dev.vertxmesh.controller.event.Subscribers;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.stored.SavedMesh.Subscriber;
+import dev.vertxmesh.registry.LeaseRecord;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Renews the entry of an owned mesh in {@code mesh.leases}. Nothing waits for these writes, so a
+ * failing map delays neither a poll nor a command.
+ */
+final class Keepalive {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Keepalive.class);
+  private static final int RENEWALS_PER_LEASE = 3;
+
+  private final ControllerContext scope;
+  private final Subscribers subscribers;
+  private Optional<Runnable> cancellation = Optional.empty();
+  private Optional<Duration> expiresAt = Optional.empty();
+  private List<String> listed = List.of();
+  private Future<Void> write = Future.succeededFuture();
+
+  Keepalive(ControllerContext scope, Subscribers subscribers) {
+    this.scope = scope;
+    this.subscribers = subscribers;
+  }
+
+  /** A resident mesh fails over instead of expiring, and a lease of zero never expires. */
+  void start() {
+    if (!scope.resident() && !scope.lease().isZero()) {
+      Duration interval = scope.lease().dividedBy(RENEWALS_PER_LEASE);
+      cancellation = Optional.of(scope.scheduler().every(interval, this::renew));
+      renew();
+    }
+  }
+
+  /** Writes the entry ahead of its renewal if it lists other subscribers than the mesh has. */
+  void updateSubscribers() {
+    if (cancellation.isPresent() && !listed.equals(remoteSubscribers())) {
+      renew();
+    }
+  }
+
+  /** Returns the time until the entry expires, once a write has been confirmed. */
+  Optional<Duration> expiresIn() {
+    return expiresAt
+        .filter(time -> cancellation.isPresent())
+        .map(time -> time.minus(scope.now()))
+        .map(left -> left.isNegative() ? Duration.ZERO : left);
+  }
+
+  private void renew() {
+    if (cancellation.isEmpty() || !write.isComplete()) {
+      return;
+    }
+    Duration sentAt = scope.now();
+    listed = remoteSubscribers();
+    write = scope.registry().leases().renew(record());
+    write.onComplete(
+        written -> {
+          expiresAt = Optional.of(sentAt.plus(scope.lease()));
+          updateSubscribers();
+        },
+        failure -> LOG.debug("{}: cannot renew its keepalive", scope.mesh(), failure));
+  }
+
+  private List<String> remoteSubscribers() {
+    String here = scope.registry().membership().localNode();
+    return subscribers.all().stream()
+        .filter(subscriber -> !subscriber.node().equals(here))
+        .map(Subscriber::address)
+        .toList();
+  }
+
+  private LeaseRecord record() {
+    return new LeaseRecord(scope.mesh(), scope.epoch(), scope.lease(), listed);
+  }
+
+  void stop() {
+    if (cancellation.isPresent()) {
+      cancellation.get().run();
+      cancellation = Optional.empty();
+      write
+          .transform(done -> scope.registry().leases().remove(record()))
+          .onFailure(
+              failure -> LOG.debug("{}: its keepalive is left to expire", scope.mesh(), failure));
+    }
+  }
+}

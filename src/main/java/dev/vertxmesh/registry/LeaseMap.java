@@ -1,0 +1,187 @@
+package dev.vertxmesh.registry;
+
+import com.hazelcast.core.EntryView;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.HazelcastJsonValue;
+import com.hazelcast.map.IMap;
+import com.hazelcast.map.listener.EntryExpiredListener;
+import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.registry.RecordMap.Call;
+import dev.vertxmesh.registry.RecordMap.Verb;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The Hazelcast map {@code mesh.leases}. Each write carries its own time to live, so the map needs
+ * no configuration.
+ */
+final class LeaseMap implements Leases {
+
+  static final String NAME = "mesh.leases";
+
+  private static final Logger LOG = LoggerFactory.getLogger(LeaseMap.class);
+
+  private final HazelcastInstance instance;
+  private final Registry registry;
+  private List<Renewal> queued = new ArrayList<>();
+
+  private record Renewal(LeaseRecord record, Context caller, Promise<Void> done) {}
+
+  LeaseMap(HazelcastInstance instance, Registry registry) {
+    this.instance = instance;
+    this.registry = registry;
+  }
+
+  /** Blocks when it creates the map. */
+  private IMap<String, Object> map() {
+    return instance.getMap(NAME);
+  }
+
+  /** The renewals of one turn share a worker thread, whose wake-up costs more than a write. */
+  @Override
+  public synchronized Future<Void> renew(LeaseRecord record) {
+    Renewal renewal = new Renewal(record, registry.context(), Promise.promise());
+    queued.add(renewal);
+    if (queued.size() == 1) {
+      renewal.caller().runOnContext(turn -> flush());
+    }
+    return renewal.done().future();
+  }
+
+  private synchronized void flush() {
+    List<Renewal> batch = queued;
+    queued = new ArrayList<>();
+    Context context = registry.context();
+    registry
+        .blocking("renew leases", () -> write(batch))
+        .compose(written -> Future.fromCompletionStage(written, context))
+        .onComplete(
+            result ->
+                batch.forEach(one -> one.caller().runOnContext(turn -> one.done().handle(result))));
+  }
+
+  /** Even the asynchronous calls of Hazelcast block while it assigns partitions. */
+  private CompletableFuture<Void> write(List<Renewal> batch) {
+    IMap<String, Object> map = map();
+    return CompletableFuture.allOf(
+        batch.stream().map(one -> write(map, one.record())).toArray(CompletableFuture<?>[]::new));
+  }
+
+  private static CompletableFuture<Void> write(IMap<String, Object> map, LeaseRecord record) {
+    // Hazelcast counts whole seconds, and takes zero for no limit.
+    long seconds = record.lease().plusMillis(999).toSeconds();
+    return map.setAsync(record.mesh(), RecordMap.encode(record), seconds, TimeUnit.SECONDS)
+        .toCompletableFuture();
+  }
+
+  @Override
+  public Future<Void> remove(LeaseRecord record) {
+    return registry
+        .blocking(
+            "remove " + record.mesh() + " from " + NAME,
+            () -> {
+              Object stored = map().get(record.mesh());
+              return decode(stored).filter(found -> found.epoch() == record.epoch()).isPresent()
+                  && map().remove(record.mesh(), stored);
+            })
+        .mapEmpty();
+  }
+
+  @Override
+  public Future<Optional<Entry>> get(String mesh) {
+    return registry.blocking(
+        "get " + mesh + " from " + NAME,
+        () -> Optional.ofNullable(map().getEntryView(mesh)).flatMap(LeaseMap::entry));
+  }
+
+  /** The expiry is a time of day on another member, whose clock may differ from ours. */
+  private static Optional<Entry> entry(EntryView<String, Object> view) {
+    long left = Math.max(0, view.getExpirationTime() - System.currentTimeMillis());
+    return decode(view.getValue())
+        .map(one -> new Entry(one, Duration.ofMillis(Math.min(left, one.lease().toMillis()))));
+  }
+
+  @Override
+  public Future<Void> onExpiry(Consumer<LeaseRecord> listener) {
+    Context context = registry.context();
+    EntryExpiredListener<String, Object> expiries =
+        event ->
+            decode(event.getOldValue())
+                .ifPresent(record -> context.runOnContext(turn -> listener.accept(record)));
+    return registry
+        .blocking("listen to " + NAME, () -> map().addEntryListener(expiries, true))
+        .mapEmpty();
+  }
+
+  private static Optional<LeaseRecord> decode(Object stored) {
+    try {
+      return stored instanceof HazelcastJsonValue json
+          ? Optional.of(Json.readNews(LeaseRecord.class, json.getValue()))
+              .filter(record -> record.format() <= LeaseRecord.FORMAT)
+          : Optional.empty();
+    } catch (RequestRejectedException unreadable) {
+      LOG.debug("ignoring an unreadable entry of {}", NAME, unreadable);
+      return Optional.empty();
+    }
+  }
+
+  /** Carries out a call that {@link ThroughHost} has sent. */
+  static Future<List<String>> serve(Leases leases, Call call) {
+    return switch (call.verb()) {
+      case GET ->
+          leases.get(call.keys().get(0)).map(found -> found.stream().map(LeaseMap::text).toList());
+      case PUT -> leases.renew(recordOf(call)).map(List.of());
+      case REMOVE -> leases.remove(recordOf(call)).map(List.of());
+      case CLAIM, LIST -> Future.failedFuture(NAME + " does not support " + call.verb());
+    };
+  }
+
+  private static LeaseRecord recordOf(Call call) {
+    return Json.readNews(LeaseRecord.class, call.records().get(0));
+  }
+
+  private static String text(Object value) {
+    return RecordMap.encode(value).getValue();
+  }
+
+  /** The map as a proc reaches it. Its host watches for expiries, so the proc receives none. */
+  record ThroughHost(Registry registry) implements Leases {
+
+    @Override
+    public Future<Void> renew(LeaseRecord record) {
+      return call(Verb.PUT, record.mesh(), List.of(text(record))).mapEmpty();
+    }
+
+    @Override
+    public Future<Void> remove(LeaseRecord record) {
+      return call(Verb.REMOVE, record.mesh(), List.of(text(record))).mapEmpty();
+    }
+
+    @Override
+    public Future<Optional<Entry>> get(String mesh) {
+      return call(Verb.GET, mesh, List.of())
+          .map(found -> found.stream().findFirst().map(text -> Json.readNews(Entry.class, text)));
+    }
+
+    @Override
+    public Future<Void> onExpiry(Consumer<LeaseRecord> listener) {
+      return Future.succeededFuture();
+    }
+
+    private Future<List<String>> call(Verb verb, String mesh, List<String> records) {
+      return registry.askHost(
+          verb + " " + mesh + " in " + NAME, new Call(NAME, verb, List.of(mesh), records));
+    }
+  }
+}

@@ -1,0 +1,266 @@
+package dev.vertxmesh.runtime;
+
+import dev.vertxmesh.logging.StderrLogging;
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Kind;
+import dev.vertxmesh.model.MeshEvent.Subject;
+import dev.vertxmesh.model.MeshKind;
+import dev.vertxmesh.model.Notice;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.AgentMessages.GetStates;
+import dev.vertxmesh.protocol.AgentMessages.StateReport;
+import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.EventBusClient.EncodedMessage;
+import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.registry.LeaseRecord;
+import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.MeshRegistry;
+import dev.vertxmesh.runtime.OrphanPolicy.Agents;
+import dev.vertxmesh.runtime.OrphanPolicy.Verdict;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Settings;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+
+/**
+ * Probes one suspected mesh until its controller answers or {@link OrphanPolicy} has a verdict, and
+ * cleans up an orphan. It sends no stop: each agent stops its ranks when its own lease expires.
+ */
+final class OrphanCheck {
+
+  private static final Logger LOG = StderrLogging.logger(OrphanCheck.class);
+
+  private final Scheduler scheduler;
+  private final Transport transport;
+  private final MeshRegistry registry;
+  private final Settings settings;
+  private final OrphanPolicy policy;
+  private final Promise<Void> finished = Promise.promise();
+  private final List<Promise<Void>> spawns = new ArrayList<>();
+  private MeshRecord mesh;
+  private Optional<LeaseRecord> lastEntry = Optional.empty();
+  private boolean waitIsLogged;
+
+  OrphanCheck(
+      Scheduler scheduler,
+      Transport transport,
+      MeshRegistry registry,
+      Settings settings,
+      MeshRecord mesh) {
+    this.scheduler = scheduler;
+    this.transport = transport;
+    this.registry = registry;
+    this.settings = settings;
+    this.mesh = mesh;
+    this.policy = new OrphanPolicy(scheduler.now());
+  }
+
+  /** Completes when the check is over. */
+  Future<Void> start() {
+    scheduler.execute(this::round);
+    return finished.future();
+  }
+
+  /** Lets a spawn wait for this check. It fails if the registry does, and the check continues. */
+  Future<Void> await() {
+    return Future.future(spawns::add);
+  }
+
+  /** Keeps the lease and the subscribers of an entry beyond its expiry. */
+  void remember(LeaseRecord entry) {
+    lastEntry = Optional.of(entry);
+  }
+
+  /** The lease of a mesh without an entry is unknown, and taken to be the usual one. */
+  private Duration lease() {
+    return lastEntry
+        .map(LeaseRecord::lease)
+        .or(() -> Optional.of(settings.get(MeshSettings.ORPHAN_TIMEOUT)))
+        .filter(lease -> !lease.isZero())
+        .orElseGet(() -> Settings.defaults().get(MeshSettings.ORPHAN_TIMEOUT));
+  }
+
+  private void round() {
+    registry
+        .meshes()
+        .get(mesh.name())
+        .map(found -> found.filter(listed -> listed.epoch() == mesh.epoch()))
+        .compose(found -> found.map(this::probe).orElse(Future.succeededFuture(Verdict.NO_ORPHAN)))
+        .compose(
+            verdict ->
+                verdict == Verdict.ORPHAN
+                    ? cleanUp(DetectedBy.LEASE, "its lease has expired").map(verdict)
+                    : Future.succeededFuture(verdict))
+        .onComplete(this::onVerdict, this::onFailure);
+  }
+
+  private void onVerdict(Verdict verdict) {
+    if (verdict != Verdict.UNDECIDED) {
+      finished.complete();
+      spawns.forEach(Promise::complete);
+      return;
+    }
+    if (!spawns.isEmpty() && !waitIsLogged) {
+      waitIsLogged = true;
+      LOG.warn(
+          "the spawn of mesh {} waits up to {} s for the lease of the previous mesh of that name to"
+              + " expire: its controller on node {} does not answer",
+          mesh.name(),
+          policy.timeLeft(lease()).plusMillis(999).toSeconds(),
+          mesh.node());
+    }
+    scheduler.after(policy.pause(lease()), this::round);
+  }
+
+  private void onFailure(Throwable failure) {
+    LOG.debug("cannot check whether mesh {} is an orphan", mesh.name(), failure);
+    spawns.forEach(spawn -> spawn.fail(failure));
+    spawns.clear();
+    scheduler.after(OrphanPolicy.LONGEST_PAUSE, this::round);
+  }
+
+  // Probing
+
+  private Future<Verdict> probe(MeshRecord listed) {
+    mesh = listed;
+    return transport
+        .tell(
+            Addresses.controller(mesh.name()),
+            Action.GET_SUBSCRIBER_COUNT,
+            new MeshQuery(mesh.name()),
+            OrphanPolicy.PROBE_TIMEOUT)
+        .transform(
+            answer ->
+                answer.succeeded() || ErrorCode.of(answer.cause()).isPresent()
+                    ? Future.succeededFuture(Verdict.NO_ORPHAN)
+                    : readEntry().compose(this::judge));
+  }
+
+  /** Returns whether the entry exists. If the map fails, the agents and the clock decide. */
+  private Future<Boolean> readEntry() {
+    return scheduler
+        .within(OrphanPolicy.PROBE_TIMEOUT, "reading a lease", registry.leases().of(mesh))
+        .otherwise(Optional.empty())
+        .map(
+            found -> {
+              found.ifPresent(entry -> remember(entry.record()));
+              return found.isPresent();
+            });
+  }
+
+  private Future<Verdict> judge(boolean hasEntry) {
+    return (hasEntry ? Future.succeededFuture(Agents.NOT_ASKED) : askAgents())
+        .map(
+            agents ->
+                policy.onSilence(
+                    lease(),
+                    registry.membership().isPresent(mesh.node()),
+                    agents,
+                    scheduler.now()));
+  }
+
+  private List<String> procs() {
+    return mesh.kind() == MeshKind.HOSTS ? List.of() : mesh.members();
+  }
+
+  private Future<Agents> askAgents() {
+    List<Future<Agents>> answers = procs().stream().map(this::ask).toList();
+    return Future.all(answers)
+        .map(all -> answers.stream().map(Future::result).max(Comparator.naturalOrder()))
+        .map(worst -> worst.orElse(Agents.STOPPED));
+  }
+
+  private Future<Agents> ask(String proc) {
+    return transport
+        .ask(
+            Addresses.proc(proc),
+            Action.GET_STATES,
+            new GetStates(mesh.name(), Optional.empty()),
+            StateReport.class,
+            OrphanPolicy.PROBE_TIMEOUT)
+        .map(report -> hasLiveRanks(report) ? Agents.RUNNING : Agents.STOPPED)
+        .otherwise(Agents.UNREACHABLE);
+  }
+
+  private boolean hasLiveRanks(StateReport report) {
+    return report.isOf(mesh.epoch())
+        && report.all().stream().anyMatch(ranks -> !ranks.state().status().isTerminated());
+  }
+
+  // Cleaning up
+
+  Future<Void> cleanUpDeparted() {
+    String reason = "its node " + mesh.node() + " left the cluster";
+    return readEntry().compose(read -> cleanUp(DetectedBy.MEMBER_LEFT, reason));
+  }
+
+  /** Several nodes may get here. The one that removes the record does the rest. */
+  private Future<Void> cleanUp(DetectedBy detectedBy, String reason) {
+    return registry
+        .meshes()
+        .remove(mesh)
+        .onSuccess(
+            removed -> {
+              if (removed) {
+                LOG.info("removed the orphaned mesh {}: {}", mesh.name(), reason);
+                notifySubscribers(detectedBy, reason);
+                removeOtherRecords();
+              }
+            })
+        .mapEmpty();
+  }
+
+  /** Without a host, nobody else removes the records of procs that have exited with the owner. */
+  private void removeOtherRecords() {
+    lastEntry.ifPresent(registry.leases()::remove);
+    registry
+        .procs()
+        .get(Set.copyOf(procs()))
+        .onSuccess(
+            found ->
+                found.stream()
+                    .filter(proc -> proc.node().equals(mesh.node()))
+                    .filter(proc -> !registry.membership().isPresent(proc.node()))
+                    .forEach(registry.procs()::remove));
+  }
+
+  /** Only the controller numbers notices, so this one has the sequence number 0. */
+  private void notifySubscribers(DetectedBy detectedBy, String reason) {
+    if (mesh.hasEnded()) {
+      return;
+    }
+    String name = mesh.name();
+    String message = "timed out reaching controller " + Addresses.controller(name) + ": " + reason;
+    MeshEvent lost =
+        new MeshEvent(
+            name,
+            Ranks.none(),
+            Kind.CONTROLLER_LOST,
+            new Subject(Subject.Kind.CONTROLLER, "controller of " + name),
+            Status.TIMEOUT,
+            Cause.of(detectedBy, message),
+            Instant.now());
+    EncodedMessage notice =
+        new EncodedMessage(new Notice(name, mesh.epoch(), 0, false, List.of(lost)));
+    transport.publish(Addresses.events(name), Action.NOTICE, notice);
+    for (String address : lastEntry.map(LeaseRecord::subscribers).orElse(List.of())) {
+      transport
+          .send(address, Action.NOTICE, notice.json(), settings.get(MeshSettings.NOTICE_TIMEOUT))
+          .onFailure(failure -> LOG.debug("{}: cannot notify {}", name, address, failure));
+    }
+  }
+}

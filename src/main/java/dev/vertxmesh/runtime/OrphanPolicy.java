@@ -1,0 +1,73 @@
+package dev.vertxmesh.runtime;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * Decides whether a mesh whose controller does not answer is an orphan. It counts the silence on
+ * the observer's monotonic clock, so a lost entry or a step of the wall clock decides nothing.
+ */
+final class OrphanPolicy {
+
+  static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+  static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
+
+  private static final Duration SHORTEST_PAUSE = Duration.ofMillis(100);
+  private static final int PROBES_PER_LEASE = 12;
+
+  /** What the agents report about the ranks. Among several answers, the later constant counts. */
+  enum Agents {
+    STOPPED,
+    UNREACHABLE,
+    RUNNING,
+    /** They were not asked, because the entry of the mesh has not expired. */
+    NOT_ASKED
+  }
+
+  enum Verdict {
+    ORPHAN,
+    NO_ORPHAN,
+    UNDECIDED
+  }
+
+  private Duration silence = Duration.ZERO;
+  private Duration probedAt;
+
+  OrphanPolicy(Duration now) {
+    this.probedAt = now;
+  }
+
+  /**
+   * Counts a probe that the controller has not answered.
+   *
+   * @param isMember whether the node of the controller is still in the cluster
+   */
+  Verdict onSilence(Duration lease, boolean isMember, Agents agents, Duration now) {
+    // A round has three probes. If it took longer than those, the observer was stalled itself.
+    Duration round = pause(lease).plus(PROBE_TIMEOUT.multipliedBy(3));
+    silence = silence.plus(Collections.min(List.of(now.minus(probedAt), round)));
+    probedAt = now;
+    if (agents == Agents.STOPPED && silence.compareTo(lease.dividedBy(3)) >= 0) {
+      return Verdict.ORPHAN;
+    }
+    if (!timeLeft(lease).isZero()) {
+      return Verdict.UNDECIDED;
+    }
+    // A member whose entry or ranks outlast the lease is renewing them.
+    return isMember && agents != Agents.UNREACHABLE ? Verdict.NO_ORPHAN : Verdict.ORPHAN;
+  }
+
+  /** Returns the time until every agent has noticed the expiry of its lease. */
+  Duration timeLeft(Duration lease) {
+    Duration left = lease.plus(HeldLeases.interval(lease)).minus(silence);
+    return left.isNegative() ? Duration.ZERO : left;
+  }
+
+  /** The first probes follow each other quickly, because the controller may just be starting. */
+  Duration pause(Duration lease) {
+    Duration usual = lease.dividedBy(PROBES_PER_LEASE);
+    Duration pause = Collections.min(List.of(silence, usual, LONGEST_PAUSE, timeLeft(lease)));
+    return Collections.max(List.of(pause, SHORTEST_PAUSE));
+  }
+}
