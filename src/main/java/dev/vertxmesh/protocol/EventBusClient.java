@@ -26,7 +26,16 @@ import java.util.function.Supplier;
 public class EventBusClient implements Transport {
 
   private static final Set<Action> WITH_OUTCOMES =
-      EnumSet.of(Action.DEPLOY, Action.ROLL, Action.SPAWN_ACTORS, Action.REPLACE_ACTORS);
+      EnumSet.of(
+          Action.DEPLOY,
+          Action.ROLL,
+          Action.SPAWN_MESH,
+          Action.SCALE,
+          Action.RESTART,
+          Action.STOP,
+          Action.KILL,
+          Action.SPAWN_ACTORS,
+          Action.REPLACE_ACTORS);
 
   private final Vertx vertx;
   private final long takeovers;
