@@ -20,8 +20,11 @@ import dev.vertxmesh.settings.DurationText;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
@@ -41,6 +44,9 @@ final class Observations {
   /** The failure that restarts all ranks, in a mesh whose ranks work in lock-step. */
   private Optional<MeshEvent> commonFailure = Optional.empty();
 
+  /** The ranks whose back-off is staggered, by the time that this adds. */
+  private final Map<Long, Ranks> staggered = new TreeMap<>();
+
   Observations(Draft draft, Progress progress) {
     this.draft = draft;
     this.progress = progress;
@@ -55,6 +61,13 @@ final class Observations {
             draft.update(
                 slot -> slot.change().isEmpty() && slot.current().isServing(),
                 (ranks, slot) -> restart(ranks, slot, end).orElse(slot)));
+    staggered.forEach(
+        (extra, group) ->
+            draft.update(
+                group,
+                slot -> slot.is(Reason.FAILURE),
+                (ranks, slot) ->
+                    slot.with(slot.history().prolonged(extra), slot.notBefore() + extra)));
   }
 
   private void apply(Report report) {
@@ -440,13 +453,29 @@ final class Observations {
       draft.announce(Kind.GAVE_UP, ranks, verdict.reason());
       return Optional.empty();
     }
-    String when =
-        verdict.delay() == 0
-            ? "at once"
-            : "in " + DurationText.spoken(Duration.ofMillis(verdict.delay()));
+    String when = verdict.delay() == 0 ? "at once" : "in " + stagger(ranks, verdict.delay());
     return Optional.of(
         restarting(ranks, slot, verdict.reason() + ", " + when)
             .with(verdict.history(), draft.now + verdict.delay()));
+  }
+
+  /**
+   * Spreads the restarts of actors, which may compete for a resource, and describes their delay.
+   */
+  private String stagger(Ranks ranks, long delay) {
+    if (!draft.hasActors() || draft.policy.restart().scope() == Restart.Scope.ALL) {
+      return spoken(delay);
+    }
+    SortedMap<Long, Ranks> groups =
+        RestartHistory.stagger(ranks, draft.desired.shape().block(0).size(), delay);
+    groups.forEach((extra, group) -> staggered.merge(extra, group, Ranks::union));
+    String first = spoken(delay + groups.firstKey());
+    String last = spoken(delay + groups.lastKey());
+    return first.equals(last) ? first : first + " to " + last;
+  }
+
+  private static String spoken(long millis) {
+    return DurationText.spoken(Duration.ofMillis(millis));
   }
 
   private Slot restarting(Ranks ranks, Slot slot, String message) {

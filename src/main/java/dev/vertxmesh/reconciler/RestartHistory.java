@@ -1,7 +1,10 @@
 package dev.vertxmesh.reconciler;
 
+import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Restart;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -20,6 +23,12 @@ public record RestartHistory(
   private static final long MAX_DELAY = 60_000;
   private static final int MAX_DOUBLINGS = 16;
   private static final double SPREAD = 0.2;
+
+  private static final int GROUPS = 16;
+  private static final int MIN_GROUP_SIZE = 4;
+
+  /** Has no divisor in common with {@link #GROUPS}, and keeps neighbouring groups far apart. */
+  private static final int STRIDE = 7;
 
   /** The decision about one failure, with a human-readable reason. */
   public record Verdict(boolean allowed, RestartHistory history, long delay, String reason) {}
@@ -50,6 +59,31 @@ public record RestartHistory(
         policy.isForever() ? String.valueOf(attempt) : all.size() + " of at most " + policy.limit();
     return new Verdict(
         true, new RestartHistory(all, delayed + delay, attempt, first), delay, "restart " + count);
+  }
+
+  /**
+   * Divides ranks into groups by how much longer than {@code delay} they wait: up to twice as long.
+   * A rank stays in its group, so the groups drift apart with each attempt, and their number does
+   * not grow.
+   *
+   * @param perProc how many ranks each proc runs
+   */
+  static SortedMap<Long, Ranks> stagger(Ranks ranks, int perProc, long delay) {
+    long spread = Math.max(0, Math.min(delay, MAX_DELAY - delay));
+    int size = Math.max(MIN_GROUP_SIZE, (perProc + GROUPS - 1) / GROUPS);
+    SortedMap<Long, Ranks> groups = new TreeMap<>();
+    for (Ranks left = ranks; !left.isEmpty(); ) {
+      int group = left.first() / size;
+      Ranks members = left.intersect(Ranks.range(group * size, (group + 1) * size));
+      groups.merge(spread * (group * STRIDE % GROUPS) / GROUPS, members, Ranks::union);
+      left = left.minus(members);
+    }
+    return groups;
+  }
+
+  /** Returns a copy whose latest back-off is longer by {@code extra}. */
+  RestartHistory prolonged(long extra) {
+    return new RestartHistory(restarts, delayed + extra, consecutive, firstCause);
   }
 
   private static long delay(int attempt, double jitter) {

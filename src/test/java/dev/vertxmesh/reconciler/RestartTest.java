@@ -16,7 +16,9 @@ import dev.vertxmesh.reconciler.Plan.Failure;
 import dev.vertxmesh.reconciler.Slot.Outcome;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -246,5 +248,60 @@ class RestartTest {
     mesh.fail(Ranks.of(0));
     mesh.settle();
     assertThat(mesh.placement()).containsExactly("-", "a");
+  }
+
+  @ParameterizedTest(name = "{0} procs with {1} actors, {2} ms for a recovery")
+  @CsvSource({"1, 50, 100, 2000", "1, 50, 1500, 20000", "5, 10, 1500, 20000", "50, 1, 1500, 20000"})
+  @DisplayName("50 actors recover soon through a database that admits ten at a time")
+  void contention(int procs, int each, long recovery, long limit) {
+    mesh = MeshFixture.unspawnedActors(procs, each, Restart.onFailure()).spawn();
+    Map<Integer, Long> admitted = new TreeMap<>();
+    mesh.fail(Ranks.range(0, 50));
+    for (long deadline = mesh.now + limit + recovery; mesh.now < deadline; mesh.after(50)) {
+      admitted.forEach(
+          (rank, done) -> {
+            if (done <= mesh.now) {
+              mesh.run(Ranks.of(rank));
+            }
+          });
+      admitted.values().removeIf(done -> done <= mesh.now);
+      for (int rank : mesh.starts().stream().toArray()) {
+        if (admitted.size() < 10) {
+          admitted.putIfAbsent(rank, mesh.now + recovery);
+        } else if (!admitted.containsKey(rank)) {
+          mesh.fail(Ranks.of(rank));
+        }
+      }
+    }
+    assertThat(mesh.serving()).isEqualTo(Ranks.range(0, 50));
+  }
+
+  @Test
+  @DisplayName("actors that keep failing restart in 16 groups, and each reaches its limit")
+  void groups() {
+    mesh = MeshFixture.actors(10_000, Restart.onFailure());
+    mesh.broken = any -> true;
+    mesh.fail(Ranks.range(0, 10_000));
+    mesh.settle();
+    assertThat(mesh.events()).containsExactly("RESTARTING 0-9999", "RESTARTING 0-9999");
+    while (mesh.plan.wakeUp() != Plan.NEVER) {
+      assertThat(mesh.assignments.slots()).hasSize(16);
+      mesh.after(mesh.plan.wakeUp() - mesh.now);
+      mesh.settle();
+    }
+    assertThat(mesh.ranks(Outcome.GIVEN_UP)).isEqualTo(Ranks.range(0, 10_000));
+    assertThat(mesh.events()).hasSizeLessThanOrEqualTo(2 + 4 * 16);
+  }
+
+  @Test
+  @DisplayName("scope all: the ranks also start together after a back-off")
+  void lockStepBackOff() {
+    mesh = MeshFixture.actors(50, Restart.onFailure().all());
+    for (int failure = 0; failure < 2; failure++) {
+      mesh.fail(ONE);
+      mesh.settle();
+    }
+    mesh.after(1_000);
+    assertThat(mesh.starts()).isEqualTo(Ranks.range(0, 50));
   }
 }
