@@ -90,9 +90,7 @@ public final class ClusteredVertx {
     Runnable join =
         () -> {
           try {
-            SlowNames.ask(config, ClusteredVertx::lookUp, Ticker.system());
-            HazelcastInstance member = SecureHazelcast.start(config, keys, Optional.empty());
-            keys.ifPresent(used -> member.getUserContext().put(KEYS, used.file().toString()));
+            HazelcastInstance member = startMember(config, keys);
             requireSameKeys(member, config)
                 .compose(
                     same -> {
@@ -126,6 +124,14 @@ public final class ClusteredVertx {
                     () -> {
                       throw ClusterStartException.explain(cause, config, options.joinDeadline);
                     }));
+  }
+
+  /** Blocks until the member has joined. */
+  static HazelcastInstance startMember(Config config, Optional<KeyFile> keys) {
+    SlowNames.ask(config, ClusteredVertx::lookUp, Ticker.system());
+    HazelcastInstance member = SecureHazelcast.start(config, keys, Optional.empty());
+    keys.ifPresent(used -> member.getUserContext().put(KEYS, used.file().toString()));
+    return member;
   }
 
   private static void lookUp(String name) {
@@ -246,6 +252,13 @@ public final class ClusteredVertx {
   /** The settings for the procs of this node, which must use the same keys to connect to it. */
   static Settings withKeys(Vertx vertx, Settings settings) {
     String used = (String) Registry.hazelcast(vertx).getUserContext().getOrDefault(KEYS, "");
+    if (used.isEmpty() && !settings.get(MeshSettings.CLUSTER_KEYS).isEmpty()) {
+      LOG.warn(
+          "{} ({}) has no effect, because this Vertx has joined its cluster without keys. Give a"
+              + " Vert.x launcher that setting as a system property; see docs/security.md",
+          KEYS,
+          settings.source(MeshSettings.CLUSTER_KEYS));
+    }
     return used.equals(settings.get(MeshSettings.CLUSTER_KEYS))
         ? settings
         : settings.with(SettingsLayer.commandLine(Map.of(KEYS, used)));
@@ -298,7 +311,7 @@ public final class ClusteredVertx {
   }
 
   /** Keeps a reachable host from forming its own cluster beside one that has different keys. */
-  private static Future<Void> requireSameKeys(HazelcastInstance member, Config config) {
+  static Future<Void> requireSameKeys(HazelcastInstance member, Config config) {
     Object others = member.getUserContext().get(SecureHazelcast.OTHER_KEYS);
     boolean isAlone = member.getCluster().getMembers().size() == 1;
     boolean needsThem = config.isLiteMember() || !HazelcastConfigs.isLocal(config);
@@ -326,13 +339,13 @@ public final class ClusteredVertx {
    * removes each listener at every member, which can take minutes if one of them exits at the same
    * moment; members remove the listeners of one that leaves anyway.
    */
-  static final class GracefulClusterManager extends HazelcastClusterManager {
+  static class GracefulClusterManager extends HazelcastClusterManager {
 
     private static final Logger LOG = LoggerFactory.getLogger(GracefulClusterManager.class);
 
     private final boolean handsOver;
 
-    private Vertx vertx;
+    protected Vertx vertx;
     private RegistrationListener addresses;
     private volatile boolean leaving;
 

@@ -55,6 +55,11 @@ final class HazelcastConfigs {
             .configFile
             .map(HazelcastFiles::read)
             .orElseGet(() -> HazelcastFiles.resource(DEFAULT_RESOURCE));
+    return apply(options, config);
+  }
+
+  /** Changes {@code config} as the options say, and returns it. */
+  static Config apply(ClusterOptions options, Config config) {
     options.clusterName.ifPresent(config::setClusterName);
     config.setProperty(ClusterProperty.LOGGING_TYPE.getName(), LOGS_THROUGH);
     // Vert.x closes Hazelcast when it closes.

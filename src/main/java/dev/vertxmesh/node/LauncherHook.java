@@ -1,0 +1,56 @@
+package dev.vertxmesh.node;
+
+import dev.vertxmesh.platform.VertxStartHook;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.spi.VertxServiceProvider;
+import io.vertx.core.spi.cluster.ClusterManager;
+import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
+import java.util.Optional;
+import java.util.ServiceLoader;
+
+/**
+ * Lets a Vert.x launcher join over mutual TLS, if the process has {@code mesh.cluster.keys}. It
+ * runs for every Vertx that has this jar on its class path, so it reads no other setting until
+ * then.
+ */
+public final class LauncherHook extends VertxStartHook {
+
+  private static final String HAZELCAST_MANAGER =
+      "io/vertx/spi/cluster/hazelcast/HazelcastClusterManager.class";
+
+  /** Called by the service loader. */
+  public LauncherHook() {}
+
+  @Override
+  protected Optional<ClusterManager> replace(
+      Optional<ClusterManager> chosen, VertxOptions options) {
+    if (hasKeys() && hasHazelcast() && chosen.map(LauncherHook::isUnconfigured).orElse(true)) {
+      return Optional.of(KeyedClusterManager.create(options.getEventBusOptions()));
+    }
+    return chosen.isEmpty() && hidesOtherProviders() && hasHazelcast()
+        ? Optional.of(new HazelcastClusterManager())
+        : Optional.empty();
+  }
+
+  private static boolean hasKeys() {
+    String keys = System.getProperty("mesh.cluster.keys", System.getenv("MESH_CLUSTER_KEYS"));
+    return keys != null && !keys.isBlank();
+  }
+
+  private static boolean hasHazelcast() {
+    return LauncherHook.class.getClassLoader().getResource(HAZELCAST_MANAGER) != null;
+  }
+
+  private static boolean isUnconfigured(ClusterManager manager) {
+    return manager instanceof HazelcastClusterManager stock
+        && stock.getClass() == HazelcastClusterManager.class
+        && stock.getConfig() == null
+        && stock.getHazelcastInstance() == null;
+  }
+
+  /** A fat jar that does not merge service files may have ours in place of vertx-hazelcast's. */
+  private static boolean hidesOtherProviders() {
+    return ServiceLoader.load(VertxServiceProvider.class).stream()
+        .allMatch(provider -> provider.type() == LauncherHook.class);
+  }
+}
