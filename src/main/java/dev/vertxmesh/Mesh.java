@@ -4,6 +4,7 @@ import dev.vertxmesh.MeshClient.Request;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.platform.Platform;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.DumpThreads;
@@ -21,7 +22,6 @@ import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.RecordMap;
-import dev.vertxmesh.runtime.VertxVersion;
 import dev.vertxmesh.service.Service;
 import dev.vertxmesh.service.Services;
 import dev.vertxmesh.settings.MeshSettings;
@@ -71,7 +71,8 @@ public final class Mesh implements Shareable {
    * Returns the shared instance for {@code vertx}. It has the settings last passed to {@link
    * #create(Vertx, MeshOptions)}, or else those of the process.
    *
-   * @throws IllegalStateException if the Vertx is not clustered by Hazelcast, or is older than 5.2
+   * @throws IllegalStateException if the Vertx is not clustered by Hazelcast, or its version is not
+   *     supported
    */
   public static Mesh create(Vertx vertx) {
     return known(vertx).computeIfAbsent("", first -> separate(vertx, new MeshOptions()));
@@ -90,7 +91,7 @@ public final class Mesh implements Shareable {
 
   /** Creates an instance that is not shared, so that the settings apply only to it. */
   public static Mesh separate(Vertx vertx, MeshOptions options) {
-    VertxVersion.requireSupported();
+    Platform.requireVertx();
     return new Mesh(new MeshClient(vertx, options.resolve()));
   }
 

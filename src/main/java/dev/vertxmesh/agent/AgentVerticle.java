@@ -1,7 +1,7 @@
 package dev.vertxmesh.agent;
 
+import dev.vertxmesh.platform.Platform;
 import dev.vertxmesh.runtime.Contexts;
-import dev.vertxmesh.runtime.VertxVersion;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
@@ -22,7 +22,7 @@ public abstract class AgentVerticle implements Deployable {
 
   @Override
   public final Future<?> deploy(Context own) {
-    VertxVersion.requireSupported();
+    Platform.requireVertx();
     vertx = own.owner();
     context = Contexts.inPlaceOf(own);
     return Contexts.on(context, this::start);

@@ -9,11 +9,11 @@ import dev.vertxmesh.attach.AttachedClusterManager;
 import dev.vertxmesh.attach.NodeLookups;
 import dev.vertxmesh.metrics.MeshMetrics;
 import dev.vertxmesh.metrics.ProcMetrics;
+import dev.vertxmesh.platform.Platform;
 import dev.vertxmesh.proc.delivery.Inboxes;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.runtime.PeriodicTask.Ticker;
-import dev.vertxmesh.runtime.VertxVersion;
 import dev.vertxmesh.security.KeyFile;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
@@ -79,7 +79,7 @@ public final class ClusteredVertx {
     Config config;
     Optional<KeyFile> keys;
     try {
-      VertxVersion.requireSupported();
+      Platform.requireVertxAndHazelcast();
       config = HazelcastConfigs.load(options);
       keys = keys(options, config);
     } catch (IllegalArgumentException | IllegalStateException e) {

@@ -3,8 +3,8 @@ package dev.vertxmesh.node;
 import dev.vertxmesh.host.HostAgent;
 import dev.vertxmesh.logging.LogSetup;
 import dev.vertxmesh.logging.StderrLogging;
+import dev.vertxmesh.platform.Platform;
 import dev.vertxmesh.protocol.Json;
-import dev.vertxmesh.runtime.VertxVersion;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
@@ -34,7 +34,7 @@ public final class HostVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    VertxVersion.requireSupported();
+    Platform.requireVertxAndHazelcast();
     Settings settings = Settings.ofVerticle(Json.flatten(config()));
     if (!StderrLogging.hasProvider()) {
       LOG.warn(

@@ -7,10 +7,10 @@ import dev.vertxmesh.attach.AttachedClusterManager.LiteMembers;
 import dev.vertxmesh.logging.LogSetup;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.metrics.ProcMetrics;
+import dev.vertxmesh.platform.Platform;
 import dev.vertxmesh.proc.ProcMain;
 import dev.vertxmesh.protocol.ProcMessages.ProcBootstrap;
 import dev.vertxmesh.protocol.service.ServiceSecrets;
-import dev.vertxmesh.runtime.VertxVersion;
 import dev.vertxmesh.security.KeyFile;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
@@ -46,7 +46,7 @@ public final class ProcNode implements ProcMain.Node, LiteMembers {
             () -> ProcBootstrap.from(System.getenv()), task -> new Thread(task).start());
     StderrLogging.findProvider();
     // The first check reads a jar, which the event loop of the agent must not do.
-    VertxVersion.requireSupported();
+    Platform.requireVertx();
     ProcBootstrap bootstrap = read.join();
     bootstrap.service().ifPresent(ServiceSecrets::readOwnFiles);
     Settings settings = settings(bootstrap.settings());

@@ -39,7 +39,7 @@ final class OlderVertxTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"5.0.10", "5.1.0"})
+  @ValueSource(strings = "4.5.21")
   @Timeout(120)
   void everyStartNamesBothVersions(String version, @TempDir Path first) throws IOException {
     Files.writeString(
@@ -57,6 +57,8 @@ final class OlderVertxTest {
 
     assertThat(application.inputReader().lines().filter(line -> line.startsWith("outcome: ")))
         .hasSize(4)
-        .allSatisfy(line -> assertThat(line).contains("needs Vert.x 5.2", "has Vert.x " + version));
+        .allSatisfy(
+            line ->
+                assertThat(line).contains("cannot run on Vert.x " + version, "5.0, 5.1 or 5.2"));
   }
 }
