@@ -1,0 +1,193 @@
+package dev.vertxmesh.serving;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.vertxmesh.FreePorts;
+import dev.vertxmesh.protocol.ApplicationMetrics;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * How both runtimes probe, scrape and drain a replica. Each has its own implementation, because one
+ * wraps Vert.x and the other instruments sockets.
+ */
+public abstract class ReplicaContract {
+
+  protected static final String HEALTH = "/health";
+  protected static final String METRICS = "/metrics";
+  protected static final Duration TIMEOUT = Duration.ofSeconds(90);
+
+  /** The files by which the test steers the {@link Application}. */
+  @TempDir protected Path files;
+
+  protected final int port = FreePorts.one();
+
+  /** Starts the {@link Application}, and does not wait for it. */
+  protected abstract void launch(Duration stopTimeout) throws Exception;
+
+  protected abstract void awaitReady() throws Exception;
+
+  protected abstract Optional<String> unhealthy() throws Exception;
+
+  protected abstract long requests() throws Exception;
+
+  protected abstract ApplicationMetrics scrape() throws Exception;
+
+  protected abstract void beginStop(Duration stopTimeout) throws Exception;
+
+  /** Waits until the replica has stopped, and returns how many requests that has interrupted. */
+  protected abstract int awaitStop() throws Exception;
+
+  @Test
+  void servesOnceItIsHealthyAndIsProbedFromThenOn() throws Exception {
+    answer(HEALTH, "503 starting");
+    launch(TIMEOUT);
+    awaitRequest(HEALTH);
+    assertThat(isRefused()).isTrue();
+
+    answer(HEALTH, "204 ");
+    awaitReady();
+    assertThat(isRefused()).isFalse();
+
+    answer(HEALTH, "500 broken");
+    assertThat(await().atMost(TIMEOUT).until(this::unhealthy, Optional::isPresent).orElseThrow())
+        .contains("status 500");
+    answer(HEALTH, "200 well");
+    await().atMost(TIMEOUT).until(this::unhealthy, Optional::isEmpty);
+    assertThat(requests()).as("probes are not traffic").isZero();
+  }
+
+  @Test
+  void relaysMetricsOrSaysWhyNot() throws Exception {
+    start(TIMEOUT);
+
+    answer(METRICS, "404 secret");
+    assertThat(scrape()).isEqualTo(ApplicationMetrics.failed("port " + port + ": status 404"));
+    answer(METRICS, "200 " + "x".repeat(ApplicationMetrics.MAX_BYTES + 1));
+    assertThat(scrape().failure().orElseThrow())
+        .contains("more than " + ApplicationMetrics.MAX_BYTES + " bytes");
+    String text = "orders{city=\"Łódź\"} 3\n";
+    answer(METRICS, "200 " + text);
+    assertThat(scrape()).isEqualTo(ApplicationMetrics.of("text/plain", text));
+    assertThat(requests()).as("scrapes are not traffic").isZero();
+  }
+
+  @Test
+  void refusesNewConnectionsAndFinishesOpenRequests() throws Exception {
+    start(TIMEOUT);
+    try (Socket client = openRequest("/slow")) {
+      beginStop(TIMEOUT);
+      await().atMost(TIMEOUT).until(this::isRefused);
+      answer("/slow", "200 done");
+      assertThat(new String(client.getInputStream().readAllBytes(), UTF_8))
+          .startsWith("HTTP/1.1 200")
+          .containsIgnoringCase("connection: close")
+          .endsWith("done");
+    }
+    assertThat(awaitStop()).isZero();
+  }
+
+  @Test
+  void interruptsAndCountsARequestAtTheStopTimeout() throws Exception {
+    Duration stopTimeout = Duration.ofSeconds(1);
+    start(stopTimeout);
+    try (Socket client = openRequest("/never")) {
+      beginStop(stopTimeout);
+      assertThat(awaitStop()).isOne();
+      assertThat(client.getInputStream().readAllBytes()).isEmpty();
+    }
+  }
+
+  private void start(Duration stopTimeout) throws Exception {
+    answer(HEALTH, "200 well");
+    launch(stopTimeout);
+    awaitReady();
+  }
+
+  private void answer(String path, String statusAndBody) throws IOException {
+    Files.move(
+        Files.writeString(files.resolve("next"), statusAndBody),
+        Path.of(files + path),
+        StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  private Socket openRequest(String path) throws IOException {
+    Socket client = new Socket(InetAddress.getLoopbackAddress(), port);
+    client.setSoTimeout((int) TIMEOUT.toMillis());
+    client
+        .getOutputStream()
+        .write(("GET " + path + " HTTP/1.1\r\nHost: test\r\n\r\n").getBytes(UTF_8));
+    awaitRequest(path);
+    return client;
+  }
+
+  private void awaitRequest(String path) {
+    await().atMost(TIMEOUT).until(() -> Files.exists(Path.of(files + path + ".requested")));
+  }
+
+  private boolean isRefused() throws IOException {
+    try {
+      new Socket(InetAddress.getLoopbackAddress(), port).close();
+      return false;
+    } catch (SocketException refusedOrReset) {
+      return true;
+    }
+  }
+
+  /** Answers each path with the status and the body in the file of that name, once it exists. */
+  public static final class Application extends VerticleBase {
+
+    public static void main(String[] arguments) {
+      JsonObject config =
+          JsonObject.of("port", Integer.valueOf(arguments[0]), "files", arguments[1]);
+      Vertx.vertx().deployVerticle(new Application(), new DeploymentOptions().setConfig(config));
+    }
+
+    @Override
+    public Future<?> start() {
+      return vertx
+          .createHttpServer()
+          .requestHandler(this::handle)
+          .listen(config().getInteger("port"), "127.0.0.1");
+    }
+
+    private void handle(HttpServerRequest request) {
+      String file = config().getString("files") + request.path();
+      vertx
+          .fileSystem()
+          .writeFile(file + ".requested", Buffer.buffer())
+          .compose(written -> readWhenPresent(file))
+          .onSuccess(
+              answer ->
+                  request
+                      .response()
+                      .setStatusCode(Integer.parseInt(answer.getString(0, 3)))
+                      .end(answer.slice(4, answer.length())));
+    }
+
+    private Future<Buffer> readWhenPresent(String file) {
+      return vertx
+          .fileSystem()
+          .readFile(file)
+          .recover(absent -> vertx.timer(20).compose(later -> readWhenPresent(file)));
+    }
+  }
+}
