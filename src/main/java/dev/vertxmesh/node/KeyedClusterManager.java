@@ -3,6 +3,7 @@ package dev.vertxmesh.node;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import dev.vertxmesh.node.ClusteredVertx.GracefulClusterManager;
+import dev.vertxmesh.platform.Platform;
 import dev.vertxmesh.security.KeyFile;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
@@ -83,6 +84,7 @@ final class KeyedClusterManager extends GracefulClusterManager {
   }
 
   private Config startMember(Setup valid) {
+    Platform.requireVertxAndHazelcast();
     ClusterOptions options = ClusterOptions.host(valid.settings());
     Config config =
         options.configFile.isEmpty() && launcherHasConfig()

@@ -25,6 +25,7 @@ public final class Platform {
           "Registrations",
           "RoutedRequest",
           "Servers",
+          "VertxStartHook",
           "VertxThreads");
 
   /** Those for Hazelcast, which procs and plain clients do not load. */
