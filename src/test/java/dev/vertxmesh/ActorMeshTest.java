@@ -26,7 +26,7 @@ class ActorMeshTest extends MeshFixture {
   private static final Duration LONG = Duration.ofMinutes(2);
 
   @Test
-  @DisplayName("a cast is one message for each proc, with its ranks and the body as it is")
+  @DisplayName("a cast sends one message per proc, with that proc's ranks and the unchanged body")
   void cast() {
     CastResult result = await(actors("scores").cast(new JsonObject().put("n", 1)));
     assertThat(result.isComplete()).isTrue();
@@ -36,7 +36,7 @@ class ActorMeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("a slice casts to its members only, and speaks of its own ranks")
+  @DisplayName("a slice casts to its members only, and reports ranks relative to the slice")
   void castToSlice() {
     CastResult result = await(actors("scores").at("gpus", 1).cast("hello"));
     assertThat(result.accepted()).isEqualTo(Ranks.range(0, 2));
@@ -47,7 +47,7 @@ class ActorMeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("an ask has one answer for each rank, a slice's in the slice's order")
+  @DisplayName("an ask returns one answer per rank, in slice order for a slice")
   void ask() {
     ActorMesh actors = actors("scores");
     assertThat(bodies(await(actors.ask("?"))))
@@ -58,7 +58,7 @@ class ActorMeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("some ranks of a view are asked and cast to alone; no rank and a wrong one fail")
+  @DisplayName("asks and casts can target selected ranks; an empty or invalid selection fails")
   void someRanks() {
     ActorMesh actors = actors("scores");
     assertThat(bodies(await(actors.ask(Ranks.of(0, 3), "?", LONG))))
@@ -76,7 +76,8 @@ class ActorMeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("of some ranks, one that ends is answered at once, and keeps its place")
+  @DisplayName(
+      "a selected rank that terminates is answered at once, and keeps its position in the result")
   void someRanksEnd() {
     ActorMesh actors = actors("scores");
     second.fallSilent();
@@ -91,7 +92,7 @@ class ActorMeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("a pending ask of a rank that ends is answered at once, with the cause")
+  @DisplayName("a pending ask fails at once with the cause when its rank terminates")
   void pendingAsk() {
     ActorMesh actors = actors("scores");
     second.fallSilent();
@@ -109,7 +110,7 @@ class ActorMeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("ranks that have ended are sent nothing, and answer with their end")
+  @DisplayName("terminated ranks receive no message, and their answer is the cause of termination")
   void knownDead() {
     ActorMesh actors = actors("scores");
     second.fallSilent();
@@ -161,7 +162,7 @@ class ActorMeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("one rank is asked for a type, and cast to")
+  @DisplayName("a single rank accepts a typed ask and a cast")
   void oneRank() {
     ActorMesh actors = actors("scores");
     assertThat(await(actors.ask(2, "?"))).isEqualTo("rank 2");
@@ -179,7 +180,7 @@ class ActorMeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("asks outlive the stop of their mesh, and end with it")
+  @DisplayName("asks stay pending while their mesh is stopping, and fail once it has stopped")
   void pendingWhileStopping() {
     ActorMesh actors = actors("scores");
     second.fallSilent();
@@ -201,7 +202,7 @@ class ActorMeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("the first ask of ranks that have ended long ago has the cause of their end")
+  @DisplayName("the first ask to ranks that terminated long ago returns the cause")
   void endedBefore() {
     spawner.place("p0", "nowhere");
     spawner.ended(new MeshEvent("scores", Ranks.range(2, 4), FakeController.failed("no memory")));
@@ -211,7 +212,7 @@ class ActorMeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("ranks on a proc that is not there say so; the others answer")
+  @DisplayName("ranks on a missing proc fail with that reason, while the others answer")
   void missingProc() {
     spawner.place("p0", "nowhere");
     ActorMesh actors = actors("scores");
@@ -223,7 +224,7 @@ class ActorMeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("a proc that does not answer in time: its ranks say so")
+  @DisplayName("ranks on an unresponsive proc report a timeout")
   void silentProc() {
     ActorMesh actors = actors("scores");
     second.fallSilent();
@@ -242,7 +243,7 @@ class ActorMeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("a slice hears of its own ranks only, by their ranks in the mesh")
+  @DisplayName("a slice receives events only for its own ranks, numbered as in the mesh")
   void subscribe() {
     ActorMesh actors = actors("scores");
     ReceivedEvents heard = new ReceivedEvents();
@@ -253,7 +254,7 @@ class ActorMeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("a handler of failures hears of them, and of the loss of the controller, alone")
+  @DisplayName("a failure handler receives only failures and the loss of the controller")
   void onFailure() {
     ReceivedEvents failures = new ReceivedEvents();
     await(actors("scores").onFailure(failures));
@@ -266,7 +267,8 @@ class ActorMeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("states of a slice; stops of a slice, of ranks and of the whole, by its owner")
+  @DisplayName(
+      "the owner can read the states of a slice, and stop a slice, ranks or the whole mesh")
   void statesAndStop() {
     ActorMesh actors = actors("scores");
     ActorMesh slice = actors.at("hosts", 1);

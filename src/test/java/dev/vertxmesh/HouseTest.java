@@ -394,7 +394,7 @@ class HouseTest {
   }
 
   @Test
-  @DisplayName("a timer that was never set cancels no other: Vert.x counts timers from 0")
+  @DisplayName("an unset timer id is not 0, which is a valid Vert.x timer id")
   void timersBeginAsNone() throws IOException {
     sources()
         .forEach(
@@ -405,7 +405,7 @@ class HouseTest {
   }
 
   @Test
-  @DisplayName("numbers have the same digits in every language: %s, or a format with Locale.ROOT")
+  @DisplayName("numbers are formatted independently of the locale, with %s or Locale.ROOT")
   void numbersAreNotTranslated() throws IOException {
     String translated = "(?<!Locale\\.ROOT,\\s{1,20})\"[^\"\n]*%[-+0-9$,.]*[dfeg](?!x?\\{)";
     sources()
@@ -414,7 +414,7 @@ class HouseTest {
   }
 
   @Test
-  @DisplayName("only compat decides anything by the words of our own messages")
+  @DisplayName("only compat makes decisions based on the text of our messages")
   void nothingIsDecidedByOurOwnWording() throws IOException {
     Path root = SOURCES.resolve(ROOT.replace('.', '/'));
     assertThat(

@@ -53,7 +53,7 @@ class MeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("an unknown setting is refused, naming the nearest")
+  @DisplayName("an unknown setting is refused, suggesting the closest name")
   void unknownSetting() {
     assertThatThrownBy(
             () -> Mesh.create(vertx, new MeshOptions(new JsonObject().put("mesh.ask.timeot", 1))))
@@ -86,7 +86,7 @@ class MeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("a host is drained; one that cannot be asked is named")
+  @DisplayName("drains a host, and names the host if it is unreachable")
   void drain() {
     ActionConsumer host =
         ActionConsumer.at(vertx, Addresses.host("p0"))
@@ -121,7 +121,7 @@ class MeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("an order does not wait until the registry tells the node of its receiver")
+  @DisplayName("a command does not wait for the registry to look up its receiver's node")
   void unknownNode() {
     ActionConsumer host =
         ActionConsumer.at(vertx, Addresses.host("alpha"))
@@ -146,7 +146,7 @@ class MeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("procs and actors stand on the slice that spawns them")
+  @DisplayName("procs and actors are placed on the slice that spawns them")
   void spawnOnSlices() {
     ProcMesh workers =
         await(
@@ -196,7 +196,7 @@ class MeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("a spawn that fails on ranks tells all causes, with the ranks of each")
+  @DisplayName("a failed spawn reports every cause with its ranks")
   void allCauses() {
     ProcMesh procs = procs("workers");
     assertThatThrownBy(() -> await(procs.spawn(ActorSpec.of("scores", FakeSpawner.FAILING))))
@@ -211,7 +211,7 @@ class MeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("a resident mesh is ordered at a home, and belongs to nobody")
+  @DisplayName("a resident mesh is spawned through a host, and has no owner")
   void resident() {
     assertFails(
         mesh.spawn(1, ProcSpec.named("workers").resident()),
@@ -240,7 +240,7 @@ class MeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("the owner's handler hears of failures, and not of restarts")
+  @DisplayName("the owner's handler receives failures, but not restarts")
   void owner() {
     ReceivedEvents heard = new ReceivedEvents();
     await(procs("workers").spawn(ActorSpec.of("scores", "X").onFailure(heard)));
@@ -274,7 +274,7 @@ class MeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("procs that run already are attached by their ids; at least one")
+  @DisplayName("running procs are attached by id, and at least one id is required")
   void foreignProcs() {
     await(mesh.procs("mine", "billing-1", "billing-2"));
     assertThat(spawner.requests().get(0).members()).containsExactly("billing-1", "billing-2");
@@ -330,7 +330,7 @@ class MeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("handles of one mesh share its state, also after restarts; another term is another")
+  @DisplayName("handles of one mesh share their state across restarts, but not across epochs")
   void shared() {
     MeshClient client = new MeshClient(vertx, new MeshOptions().resolve());
     MeshClientState scores = client.open(meshRecord("scores", 1));

@@ -21,7 +21,7 @@ import java.util.zip.ZipFile;
 /**
  * How {@code java} starts an uploaded application by its own {@code main}.
  *
- * @param words what follows the JVM's options: {@code -jar} and a jar, or a path and a class
+ * @param words the arguments after the JVM options: {@code -jar} and a jar, or a path and a class
  * @param mainClass the application's main class; for Spring Boot the one behind its loader
  * @param home where the application was unpacked, if it is an archive
  * @param hasVertxLauncher whether the main class is, extends or calls a launcher of Vert.x

@@ -19,8 +19,8 @@ import picocli.CommandLine.Parameters;
     footer = "  ${COMMAND-FULL-NAME} shop")
 final class DescribeCommand extends ClientCommand {
 
-  /** The sentence at the top tells them, and the events. */
-  private static final Set<String> TOLD =
+  /** The fields that the summary line and the events already show. */
+  private static final Set<String> SUMMARIZED_FIELDS =
       Set.of("sentence", "state", "status", "health", "restarts");
 
   @Parameters(
@@ -56,8 +56,9 @@ final class DescribeCommand extends ClientCommand {
       if (property.getKey().equals("restart")) {
         value = value.replaceFirst(Integer.MAX_VALUE + "/\\S+", "forever");
       }
-      boolean told = TOLD.contains(property.getKey()) || value.isEmpty() || value.equals("0");
-      if (!told && !value.startsWith("{") && !value.startsWith("[")) {
+      boolean omitted =
+          SUMMARIZED_FIELDS.contains(property.getKey()) || value.isEmpty() || value.equals("0");
+      if (!omitted && !value.startsWith("{") && !value.startsWith("[")) {
         console.property(property.getKey(), value);
       }
     }
@@ -102,7 +103,7 @@ final class DescribeCommand extends ClientCommand {
         .forEach(left -> place.put("lease-left", left.getLong("left-ms") / 1000 + "s"));
   }
 
-  /** What happened, and under it what is known of the cause; nothing if no more is known. */
+  /** Prints an event and the evidence of its cause, or nothing if there is no evidence. */
   private void printEvidence(JsonObject event) {
     List<String> lines = evidence(event);
     if (!lines.isEmpty()) {
@@ -115,7 +116,7 @@ final class DescribeCommand extends ClientCommand {
   static List<String> evidence(JsonObject event) {
     List<String> lines = new ArrayList<>();
     String cause = event.getString("cause", "");
-    boolean shortened = cause.contains("\n") || cause.length() > ServiceText.LONGEST_CAUSE;
+    boolean shortened = cause.contains("\n") || cause.length() > ServiceText.MAX_CAUSE_LENGTH;
     if (shortened && !event.getString("sentence").endsWith(cause)) {
       lines.add(cause);
     }
@@ -134,7 +135,7 @@ final class DescribeCommand extends ClientCommand {
       Json.rows(thrown, "causes").forEach(inner -> addThrown(lines, "caused by ", inner));
     }
     if (event.containsKey("output")) {
-      // The event of an unhealthy replica has its dumps there, with their own headings.
+      // For an unhealthy replica, the output holds dumps that have their own headings.
       lines.add(isReplacement(event) ? "before it was replaced" : "last output");
       event.getJsonArray("output").forEach(line -> lines.add("  " + line));
     }

@@ -112,16 +112,16 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
         : Long.MAX_VALUE;
   }
 
-  static String files(long most, int procs) {
+  static String files(long limit, int procs) {
     long needed = FILES_PER_HOST + (long) FILES_PER_PROC * procs;
-    if (most >= needed) {
-      return "a process may open " + most + " files";
+    if (limit >= needed) {
+      return "a process may open " + limit + " files";
     }
     throw new IllegalStateException(
         ("a process may open %s files, and a host with %s procs needs %s: starts would fail"
                 + " with too many open files. Raise the limit (`ulimit -n`, LimitNOFILE of systemd),"
                 + " or lower %s.")
-            .formatted(most, procs, needed, MeshSettings.HOST_MAX_PROCS));
+            .formatted(limit, procs, needed, MeshSettings.HOST_MAX_PROCS));
   }
 
   /** Several hosts may share a machine, so another one's state is only a warning. */
@@ -187,16 +187,16 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
   private static String directory(Settings settings) {
     String given = settings.get(MeshSettings.HOST_DIRECTORY);
     String name = given.isEmpty() ? System.getProperty("java.io.tmpdir") : given;
-    File there = new File(name).getAbsoluteFile();
-    while (!there.exists()) {
-      there = there.getParentFile();
+    File existing = new File(name).getAbsoluteFile();
+    while (!existing.exists()) {
+      existing = existing.getParentFile();
     }
-    long left = there.getUsableSpace() >> 20;
-    if (there.isDirectory() && there.canWrite() && left >= MIN_MEBIBYTES) {
-      return left + " MiB left at " + there;
+    long left = existing.getUsableSpace() >> 20;
+    if (existing.isDirectory() && existing.canWrite() && left >= MIN_MEBIBYTES) {
+      return left + " MiB left at " + existing;
     }
     throw new IllegalStateException(
         "%s cannot be written to, or has less than %s MiB left. Set %s to another directory."
-            .formatted(there, MIN_MEBIBYTES, MeshSettings.HOST_DIRECTORY));
+            .formatted(existing, MIN_MEBIBYTES, MeshSettings.HOST_DIRECTORY));
   }
 }

@@ -87,9 +87,9 @@ final class DrillCommand extends ClientCommand {
         };
     CompletableFuture<Void> stream =
         session.follow("subscribing to " + what, events + "?follow=true", listener);
-    JsonObject order = new JsonObject().put("fault", fault.toString()).put("rank", rank);
+    JsonObject request = new JsonObject().put("fault", fault.toString()).put("rank", rank);
     if (fault == Fault.FREEZE) {
-      order.put("for", (time == null ? bound.within() : time).toMillis() + "ms");
+      request.put("for", (time == null ? bound.within() : time).toMillis() + "ms");
     }
     Duration waitLimit = bound.within().multipliedBy(2);
     long start = System.nanoTime();
@@ -98,7 +98,7 @@ final class DrillCommand extends ClientCommand {
             .thenApply(event -> Duration.ofNanos(System.nanoTime() - start))
             .completeOnTimeout(waitLimit, waitLimit.toMillis(), TimeUnit.MILLISECONDS);
     String path = what.path() + "/drill";
-    JsonObject drill = session.post("requesting the " + fault, Duration.ZERO, path, order);
+    JsonObject drill = session.post("requesting the " + fault, Duration.ZERO, path, request);
     String proc = drill.getString("proc") + ", pid " + drill.getLong("pid");
     String due = DurationText.spoken(bound.within());
     console.remark(fault + " " + proc + "; the event is due within " + due + ".");

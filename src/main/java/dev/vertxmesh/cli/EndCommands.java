@@ -15,7 +15,7 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Ends of ranks: in order, at once, or of all on a host; and what gives them new lives. */
+/** The commands that stop, kill and restart ranks, and drain hosts. */
 final class EndCommands {
   private EndCommands() {}
 
@@ -39,13 +39,13 @@ final class EndCommands {
       return body.put("reason", reason).put("deadline", deadline.toMillis() + "ms");
     }
 
-    /** Has ranks ended, and fails if any of them is left. */
+    /** Stops or kills ranks, and fails if any of them is still running. */
     JsonObject end(ClusterSession session, Target what, String operation) {
-      return order(session, "stopping ", what, operation, "left", "had not stopped");
+      return sendCommand(session, "stopping ", what, operation, "left", "had not stopped");
     }
 
-    /** Gives an order, and fails if its answer names ranks that are late. */
-    JsonObject order(
+    /** Sends a command, and fails if any rank has missed the deadline. */
+    JsonObject sendCommand(
         ClusterSession session,
         String doing,
         Target what,
@@ -126,7 +126,7 @@ final class EndCommands {
     }
   }
 
-  /** It takes an end, and the start of a JVM on a busy machine. */
+  /** A restart needs time for a stop, and for the start of a JVM on a busy machine. */
   static final class RestartDefaults implements IDefaultValueProvider {
     @Override
     public String defaultValue(ArgSpec option) {
@@ -159,7 +159,8 @@ final class EndCommands {
       Target what = Target.parse(target);
       ClusterSession session = session();
       what = what.among(session.list("meshes"));
-      JsonObject result = order(session, "restarting ", what, "restart", "away", "did not run");
+      JsonObject result =
+          sendCommand(session, "restarting ", what, "restart", "away", "did not run");
       return answer(result, "Restarted " + what + ".");
     }
   }
@@ -212,7 +213,7 @@ final class EndCommands {
       return ExitCode.OK;
     }
 
-    /** Those of the ranks that have not ended; a name that is no mesh's may be a proc's. */
+    /** Narrows the target to live ranks. A name that matches no mesh may be that of a proc. */
     private static Target living(ClusterSession session, Target what) {
       JsonObject mesh;
       try {

@@ -90,20 +90,20 @@ final class RollCommand extends ClientCommand {
   @Override
   ExitCode run() {
     requirePositive("--at-most", atMost);
-    JsonObject order = new JsonObject().put("reason", reason).put("at-most", atMost);
-    order.put("deadline-ms", Rollout.ROLL_LIMIT.toMillis());
+    JsonObject request = new JsonObject().put("reason", reason).put("at-most", atMost);
+    request.put("deadline-ms", Rollout.ROLL_LIMIT.toMillis());
 
-    Json.putGiven(order, "class-path", classPath);
-    Json.putGiven(order, "jvm-options", jvmOptions);
-    Json.putGiven(order, "type", type);
+    Json.putGiven(request, "class-path", classPath);
+    Json.putGiven(request, "jvm-options", jvmOptions);
+    Json.putGiven(request, "type", type);
     if (conf != null) {
-      order.put("config", Json.configuration(conf));
+      request.put("config", Json.configuration(conf));
     }
-    Json.putGiven(order, "stop-deadline-ms", deadline);
-    Json.putGiven(order, "min-healthy-ms", minHealthy);
-    verdict.addTo(order);
+    Json.putGiven(request, "stop-deadline-ms", deadline);
+    Json.putGiven(request, "min-healthy-ms", minHealthy);
+    verdict.addTo(request);
     if (back) {
-      order.put("back", true);
+      request.put("back", true);
     }
     if (jar != null) {
       requireJar();
@@ -115,14 +115,14 @@ final class RollCommand extends ClientCommand {
       JsonObject described = session.get("asking mesh " + name, mesh);
       requireProcs(described);
       // Other procs have their libraries in class path entries, which these would override.
-      order.put(
+      request.put(
           "jar",
           described.containsKey("service") || !jar.toString().endsWith(".jar")
               ? rollout.upload(jar)
               : rollout.send(jar));
       warnOfMissingVerticles(session);
     }
-    JsonObject result = rollout.roll(name, order);
+    JsonObject result = rollout.roll(name, request);
     String sentence = "Rolled " + name + ": " + result.getString("message") + ".";
     return answer(JsonObject.of("mesh", name).mergeIn(result), sentence);
   }

@@ -48,17 +48,18 @@ final class ScaleCommand extends ClientCommand {
     if (parts.length > 2 || !number.matches("0|[1-9][0-9]{0,8}")) {
       throw CliException.usage("'" + size + "' is not a size: write it as 12, or as procs=12.");
     }
-    JsonObject order = new JsonObject().put("reason", reason).put("size", Integer.parseInt(number));
+    JsonObject request =
+        new JsonObject().put("reason", reason).put("size", Integer.parseInt(number));
     if (parts.length == 2) {
-      order.put("dimension", parts[0]);
+      request.put("dimension", parts[0]);
     }
     ClusterSession session = session();
     Target what = new Target(name, Ranks.none()).among(session.list("meshes"));
     String path = what.path() + "/scale";
     JsonObject mesh =
         what.isService()
-            ? new Rollout(console, await, session).follow(name, session.post(path, order))
-            : session.post("scaling " + what, LIMIT, path, order);
+            ? new Rollout(console, await, session).follow(name, session.post(path, request))
+            : session.post("scaling " + what, LIMIT, path, request);
     warnOfUnconfirmed(what, mesh);
     long ranks = mesh.getLong("ranks");
     if (mesh.containsKey("service-name")) {

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The verdict on a version of a service, for people.
+ * Formats the verdict on a version of a service.
  *
  * @param version the version that was judged, as the HTTP API has it
  * @param before the version that it was compared with; empty if that is forgotten

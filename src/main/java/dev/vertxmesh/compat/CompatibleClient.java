@@ -84,13 +84,13 @@ public final class CompatibleClient extends EventBusClient {
   /** An agent of the first two releases can only stop all incarnations at once. */
   @Override
   public Future<Void> tell(String address, Action action, Object message, Duration timeout) {
-    Future<Void> told = super.tell(address, action, message, timeout);
+    Future<Void> sent = super.tell(address, action, message, timeout);
     if (!(message instanceof StopRanks stop)) {
-      return told;
+      return sent;
     }
     StopRanks all =
         new StopRanks(stop.mesh(), stop.epoch(), stop.ranks(), stop.reason(), stop.deadline());
-    return told.recover(
+    return sent.recover(
         failure ->
             Releases.isTooNew(failure)
                 ? super.tell(address, action, all, timeout)

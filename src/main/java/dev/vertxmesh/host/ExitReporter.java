@@ -112,7 +112,7 @@ final class ExitReporter {
     ExitEvidence found = proc.postMortem(procs.host(), process, memory, remains.crashReport());
     proc.replica().flatMap(Replica::earlierStop).ifPresent(reason -> procs.stopping(proc, reason));
     if (proc.stopReason().isEmpty()) {
-      unasked(proc, remains, found);
+      reportUnexpectedExit(proc, remains, found);
       over(proc);
       return;
     }
@@ -144,7 +144,7 @@ final class ExitReporter {
     return (graceful ? cause : cause.exited(exit)).found(found);
   }
 
-  private void unasked(LaunchedProc proc, ProcessExit remains, ExitEvidence found) {
+  private void reportUnexpectedExit(LaunchedProc proc, ProcessExit remains, ExitEvidence found) {
     Exit exit = remains.exit();
     List<String> output = remains.lastLines(tailLines);
     boolean startFailed = proc.replica().flatMap(Replica::startFailure).isPresent();
@@ -190,7 +190,7 @@ final class ExitReporter {
 
   private void over(LaunchedProc proc) {
     LOG.debug("{} is gone", proc.id());
-    proc.isGoneNow();
+    proc.markGone();
     ended.put(proc, vertx.setTimer(retention.toMillis(), late -> forget(proc)));
     while (ended.size() > maxRetained) {
       forget(ended.keySet().iterator().next());

@@ -78,13 +78,13 @@ import org.slf4j.LoggerFactory;
  * {@link Addresses#host}, its configuration the settings {@code mesh.*}, flat or nested.
  *
  * <p>The start fails if the configuration has an unknown key or a bad value, if the host's name is
- * taken, or if the Vertx is not clustered by Hazelcast. Undeploying it ends its procs, for at most
+ * taken, or if the Vertx is not clustered by Hazelcast. Undeploying it stops its procs, for at most
  * {@code mesh.cleanup-timeout} and the {@link #stopExtension()}, then kills what is left.
  */
 public final class HostAgent extends AgentVerticle {
 
   private static final Logger LOG = LoggerFactory.getLogger(HostAgent.class);
-  private static final String GOODBYE = "its host is stopping";
+  private static final String SHUTDOWN_REASON = "its host is stopping";
   private static final String CACHE_PROPERTY = "vertx.cacheDirBase";
   private static final Duration SIBLING_TIMEOUT = Duration.ofSeconds(2);
   private static final String NOT_DEPLOYED = "the host agent is not deployed";
@@ -96,21 +96,24 @@ public final class HostAgent extends AgentVerticle {
   private final HostReload reload = new HostReload();
   private Optional<Host> host = Optional.empty();
   private int leftovers;
-  private boolean atWork;
+  private boolean isRunning;
   private volatile Duration stopExtension = Duration.ZERO;
 
   /**
-   * An agent.
+   * Creates a host agent.
    *
-   * @param process the settings under those of {@code config()}
-   * @param leftovers how many procs {@link #endLeftovers} has ended for this host
+   * @param process the process-wide settings, which {@code config()} overrides
+   * @param leftovers how many procs {@link #endLeftovers} has terminated for this host
    */
   public HostAgent(Settings process, int leftovers) {
     this(process, HostRegistration.Directory::of, UnaryOperator.identity(), Path.of("/"));
     this.leftovers = leftovers;
   }
 
-  /** Changes each plan by {@code change}; {@code machine} holds {@code proc} and {@code sys}. */
+  /**
+   * Applies {@code change} to each launch plan, and reads {@code proc} and {@code sys} below {@code
+   * machine}.
+   */
   HostAgent(
       Settings process,
       Function<Vertx, HostRegistration.Directory> directories,
@@ -123,13 +126,13 @@ public final class HostAgent extends AgentVerticle {
   }
 
   /**
-   * Ends the procs that an earlier run of this host left behind, removes the files that Vert.x
-   * cached for it, and has Vert.x cache new ones in the same place. A host does so before it joins
-   * the cluster: frozen procs are still members, and delay every join. Blocks, at most for {@code
-   * mesh.lifeline.close-grace} and some seconds for each proc.
+   * Terminates the procs that an earlier run of this host left behind, removes the files that
+   * Vert.x cached for it, and has Vert.x cache new ones in the same place. A host does so before it
+   * joins the cluster: frozen procs are still members, and delay every join. Blocks, at most for
+   * {@code mesh.lifeline.close-grace} and some seconds for each proc.
    *
    * @param cluster the name of the cluster, part of the default directory
-   * @return how many procs had to be ended
+   * @return the number of procs terminated
    * @throws IllegalArgumentException if a setting of the host is wrong
    */
   public static int endLeftovers(Settings settings, String cluster) {
@@ -166,14 +169,14 @@ public final class HostAgent extends AgentVerticle {
   }
 
   /**
-   * What prevents this agent from working, in a sentence; empty if nothing does. From any thread;
-   * not completed while its event loop is blocked.
+   * Describes what prevents this agent from working, if anything. Thread-safe. The future stays
+   * incomplete while the agent's event loop is blocked.
    */
   public Future<Optional<String>> problem() {
     return ask(running -> Future.succeededFuture(Optional.empty()));
   }
 
-  /** Why this agent takes no procs, or cannot start them, in a sentence; as {@link #problem()}. */
+  /** Like {@link #problem()}, but describes why this agent refuses procs or cannot launch them. */
   public Future<Optional<String>> refusal() {
     return ask(Host::refusal);
   }
@@ -187,10 +190,10 @@ public final class HostAgent extends AgentVerticle {
   }
 
   /**
-   * Takes a jar from a user, for a roll. From any thread.
+   * Stores an uploaded jar for a rolling update. Thread-safe.
    *
    * @param modified when it was built
-   * @param content is only asked for if this host takes such a jar
+   * @param content called only if this host accepts the upload
    * @return its name in class paths
    */
   public Future<String> addJar(
@@ -228,7 +231,7 @@ public final class HostAgent extends AgentVerticle {
     return context == null
         ? notDeployed
         : Contexts.on(
-            context, () -> host.filter(agent -> atWork).map(question).orElse(notDeployed));
+            context, () -> host.filter(agent -> isRunning).map(question).orElse(notDeployed));
   }
 
   @Override
@@ -241,7 +244,10 @@ public final class HostAgent extends AgentVerticle {
         .recover(failure -> directory.close().transform(closed -> Future.failedFuture(failure)));
   }
 
-  /** Starts the host of that number on its machine; if it is to have a name, there is but one. */
+  /**
+   * Starts the host with the given number on its machine. Only hosts without an explicit name are
+   * numbered.
+   */
   private Future<Void> start(HostRegistration.Directory directory, JsonObject config, int number) {
     String cluster = directory.joinInfo().clusterName();
     return vertx
@@ -273,7 +279,7 @@ public final class HostAgent extends AgentVerticle {
 
   private void begun(Host started) {
     host = Optional.of(started);
-    atWork = true;
+    isRunning = true;
     started.begin();
   }
 
@@ -281,10 +287,10 @@ public final class HostAgent extends AgentVerticle {
   protected Future<?> stop() {
     return host.map(Host::end)
         .orElseGet(Future::succeededFuture)
-        .onComplete(over -> atWork = false);
+        .onComplete(over -> isRunning = false);
   }
 
-  /** The host while the agent is deployed: its parts, and what it does for each message. */
+  /** The components and message handlers of the host while the agent is deployed. */
   private final class Host {
 
     private final HostAgentOptions options;
@@ -451,7 +457,7 @@ public final class HostAgent extends AgentVerticle {
           : obstacle();
     }
 
-    /** Why this host can start nothing at present. */
+    /** The reason why this host cannot launch procs at present, if any. */
     private Future<Optional<String>> obstacle() {
       return launcher
           .problem(planner.trial())
@@ -557,7 +563,7 @@ public final class HostAgent extends AgentVerticle {
           directory.clusterIds());
     }
 
-    /** Ends all procs for good, and takes none any more. */
+    /** Stops all procs, and refuses new ones. */
     Future<Void> end() {
       heartbeats.stop();
       keeper.stop();
@@ -574,7 +580,9 @@ public final class HostAgent extends AgentVerticle {
           diagnostics
               .close()
               .compose(
-                  thawed -> requests.shutDown(new StopAll(GOODBYE, grace), limit, handover::stays));
+                  thawed ->
+                      requests.shutDown(
+                          new StopAll(SHUTDOWN_REASON, grace), limit, handover::stays));
       return Deadlines.within(
               vertx, limit.plus(stopExtension), "stopping the procs of " + record.name(), ends)
           .<Void>mapEmpty()
@@ -586,18 +594,18 @@ public final class HostAgent extends AgentVerticle {
       return Future.join(
               procs.live().stream()
                   .filter(proc -> !handover.stays(proc))
-                  .map(proc -> runner.kill(proc, GOODBYE))
+                  .map(proc -> runner.kill(proc, SHUTDOWN_REASON))
                   .toList())
           .mapEmpty();
     }
 
     private Future<Void> leave() {
       closeMeters.run();
-      LOG.info("host {}: stopping → stopped: {}", record.name(), GOODBYE);
+      LOG.info("host {}: stopping → stopped: {}", record.name(), SHUTDOWN_REASON);
       procs.hostStopped("it was undeployed");
-      Duration patience = settings.get(MeshSettings.NOTICE_TIMEOUT);
-      Future<?> told = Future.join(procs.reporter().quiet(), logs.stored(), handover.leave());
-      return Deadlines.within(vertx, patience, "reporting the last states", told)
+      Duration timeout = settings.get(MeshSettings.NOTICE_TIMEOUT);
+      Future<?> reported = Future.join(procs.reporter().quiet(), logs.stored(), handover.leave());
+      return Deadlines.within(vertx, timeout, "reporting the last states", reported)
           .transform(done -> deregister())
           .transform(closed -> launcher.close());
     }

@@ -29,14 +29,14 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has what runs on procs go on elsewhere before they end. Belongs to the agent's context. */
+/** Migrates actors away from procs before those stop. Confined to the agent's context. */
 final class ProcReplacer {
 
   private static final Logger LOG = LoggerFactory.getLogger(ProcReplacer.class);
   private static final String REASON = "its successor takes over";
 
-  /** The controllers watch each stop and each start, and give up sooner. */
-  private static final Duration LONGEST_MOVE = Duration.ofMinutes(5);
+  /** Only a safeguard: controllers have shorter timeouts for each stop and start. */
+  private static final Duration MIGRATION_TIMEOUT = Duration.ofMinutes(5);
 
   private static final Duration RETRY = Duration.ofMillis(500);
 
@@ -63,11 +63,9 @@ final class ProcReplacer {
   }
 
   /**
-   * Starts a proc beside the present one of its rank, and has the actors move. Then the other one
-   * ends.
+   * Starts a proc beside the current one of its rank, migrates the actors, and stops the old proc.
    *
-   * @return failed, with the present one still there and its actors on it, if the new one or an
-   *     actor does not start
+   * @return fails if the new proc or an actor does not start; the old proc then keeps its actors
    */
   Future<Void> replace(ProcPlan plan) {
     LaunchedProc present =
@@ -76,7 +74,7 @@ final class ProcReplacer {
             .filter(LaunchedProc::isWanted)
             .orElseThrow(
                 () -> ErrorCode.CONFLICT.because(plan.place() + " does not run: restart it"));
-    if (procs.isThere(plan)) {
+    if (procs.hasIncarnation(plan)) {
       return Future.succeededFuture();
     }
     LaunchedProc successor = procs.admitBeside(plan);
@@ -90,30 +88,30 @@ final class ProcReplacer {
               procs.repeat(plan.mesh(), plan.rank());
               runner.end(List.of(present), REASON, grace);
             })
-        .recover(failure -> giveBack(present, successor, failure));
+        .recover(failure -> rollBack(present, successor, failure));
   }
 
-  /** Fails also if it ends meanwhile. */
+  /** Migrates the actors to the successor, and fails if that exits meanwhile. */
   private Future<Void> takeOver(LaunchedProc successor) {
     Promise<Void> taken = Promise.promise();
     successor
         .gone()
-        .onComplete(gone -> taken.tryFail(ErrorCode.FAILED.because(whyEnded(successor))));
+        .onComplete(gone -> taken.tryFail(ErrorCode.FAILED.because(exitReason(successor))));
     if (!taken.future().isComplete()) {
-      succeed(successor, false).onComplete(taken::tryComplete, taken::tryFail);
+      migrateActorsTo(successor, false).onComplete(taken::tryComplete, taken::tryFail);
     }
     return taken.future();
   }
 
-  private static String whyEnded(LaunchedProc proc) {
+  private static String exitReason(LaunchedProc proc) {
     List<String> output =
         proc.state().state().event().map(end -> end.cause().output()).orElse(List.of());
     String last = output.isEmpty() ? "" : "; its last output: " + output.get(output.size() - 1);
     return "proc " + proc.id() + " did not take over: " + proc.reason() + last;
   }
 
-  private Future<Void> giveBack(LaunchedProc present, LaunchedProc successor, Throwable failure) {
-    return succeed(present, successor.isGone())
+  private Future<Void> rollBack(LaunchedProc present, LaunchedProc successor, Throwable failure) {
+    return migrateActorsTo(present, successor.isGone())
         .onFailure(
             lost ->
                 LOG.warn(
@@ -126,25 +124,28 @@ final class ProcReplacer {
             });
   }
 
-  /** All actors of that rank are to run on {@code proc}. */
-  private Future<Void> succeed(LaunchedProc proc, boolean ended) {
+  /** Asks the controllers to run all actors of that rank on {@code proc}. */
+  private Future<Void> migrateActorsTo(LaunchedProc proc, boolean ended) {
     ProcPlan plan = proc.plan();
     LeaveHost leave =
         new LeaveHost(
             plan.mesh(),
             procs.host(),
             REASON,
-            LONGEST_MOVE,
+            MIGRATION_TIMEOUT,
             Optional.of(new Successor(plan.id(), plan.rank(), plan.incarnation(), ended)));
     return Future.join(
             controllersOn(plan.mesh()).stream()
-                .map(controller -> tell(controller, leave).recover(ProcReplacer::unlessItCannot))
+                .map(
+                    controller ->
+                        notifyController(controller, leave)
+                            .recover(ProcReplacer::ignoreIfUnsupported))
                 .toList())
         .mapEmpty();
   }
 
   /** The registry, which may be slow, is only read if the controller is not where it was. */
-  private Future<Void> tell(String controller, LeaveHost leave) {
+  private Future<Void> notifyController(String controller, LeaveHost leave) {
     return client
         .tell(controller, Action.LEAVE_HOST, leave, leave.deadline())
         .recover(
@@ -153,21 +154,24 @@ final class ProcReplacer {
               boolean moved =
                   EventBusClient.isNobodyThere(failure) || ErrorCode.STALE_EPOCH.matches(failure);
               return moved && mesh.isPresent()
-                  ? tellCurrent(mesh.get(), leave)
+                  ? notifyCurrentController(mesh.get(), leave)
                   : Future.failedFuture(failure);
             });
   }
 
   /** Waits for a failover that is under way. */
-  private Future<Void> tellCurrent(String mesh, LeaveHost leave) {
+  private Future<Void> notifyCurrentController(String mesh, LeaveHost leave) {
     return directory.tellController(
         mesh,
         leave.deadline(),
         () -> client.tell(Addresses.controller(mesh), Action.LEAVE_HOST, leave, leave.deadline()));
   }
 
-  /** A controller that is gone, or too old for this, has its own ways to notice an end. */
-  private static Future<Void> unlessItCannot(Throwable failure) {
+  /**
+   * Ignores a controller that is gone or does not support the request: it detects the exit by other
+   * means.
+   */
+  private static Future<Void> ignoreIfUnsupported(Throwable failure) {
     boolean cannot =
         EventBusClient.isNobodyThere(failure)
             || ErrorCode.BAD_REQUEST.matches(failure)
@@ -187,11 +191,11 @@ final class ProcReplacer {
    * asked afterwards, because those of earlier releases do not follow by themselves.
    *
    * @param deadlines the deadline of the migration, by mesh
-   * @param patience how long to wait for them
+   * @param timeout how long to wait for them
    * @return why procs cannot migrate, by mesh
    */
   Future<Map<String, String>> moveOut(
-      Map<String, Duration> deadlines, String reason, Duration patience) {
+      Map<String, Duration> deadlines, String reason, Duration timeout) {
     Map<String, String> refusals = new TreeMap<>();
     List<Future<?>> moves = new ArrayList<>();
     for (String mesh : deadlines.keySet()) {
@@ -212,7 +216,7 @@ final class ProcReplacer {
                   }));
     }
     return scheduler
-        .within(patience, "migrating the ranks", Future.join(moves))
+        .within(timeout, "migrating the ranks", Future.join(moves))
         .transform(over -> Future.succeededFuture(new TreeMap<>(refusals)));
   }
 
@@ -224,10 +228,12 @@ final class ProcReplacer {
             change -> {
               if (change.kind() == MembershipChange.Kind.LEFT && change.data()) {
                 Addresses.meshOf(controller)
-                    .ifPresent(mesh -> tellCurrent(mesh, leave).onSuccess(answer::tryComplete));
+                    .ifPresent(
+                        mesh ->
+                            notifyCurrentController(mesh, leave).onSuccess(answer::tryComplete));
               }
             });
-    tellUntil(scheduler.now().plus(leave.deadline()), controller, leave, answer);
+    notifyWithRetries(scheduler.now().plus(leave.deadline()), controller, leave, answer);
     return answer
         .future()
         .onComplete(done -> losses.close())
@@ -239,22 +245,21 @@ final class ProcReplacer {
                     EventBusClient.describe(failure)));
   }
 
-  /**
-   * The registry fails, and controllers move, in the very situations in which hosts are drained.
-   */
-  private void tellUntil(Duration end, String controller, LeaveHost leave, Promise<Void> answer) {
-    tell(controller, leave)
+  /** Retries, because drains often coincide with registry failures and controller failovers. */
+  private void notifyWithRetries(
+      Duration end, String controller, LeaveHost leave, Promise<Void> answer) {
+    notifyController(controller, leave)
         .onComplete(
             answer::tryComplete,
             failure -> {
-              boolean mayPass =
+              boolean isTransient =
                   !(failure instanceof ReplyException)
                       && ErrorCode.of(failure).orElse(ErrorCode.UNAVAILABLE)
                           == ErrorCode.UNAVAILABLE;
-              if (mayPass
+              if (isTransient
                   && !answer.future().isComplete()
                   && scheduler.now().plus(RETRY).compareTo(end) < 0) {
-                scheduler.after(RETRY, () -> tellUntil(end, controller, leave, answer));
+                scheduler.after(RETRY, () -> notifyWithRetries(end, controller, leave, answer));
               } else {
                 answer.tryFail(failure);
               }

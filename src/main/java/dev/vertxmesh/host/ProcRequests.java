@@ -102,10 +102,10 @@ final class ProcRequests {
   Future<HostStopped> shutDown(StopAll request, Duration limit, Predicate<LaunchedProc> stays) {
     closing = true;
     Duration grace = request.deadline();
-    Duration patience =
+    Duration migrationTimeout =
         Collections.max(
             List.of(Deadlines.forAnswers(grace), Deadlines.forThoseBelow(limit.minus(grace))));
-    return endAll(request, patience, true, stays);
+    return stopAllProcs(request, migrationTimeout, true, stays);
   }
 
   /** The time that the stop timeouts of the running replicas add to a shutdown. */
@@ -165,7 +165,7 @@ final class ProcRequests {
   /** A proc that replaces one on this host may exceed the limit until that one has exited. */
   private void acceptBeside(SpawnProcs request, List<ProcPlan> plans) {
     for (ProcPlan plan : plans) {
-      if (procs.find(plan.id()).isEmpty() && !procs.isThere(plan)) {
+      if (procs.find(plan.id()).isEmpty() && !procs.hasIncarnation(plan)) {
         requireRoom(procs.replacedBy(plan).isEmpty() ? 1 : 0, procs.load());
         procs.reporter().open(request.mesh(), request.controller());
         runner.start(procs.admitPaired(plan).asSuccessor());
@@ -174,20 +174,20 @@ final class ProcRequests {
   }
 
   private void accept(SpawnProcs request, List<ProcPlan> plans) {
-    List<ProcPlan> missing = plans.stream().filter(plan -> !procs.isThere(plan)).toList();
+    List<ProcPlan> missing = plans.stream().filter(plan -> !procs.hasIncarnation(plan)).toList();
     Set<LaunchedProc> replaced = new LinkedHashSet<>();
     missing.forEach(plan -> replaced.addAll(procs.replacedBy(plan)));
     long leaving = replaced.stream().filter(proc -> !proc.plan().isStandIn()).count();
     requireRoom(missing.size(), procs.load() - (int) leaving);
     procs.reporter().open(request.mesh(), request.controller());
     List<LaunchedProc> admitted = missing.stream().map(procs::admit).toList();
-    // Two of one rank must never run at once.
+    // Two procs of one rank must never run at once.
     String reason =
         request.incarnation() == 1
             ? "its mesh is spawned again"
             : "incarnation " + request.incarnation() + " begins";
     // A start-first replica is the exception: it is drained once its successor is ready. It may
-    // serve before it counts as ready, because that takes the registry.
+    // serve before it counts as ready, because readiness waits for the registry.
     replaced.stream()
         .filter(before -> !(request.keeps() && before.plan().request().keeps()))
         .forEach(before -> runner.kill(before, reason));
@@ -247,23 +247,24 @@ final class ProcRequests {
 
   private Future<HostStopped> onStopHost(StopAll request) {
     if (stop.isEmpty()) {
-      Duration patience = Deadlines.forAnswers(request.deadline()).plus(LeaveHost.START_ALLOWANCE);
+      Duration migrationTimeout =
+          Deadlines.forAnswers(request.deadline()).plus(LeaveHost.START_ALLOWANCE);
       boolean ownTimeouts = request.serviceTimeouts().orElse(false);
       Duration longest =
           deadlines
               .longest(procs.live())
               .map(LeaveHost.START_ALLOWANCE::plus)
-              .filter(own -> ownTimeouts && own.compareTo(patience) > 0)
-              .orElse(patience);
+              .filter(own -> ownTimeouts && own.compareTo(migrationTimeout) > 0)
+              .orElse(migrationTimeout);
       Future<HostStopped> stopped =
-          endAll(request, longest, ownTimeouts, proc -> false).andThen(done -> afterDrain());
+          stopAllProcs(request, longest, ownTimeouts, proc -> false).andThen(done -> afterDrain());
       stop = Optional.of(stopped).filter(future -> !future.isComplete());
       return stopped;
     }
     return stop.get();
   }
 
-  /** It takes procs again, unless it is shutting down. */
+  /** Accepts procs again, unless the host is shutting down. */
   private void afterDrain() {
     stop = Optional.empty();
     if (!closing) {
@@ -277,12 +278,15 @@ final class ProcRequests {
   /**
    * A drain leaves the procs that cannot migrate running, and fails with the reason.
    *
-   * @param patience how long to wait for migrations
+   * @param migrationTimeout how long to wait for migrations
    * @param ownTimeouts whether the stop timeout of a service overrides the request's deadline
    * @param stays the procs that are left alone; the others of their meshes stop without migrating
    */
-  private Future<HostStopped> endAll(
-      StopAll request, Duration patience, boolean ownTimeouts, Predicate<LaunchedProc> stays) {
+  private Future<HostStopped> stopAllProcs(
+      StopAll request,
+      Duration migrationTimeout,
+      boolean ownTimeouts,
+      Predicate<LaunchedProc> stays) {
     procs.hostStops();
     List<LaunchedProc> live = procs.live().stream().filter(stays.negate()).toList();
     Function<List<LaunchedProc>, Optional<Duration>> own =
@@ -292,7 +296,8 @@ final class ProcRequests {
         .forEach(
             (mesh, some) ->
                 migrations.put(
-                    mesh, own.apply(some).map(LeaveHost.START_ALLOWANCE::plus).orElse(patience)));
+                    mesh,
+                    own.apply(some).map(LeaveHost.START_ALLOWANCE::plus).orElse(migrationTimeout)));
     procs.live().stream().filter(stays).forEach(proc -> migrations.remove(proc.plan().mesh()));
     LOG.info(
         "host {}: running → stopping: {}; it migrates or stops its {} procs",
@@ -300,7 +305,7 @@ final class ProcRequests {
         request.reason(),
         live.size());
     return replacer
-        .moveOut(migrations, request.reason(), patience)
+        .moveOut(migrations, request.reason(), migrationTimeout)
         .compose(
             refusals -> {
               Map<String, String> staying = closing ? Map.of() : refusals;

@@ -41,15 +41,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts procs and ends them, a few at a time. An end is in order: the proc stops its actors and
- * ends by itself; if it does not in time, it gets TERM, and then KILL.
+ * Starts and stops procs with limited concurrency. A stop is graceful: the proc stops its actors
+ * and exits. If that times out, it gets SIGTERM, and then SIGKILL.
  */
 final class ProcRunner implements ProcLauncher {
 
   private static final Logger LOG = LoggerFactory.getLogger(ProcRunner.class);
 
-  /** How long after KILL a process is waited for. */
-  private static final Duration AFTER_KILL = Duration.ofSeconds(15);
+  /** How long to wait for the exit after SIGKILL. */
+  private static final Duration KILL_TIMEOUT = Duration.ofSeconds(15);
 
   private static final Duration WARM_UP = Duration.ofSeconds(5);
 
@@ -114,7 +114,7 @@ final class ProcRunner implements ProcLauncher {
     }
   }
 
-  /** Launches it when fewer than the limit are starting, unless it was stopped before. */
+  /** Launches the proc once the concurrency limit allows, unless it is stopped first. */
   @Override
   public void start(LaunchedProc proc) {
     starts
@@ -169,11 +169,12 @@ final class ProcRunner implements ProcLauncher {
           new StandaloneReplica(
               vertx, proc, heartbeats, diagnostics::onDumpThreads, directory, settings));
     }
-    process.onMessage(message -> hear(proc, node, message));
+    process.onMessage(message -> onControlMessage(proc, node, message));
     process
         .ended()
         .onComplete(
-            ended -> vertx.setTimer(LaunchedProcess.TIDY_AFTER.toMillis(), reported -> node.end()));
+            ended ->
+                vertx.setTimer(LaunchedProcess.CLEANUP_DELAY.toMillis(), reported -> node.end()));
     process.remains().onSuccess(remains -> exits.exited(proc, process, remains));
     return proc.replica()
         .map(Replica::start)
@@ -194,7 +195,7 @@ final class ProcRunner implements ProcLauncher {
   }
 
   /**
-   * The first request to a JVM loads its network and TLS code, and takes longer than to move an
+   * The first request to a JVM loads its network and TLS code, and takes longer than migrating an
    * actor. A successor gets it while its predecessor still serves; the answer does not matter.
    */
   private Future<Void> warmUp(LaunchedProc proc) {
@@ -216,7 +217,7 @@ final class ProcRunner implements ProcLauncher {
         plan.rank(),
         plan.incarnation(),
         procs.host(),
-        // A standalone replica is no node: its record lasts as long as its host.
+        // A standalone replica is not a cluster node: its record lasts as long as its host.
         proc.replica().isPresent() ? Members.memberOf(node) : node,
         address,
         process.pid(),
@@ -224,13 +225,13 @@ final class ProcRunner implements ProcLauncher {
         plan.version());
   }
 
-  private void hear(LaunchedProc proc, Attachment node, ControlMessage message) {
+  private void onControlMessage(LaunchedProc proc, Attachment node, ControlMessage message) {
     if (diagnostics.hear(message) || proc.replica().filter(one -> one.hear(message)).isPresent()) {
       return;
     }
     switch (message.verb()) {
       case CLUSTER -> node.hear(message.text());
-      case LAST_WORDS -> proc.said(message.text());
+      case LAST_WORDS -> proc.recordFinalMessage(message.text());
       case HANG -> heartbeats.hear(proc, message.text());
       case NOTE -> LOG.info("{} says: {}", proc.id(), message.text());
       default -> LOG.debug("{}: {}", proc.id(), message);
@@ -238,11 +239,11 @@ final class ProcRunner implements ProcLauncher {
   }
 
   /**
-   * Ends all of {@code wanted}; each is reported as stopping at once.
+   * Stops the given procs, and immediately reports each as stopping.
    *
-   * @param deadline how long each may take to end by itself, if that is less than the stop timeout
-   *     of its service, or else the exit timeout
-   * @return how many of them have ended, after all ends or their deadlines
+   * @param deadline the time for each graceful shutdown; capped by the stop timeout of its service,
+   *     or else by the exit timeout
+   * @return the number of procs that have exited, once all have exited or timed out
    */
   @Override
   public Future<Integer> end(List<LaunchedProc> wanted, String reason, Duration deadline) {
@@ -261,7 +262,7 @@ final class ProcRunner implements ProcLauncher {
         : Collections.min(List.of(deadline, own));
   }
 
-  /** Ends it and all that it started by KILL, now. */
+  /** Kills the proc and its descendants immediately. */
   @Override
   public Future<Void> kill(LaunchedProc proc, String reason) {
     procs.stopping(proc, reason);
@@ -290,7 +291,7 @@ final class ProcRunner implements ProcLauncher {
                     proc,
                     grace.plus(terminateTimeout.multipliedBy(2)),
                     proc.launched()
-                        .compose(launched -> endInOrder(proc, reason, grace))
+                        .compose(launched -> stopGracefully(proc, reason, grace))
                         .compose(signalled -> proc.gone())));
     ending.put(proc, end);
     return end.onComplete(done -> ending.remove(proc));
@@ -302,7 +303,7 @@ final class ProcRunner implements ProcLauncher {
     }
   }
 
-  private Future<?> endInOrder(LaunchedProc proc, String reason, Duration grace) {
+  private Future<?> stopGracefully(LaunchedProc proc, String reason, Duration grace) {
     if (proc.process().isEmpty()) {
       return Future.succeededFuture();
     }
@@ -323,12 +324,12 @@ final class ProcRunner implements ProcLauncher {
   }
 
   /**
-   * Asks the agent in it to stop all actors, and waits for the end of the process. An agent that
-   * does not listen on the event bus is asked over the control socket.
+   * Asks the proc agent to stop all actors, and waits for the process to exit. An agent that does
+   * not listen on the event bus is asked over the control socket.
    */
   private Future<Void> leave(
       LaunchedProc proc, LaunchedProcess process, String reason, Duration grace) {
-    // The stop timeout of a service is all for its requests, so its stop() needs more time.
+    // Requests may use up the whole stop timeout of a service, so allow extra time for stop().
     boolean extended = proc.plan().stopTimeout().isPresent();
     Duration deadline = extended ? grace : Deadlines.forThoseBelow(grace);
     StopAll request = new StopAll(reason, deadline, Optional.of(proc.isMoving()));
@@ -355,7 +356,7 @@ final class ProcRunner implements ProcLauncher {
   }
 
   private Future<Void> bounded(LaunchedProc proc, Duration limit, Future<Void> end) {
-    return Deadlines.within(vertx, limit.plus(AFTER_KILL), "the exit of " + proc.id(), end)
+    return Deadlines.within(vertx, limit.plus(KILL_TIMEOUT), "the exit of " + proc.id(), end)
         .onFailure(failure -> LOG.warn("{}", failure.getMessage()));
   }
 

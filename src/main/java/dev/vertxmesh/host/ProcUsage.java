@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Measures the processor time, the memory and the threads of the procs, again and again and on
+ * Measures the processor time, the memory and the threads of the procs, periodically and on
  * request. Belongs to the agent's context; files are read on worker threads.
  */
 final class ProcUsage {
@@ -35,7 +35,7 @@ final class ProcUsage {
   private static final Logger LOG = LoggerFactory.getLogger(ProcUsage.class);
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
-  /** Three minutes. */
+  /** The number of samples kept, which covers three minutes. */
   private static final int KEPT = 36;
 
   private static final Duration SAMPLE_LIMIT = Duration.ofSeconds(2);
@@ -48,12 +48,12 @@ final class ProcUsage {
   private final Path machine;
   private final PeriodicTask rounds;
 
-  /** By pid, as the last round found them. */
+  /** The latest measurement of each pid. */
   private Map<Long, Measured> last = Map.of();
 
   private boolean busy;
 
-  /** What a process has used since its start, at {@code time} of no certain clock. */
+  /** The cumulative usage of a process. {@code time} is monotonic, with an arbitrary origin. */
   private record Measured(Duration time, Duration processor, long memory, int threads) {
 
     int percentSince(Measured earlier) {
@@ -159,7 +159,7 @@ final class ProcUsage {
     return status(pid, RESIDENT).map(kibibytes -> kibibytes * BYTES_PER_UNIT);
   }
 
-  /** A number that the kernel tells of a process; empty if it has ended. */
+  /** Reads a numeric field of {@code /proc/<pid>/status}; empty if the process has exited. */
   private Optional<Long> status(long pid, String field) {
     return ProcessGroup.number(machine.resolve("proc/" + pid + "/status"), field);
   }

@@ -76,7 +76,7 @@ import org.slf4j.LoggerFactory;
 /** Looks up the parts of the cluster by the names in requests. Tests replace it. */
 class Cluster {
 
-  /** In one page. */
+  /** The maximum number of events per page. */
   static final int MAX_EVENTS = 1000;
 
   private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
@@ -84,7 +84,7 @@ class Cluster {
   private static final Duration RELOAD_TIMEOUT = Duration.ofMinutes(5);
   private static final Duration PROC_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration EXITS_TIMEOUT = Duration.ofSeconds(5);
-  private static final Duration SOON = Duration.ofMillis(500);
+  private static final Duration SHORT_TIMEOUT = Duration.ofMillis(500);
 
   private final Vertx vertx;
   private final Mesh mesh;
@@ -124,7 +124,7 @@ class Cluster {
     return mesh.procList();
   }
 
-  /** What procs use, by their names, as far as their hosts tell it soon. */
+  /** The resource usage by proc name, from the hosts that answer promptly. */
   Future<Map<String, Usage>> usage() {
     return hostedProcs()
         .map(
@@ -136,7 +136,7 @@ class Cluster {
 
   private Future<Stream<HostState.Proc>> hostedProcs() {
     return hosts()
-        .compose(hosts -> answers(hosts.stream().map(host -> describe(host, SOON))))
+        .compose(hosts -> answers(hosts.stream().map(host -> describe(host, SHORT_TIMEOUT))))
         .map(hosts -> hosts.stream().flatMap(host -> host.procs().stream()));
   }
 
@@ -205,7 +205,9 @@ class Cluster {
         .map(HostState.Proc::id);
   }
 
-  /** The same of a service's replicas, including those that an update runs beside the old ones. */
+  /**
+   * The reports of a service's replicas, including those that an update runs beside the old ones.
+   */
   Future<List<ProcState>> replicaStates(String service) {
     // The cache is filled some time after the first read, and then kept up to date.
     List<ProcRecord> known = knownProcs().toList();
@@ -233,7 +235,7 @@ class Cluster {
                     client.ask(to, Action.DESCRIBE_PROC, question, ProcState.class, PROC_TIMEOUT)));
   }
 
-  /** Tells a service from an earlier one of the same name; costs no request. */
+  /** Distinguishes a service from an earlier one of the same name; costs no request. */
   long epochOf(String service) {
     String procs = ServiceMessages.procMesh(service);
     return Registry.of(vertx).meshes().cached().stream()
@@ -244,7 +246,7 @@ class Cluster {
   }
 
   /**
-   * Answers the hosts of earlier releases that ask this node for traffic, until the result is run.
+   * Relays traffic requests from hosts of earlier releases. Returns an action that stops the relay.
    */
   Runnable relayTraffic() {
     Endpoint relay = traffic.relay(Registry.of(vertx).membership().localNode());
@@ -264,7 +266,7 @@ class Cluster {
   }
 
   /**
-   * Some of what has happened to a mesh.
+   * Returns one page of a mesh's events.
    *
    * @param before as {@link EventPage#earlier} of the page after this one; empty for the latest
    */
@@ -278,7 +280,10 @@ class Cluster {
             () -> client.ask(address, Action.GET_EVENTS, query, EventPage.class, EVENTS_TIMEOUT));
   }
 
-  /** All that has happened to a mesh, oldest first, or the latest part up to what is searched. */
+  /**
+   * Reads pages backwards until one has a matching event or none is left. Returns the events oldest
+   * first.
+   */
   final Future<List<MeshEvent>> history(String name, Predicate<MeshEvent> searched) {
     return history(name, Optional.empty(), searched, List.of());
   }
@@ -382,11 +387,11 @@ class Cluster {
     return mesh.threads(proc);
   }
 
-  Future<MeshState> spawn(SpawnMesh order, Duration timeout) {
-    return new ControllerClient(vertx).spawn(order, timeout);
+  Future<MeshState> spawn(SpawnMesh spec, Duration timeout) {
+    return new ControllerClient(vertx).spawn(spec, timeout);
   }
 
-  /** Stops ranks, or all if none are given. Only a service may be given no deadline. */
+  /** Stops ranks, or all if none are given. The deadline is optional only for a service. */
   Future<MeshState> stop(String name, Ranks ranks, String reason, Optional<Duration> deadline) {
     return command(
         name,
@@ -397,7 +402,7 @@ class Cluster {
                 : found.stop(ranks, reason, deadline.orElseThrow()));
   }
 
-  /** Restarts ranks, or all if none are given. Only a service may be given no deadline. */
+  /** Restarts ranks, or all if none are given. The deadline is optional only for a service. */
   Future<MeshState> restart(String name, Ranks ranks, String reason, Optional<Duration> deadline) {
     return command(
         name,
@@ -491,7 +496,7 @@ class Cluster {
         .orElseGet(() -> mesh.drain(host, reason));
   }
 
-  /** Which hosts are silent, and whether the others go on without them; as a host knows it. */
+  /** Returns the unreachable hosts and whether the others have quorum, as seen by one host. */
   Future<JsonObject> silence() {
     return anyHost()
         .compose(host -> meshes().map(all -> silence(host, all)))
@@ -513,7 +518,7 @@ class Cluster {
     return new JsonObject().put("majority", majority).put("silent", new JsonArray(silent));
   }
 
-  /** The host that serves this, or any other, as it describes itself. */
+  /** The state of the local host, or else of any host. */
   private Future<HostState> anyHost() {
     return hosts()
         .compose(
@@ -548,7 +553,7 @@ class Cluster {
                         : failure));
   }
 
-  /** Tells the cluster that a silent host is dead. */
+  /** Declares an unreachable host dead. */
   Future<Void> forget(String host, String reason) {
     return anyHost()
         .map(any -> Addresses.host(any.name()))

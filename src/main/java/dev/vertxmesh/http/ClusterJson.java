@@ -67,7 +67,7 @@ final class ClusterJson {
         .put("java", new JsonArray(host.java().stream().filter(one -> one > 0).toList()));
   }
 
-  /** The pid and the start time tell the run that ends from its successor. */
+  /** The pid and the start time distinguish the exiting run from its successor. */
   static JsonObject reloading(HostRecord host, Reloading begun) {
     return new JsonObject()
         .put("host", host.name())
@@ -88,7 +88,7 @@ final class ClusterJson {
         .put("version", proc.version());
   }
 
-  /** With what those use of which that is known. */
+  /** Includes the resource usage of each proc, where it is known. */
   static List<JsonObject> procs(List<ProcRecord> procs, Map<String, Usage> usage) {
     return procs.stream()
         .map(
@@ -120,7 +120,7 @@ final class ClusterJson {
     return json;
   }
 
-  /** Without its events, and without its leases, which change all the time. */
+  /** Omits the events, and the leases, which change constantly. */
   static JsonObject meshWithoutEvents(MeshRecord mesh, MeshState state, List<Backlog> behind) {
     MeshSummary summary =
         mesh.isService() || mesh.isStandalone()
@@ -255,7 +255,7 @@ final class ClusterJson {
     return event.concerns(Ranks.of(rank)) && (event.isEnd() || event.kind() == Kind.ENDED);
   }
 
-  /** A proc that has ended is in no list; the evidence of its end names its host. */
+  /** An exited proc is no longer listed, so its host is taken from the exit evidence. */
   private static String host(List<ProcRecord> procs, String proc, Optional<MeshEvent> last) {
     return procs.stream()
         .filter(each -> each.id().equals(proc))

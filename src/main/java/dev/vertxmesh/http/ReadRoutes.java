@@ -32,7 +32,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * What can be read: the cluster, hosts, procs, meshes, ranks, settings, logs and threads.
+ * The read-only routes: the cluster, hosts, procs, meshes, ranks, settings, logs and threads.
  *
  * @param host the name of the host that answers, "" for none
  */
@@ -113,7 +113,7 @@ record ReadRoutes(
         request -> rows.get().map(found -> new JsonObject().put(name, new JsonArray(found))));
   }
 
-  /** One row of a list, whose name stands in the field {@code what}. */
+  /** One row of a list, whose name is in the field {@code what}. */
   private void row(Router router, String what, Supplier<Future<List<JsonObject>>> rows) {
     get(
         router,
@@ -248,7 +248,7 @@ record ReadRoutes(
                     mesh, found.resultAt(0), found.resultAt(1), found.resultAt(2), rank));
   }
 
-  /** A page if the request says how long one is, or where it ends; else all events. */
+  /** Returns one page if the request has a limit or a cursor, and otherwise all events. */
   private Future<JsonObject> events(RoutingContext request) {
     Parameters query = eventQuery(request);
     OptionalInt limit = query.number("limit", 1, Cluster.MAX_EVENTS);
@@ -304,7 +304,7 @@ record ReadRoutes(
     return query.text("since").map(given -> query.anyDuration("since", Duration.ZERO));
   }
 
-  /** Hosts remember exits also after the service has been removed. */
+  /** Hosts remember exits even after the service has been removed. */
   private Future<JsonObject> exits(RoutingContext request) {
     ListExits question = new ListExits(request.pathParam("service"));
     List<ReplicaExit> exits = new ArrayList<>();
@@ -374,7 +374,7 @@ record ReadRoutes(
                             proc, stream, lines, since(query), masked, handler::accept)));
   }
 
-  /** Sends what is followed; the last event is {@code end}, or {@code problem} with a problem. */
+  /** Streams events. The last one is {@code end}, or {@code problem} after a failure. */
   private void follow(
       RoutingContext request, String type, Function<Consumer<String>, Future<Followed>> begin) {
     SseResponse response = new SseResponse(request, streams);

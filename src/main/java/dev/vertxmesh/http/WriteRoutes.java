@@ -156,7 +156,7 @@ record WriteRoutes(
     return cluster.deploy(deployment).map(Json::toJson);
   }
 
-  /** Hosts of released versions are always eligible, and do not know the request. */
+  /** Hosts of earlier releases are always eligible, and do not know the request. */
   private Future<JsonObject> rebalance(RoutingContext request) {
     Parameters.ofBody(request);
     request.put(ORDER, "rebalancing");

@@ -15,7 +15,7 @@ final class Readiness {
   /** A port that is open for a shorter time may only have been tested for availability. */
   private static final Duration LISTENING = Duration.ofMillis(50);
 
-  /** A server whose verticle never completes its start works all the same. */
+  /** A server whose verticle never completes its start can still serve. */
   private static final Duration DEPLOYMENT_WAIT = Duration.ofSeconds(10);
 
   private static final Duration STAYED_UP = Duration.ofSeconds(3);

@@ -217,7 +217,7 @@ record MeshMetric(
     BYTES
   }
 
-  /** What distinguishes the series of a metric; each has few values. */
+  /** The labels that distinguish the series of a metric. Each has low cardinality. */
   enum Label {
     MESH,
     RESIDENT,

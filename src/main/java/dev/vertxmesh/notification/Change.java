@@ -6,7 +6,8 @@ import java.util.Map;
  * A change of state that people should know about.
  *
  * @param fields what it concerns, for programs: {@code service}, {@code version} or {@code host}
- * @param text for people; all that comes from users or applications is {@link ChatText#quote}d
+ * @param text the readable message; all text that comes from users or applications is {@link
+ *     ChatText#quote}d
  */
 record Change(Event event, Map<String, Object> fields, String text) {
 

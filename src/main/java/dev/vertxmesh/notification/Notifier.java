@@ -74,7 +74,7 @@ public final class Notifier extends VerticleBase {
   @Override
   public Future<?> start() {
     webhook = new Webhook(url, HttpsProxy.of(url, System.getenv()), context, TIMEOUT, INTERVAL);
-    cancel = scheduler.every(INTERVAL, this::look);
+    cancel = scheduler.every(INTERVAL, this::checkForChanges);
     return Future.succeededFuture();
   }
 
@@ -100,7 +100,7 @@ public final class Notifier extends VerticleBase {
         .compose(stored -> stored.isPresent() ? Future.succeededFuture() : signOff().mapEmpty());
   }
 
-  private void look() {
+  private void checkForChanges() {
     boolean holds = quorum.holds();
     boolean isFirst = quorum.voters().stream().allMatch(other -> node.compareTo(other) <= 0);
     Step<ReportedQuorum> step =

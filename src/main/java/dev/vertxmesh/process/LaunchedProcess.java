@@ -40,7 +40,7 @@ public final class LaunchedProcess {
    * The delay between an unexpected exit and the cleanup, which would otherwise compete for CPU
    * with the handling of the failure.
    */
-  public static final Duration TIDY_AFTER = Duration.ofMillis(25);
+  public static final Duration CLEANUP_DELAY = Duration.ofMillis(25);
 
   private static final Pattern ADDRESS_IN_USE =
       Pattern.compile("(?i)address (is )?already in use|port (is )?already in use");
@@ -179,7 +179,7 @@ public final class LaunchedProcess {
     return plan.name();
   }
 
-  /** The process id; another process may have it later. */
+  /** The process id, which may be reused after the exit. */
   public long pid() {
     return process.pid();
   }
@@ -193,7 +193,7 @@ public final class LaunchedProcess {
     return endedAt;
   }
 
-  /** How it ended; known once {@link #ended()} is complete. */
+  /** The strongest signal sent before the exit; final once {@link #ended()} is complete. */
   public EndedBy endedBy() {
     endedBy.compareAndSet(null, strongest);
     return endedBy.get();
@@ -388,7 +388,7 @@ public final class LaunchedProcess {
     connection.ready().tryFail(new LaunchException(message));
     remains.complete(left);
     ended.complete(left.exit());
-    killDescendants(TIDY_AFTER);
+    killDescendants(CLEANUP_DELAY);
   }
 
   private void killDescendants(Duration pause) {

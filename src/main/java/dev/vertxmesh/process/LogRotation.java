@@ -15,7 +15,7 @@ public final class LogRotation {
   /** The file name suffix of the rotated copy. */
   public static final String COPY = ".1";
 
-  /** How often a rotation checks for what was written meanwhile. */
+  /** The maximum number of passes that copy output written during a rotation. */
   private static final int MAX_PASSES = 8;
 
   private LogRotation() {}

@@ -161,7 +161,7 @@ public final class OrphanReaper {
   }
 
   /**
-   * What a launcher writes to disk about a process while that runs.
+   * The record that a launcher keeps on disk for each running process.
    *
    * @param pid the pid of the process, which leads a process group
    * @param token the token in the environment of the process and its descendants

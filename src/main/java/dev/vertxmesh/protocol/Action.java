@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** What a message asks for: the value of its {@value Headers#ACTION} header. */
+/** The operation that a message requests: the value of its {@value Headers#ACTION} header. */
 public enum Action {
   // to host agents
   SPAWN_PROCS,

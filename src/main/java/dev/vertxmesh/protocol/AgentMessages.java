@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What host agents and proc agents have in common. */
+/** The messages that host agents and proc agents have in common. */
 public final class AgentMessages {
 
   private AgentMessages() {}

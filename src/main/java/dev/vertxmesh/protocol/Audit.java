@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 public final class Audit {
 
   private static final Logger LOG = LoggerFactory.getLogger("dev.vertxmesh.audit");
-  private static final int MOST_CHARACTERS = 200;
+  private static final int MAX_CHARACTERS = 200;
 
   private Audit() {}
 
@@ -31,6 +31,6 @@ public final class Audit {
   }
 
   private static String line(String text) {
-    return LogText.escape(LogText.cut(text, MOST_CHARACTERS));
+    return LogText.escape(LogText.cut(text, MAX_CHARACTERS));
   }
 }

@@ -127,7 +127,7 @@ public record ControlMessage(Verb verb, String text) {
    */
   public record ThreadDumpPart(long question, int left, String text) {
     private static final Pattern NOTE = Pattern.compile("threads (\\d{1,18}) (-1|\\d{1,6})\n");
-    private static final int MOST_CHARACTERS = 16_000;
+    private static final int MAX_CHARACTERS = 16_000;
     private static final int ASKS = -1;
 
     public static ControlMessage ask(long question) {
@@ -135,11 +135,11 @@ public record ControlMessage(Verb verb, String text) {
     }
 
     public static List<ControlMessage> answer(long question, String text) {
-      int parts = Math.max(1, (text.length() + MOST_CHARACTERS - 1) / MOST_CHARACTERS);
+      int parts = Math.max(1, (text.length() + MAX_CHARACTERS - 1) / MAX_CHARACTERS);
       List<ControlMessage> messages = new ArrayList<>();
       for (int part = 0; part < parts; part++) {
-        int end = Math.min(text.length(), (part + 1) * MOST_CHARACTERS);
-        String piece = text.substring(part * MOST_CHARACTERS, end);
+        int end = Math.min(text.length(), (part + 1) * MAX_CHARACTERS);
+        String piece = text.substring(part * MAX_CHARACTERS, end);
         messages.add(new ThreadDumpPart(question, parts - 1 - part, piece).message());
       }
       return messages;

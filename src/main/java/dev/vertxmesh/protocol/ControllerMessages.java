@@ -38,7 +38,7 @@ public final class ControllerMessages {
     PLAIN
   }
 
-  /** Anyone → controller: a question or a request that needs no more than the mesh's name. */
+  /** Anyone → controller: a request that needs only the name of the mesh. */
   public record MeshQuery(String mesh) {
 
     public MeshQuery {
@@ -47,13 +47,13 @@ public final class ControllerMessages {
   }
 
   /**
-   * Anyone → controller: say where these ranks run. Of ranks that are restarting the answer comes
-   * once some of them run.
+   * Anyone → controller: locate these ranks. If they are restarting, the answer waits until some of
+   * them run.
    *
-   * @param after a life of theirs that the sender knows to have ended, by its incarnation: only
-   *     later ones count; 0 for none
-   * @param gone an agent that the sender does not reach: ranks there count once the controller has
-   *     heard of it again; "" for none
+   * @param after an incarnation that the sender knows to have terminated, so that only later ones
+   *     count; 0 for none
+   * @param gone an agent that the sender cannot reach, whose ranks count only once it has reported
+   *     to the controller again; "" for none
    * @param patience how long the sender waits for ranks that are restarting
    */
   public record FindRanks(
@@ -73,11 +73,11 @@ public final class ControllerMessages {
   }
 
   /**
-   * Controller → sender of {@link FindRanks}: what is known of some of the ranks, at least one
-   * unless the sender's patience is over.
+   * Controller → sender of {@link FindRanks}: the state of at least one of the ranks, unless the
+   * wait has timed out.
    *
-   * @param ended how ranks ended that do not run, and what comes next
-   * @param coming the ranks that will run, in another life than now
+   * @param ended the termination events of the ranks that do not run, including what happens next
+   * @param coming the ranks that will run in a new incarnation
    * @param noQuorum why the controller cannot restart ranks now; absent if it can
    */
   public record FoundRanks(
@@ -99,11 +99,11 @@ public final class ControllerMessages {
   }
 
   /**
-   * Anyone → controller: what has happened to the ranks, latest first in pages.
+   * Anyone → controller: fetch a page of the mesh's events, starting with the latest page.
    *
    * @param before the end of the page, as {@link EventPage#earlier} of the page after it; absent
    *     for the latest events
-   * @param limit the most events; 100 unless given
+   * @param limit the maximum number of events; 100 by default
    */
   public record EventsQuery(String mesh, Optional<Long> before, Integer limit) {
 
@@ -116,7 +116,7 @@ public final class ControllerMessages {
   /**
    * Controller → sender of an {@link EventsQuery}.
    *
-   * @param events ends, restarts and what was given up, oldest first
+   * @param events terminations, restarts and ranks that were given up, oldest first
    * @param earlier where the page before this one ends; absent if this is the first
    */
   public record EventPage(List<MeshEvent> events, Optional<Long> earlier) {
@@ -127,10 +127,10 @@ public final class ControllerMessages {
   }
 
   /**
-   * Anyone → controller: give these ranks new lives, whether they run, have failed, were given up
-   * or stopped. Answered with the {@link MeshState} once they run.
+   * Anyone → controller: restart these ranks, whether they run, have failed, were given up or
+   * stopped. Answered with the {@link MeshState} once they run.
    *
-   * @param ranks none for all
+   * @param ranks the ranks to restart; empty means all
    */
   public record RestartRanks(
       String mesh, Ranks ranks, String reason, @JsonProperty("deadline-ms") Duration deadline)
@@ -144,17 +144,17 @@ public final class ControllerMessages {
   }
 
   /**
-   * Anyone → controller: replace the ranks by new lives, a few at a time, with what is given here
-   * in place of what the mesh was spawned with. Answered with the {@link MeshState} once all have
-   * it, or after the deadline, while it goes on; refused with the cause if one does not start: then
-   * the others stay as they are.
+   * Anyone → controller: perform a rolling update, in which the given fields replace those of the
+   * mesh's specification. Answered with the {@link MeshState} once all ranks are updated, or at the
+   * deadline while the update continues. If a rank fails to start, the request fails with the
+   * cause, and no further rank is updated.
    *
-   * @param classPath as {@link SpawnMesh#classPath}; absent for the same entries, read anew
-   * @param jar an {@linkplain InternalNames#uploadedJar uploaded} one, in place of the one before
-   *     and beside the other entries
-   * @param config replaces all of it
-   * @param atMost how many ranks may be away at once; 1 unless given
-   * @param back whether to return to what all ranks had before, which takes no other change
+   * @param classPath as {@link SpawnMesh#classPath}; absent for the same entries, read again
+   * @param jar an {@linkplain InternalNames#uploadedJar uploaded} jar, which replaces the previous
+   *     one and leaves the other entries
+   * @param config replaces the whole configuration
+   * @param atMost how many ranks may be unavailable at once; 1 by default
+   * @param back whether to roll back to the previous version; cannot be combined with other changes
    * @param service replaces the whole definition
    * @param minHealthy as {@link SpawnMesh#minHealthy}, for this and later updates
    * @param stopDeadline how long each old instance may take to finish its requests
@@ -182,7 +182,7 @@ public final class ControllerMessages {
       Optional<Integer> version)
       implements Order {
 
-    /** As {@code version}: the good version before the present one. */
+    /** A value of {@code version} that selects the last good version before the current one. */
     public static final int EARLIER = 0;
 
     public RollMesh {
@@ -209,7 +209,7 @@ public final class ControllerMessages {
       }
     }
 
-    /** Whether it changes what only procs have. */
+    /** Whether it changes a field that applies only to procs. */
     public boolean ofProcs() {
       return classPath.isPresent()
           || jar.isPresent()
@@ -270,12 +270,12 @@ public final class ControllerMessages {
   }
 
   /**
-   * Anyone → controller: have more or fewer ranks. Answered with the {@link MeshState} once all
-   * run, or those that are too many have ended; refused if one does not start: then the mesh has as
-   * many as before.
+   * Anyone → controller: scale the mesh. Answered with the {@link MeshState} once the new ranks run
+   * or the surplus ranks have stopped. If a rank fails to start, the request fails and the mesh
+   * returns to its previous size.
    *
-   * @param dimension all before it have size 1, so that every rank keeps its number; the first of
-   *     more than one if absent
+   * @param dimension the dimension to resize; by default the first that is larger than 1. All
+   *     earlier dimensions must have size 1, so that ranks keep their numbers
    */
   public record ScaleMesh(
       String mesh,
@@ -313,7 +313,7 @@ public final class ControllerMessages {
   }
 
   /**
-   * Anyone → controller: stop the mesh, or some of its ranks. Answered when they have ended.
+   * Anyone → controller: stop the mesh, or some of its ranks. Answered when they have stopped.
    *
    * @param byOwner whether the owner sends it, which then gets no notice; false unless given
    */
@@ -338,7 +338,7 @@ public final class ControllerMessages {
 
   /**
    * Subscriber → controller: send events. Answered with a summary of what has happened. A plain
-   * subscriber must reply anything to each notice.
+   * subscriber must acknowledge each notice with any reply.
    *
    * @param node the cluster node of the subscriber, so that it is removed when that leaves;
    *     optional
@@ -372,18 +372,18 @@ public final class ControllerMessages {
    * Anyone → spawn service, and the {@code config()} of a controller: spawn this mesh and watch it.
    * Answered with its {@link MeshState} once every rank runs.
    *
-   * @param on the mesh that it stands on: a host mesh for procs, a proc mesh for actors; for a host
-   *     mesh, and for procs on any hosts of the cluster, absent
+   * @param on the underlying mesh: a host mesh for procs, or a proc mesh for actors. Absent for a
+   *     host mesh, and for procs that may use any host
    * @param members for a host mesh the names of hosts; for procs the ids of procs that run already,
-   *     to watch them without starting or ending any
+   *     to watch them without starting or stopping any
    * @param hosts how many hosts, when no mesh and no member is named; 0 or absent for all that
    *     there are
-   * @param lease how long ranks run without a message from the controller; zero for ever; the
+   * @param lease how long ranks run without a message from the controller; zero for no limit; the
    *     controller's setting if absent
    * @param owner receives the failures; absent for a resident mesh
    * @param onEscape what an uncaught exception does to its actor; the setting of the procs if
    *     absent
-   * @param inbox how many messages may wait for each actor
+   * @param inbox the capacity of each actor's inbox
    * @param updateOrder stop-first if absent; start-first suits procs only if all their actors are
    *     start-first
    * @param minHealthy how long an updated rank must stay healthy before a rolling update continues
@@ -427,7 +427,7 @@ public final class ControllerMessages {
      * The owner of a mesh.
      *
      * @param lease how long the mesh runs without a renewal by the owner; zero if its controller
-     *     ends with the owner anyway
+     *     stops with the owner anyway
      */
     public record Owner(String address, @JsonProperty("lease-ms") Duration lease) {
 
@@ -553,7 +553,7 @@ public final class ControllerMessages {
       return edit(copy -> copy.updateOrder = Optional.of(order));
     }
 
-    /** The same service as a deployment leaves it, which names all of a version's options. */
+    /** Returns the specification after a deployment, which sets all options of a version. */
     public SpawnMesh deployed(RollMesh version, UpdateOrder order) {
       return edit(copy -> copy.minHealthy = Optional.empty()).with(order).with(version);
     }

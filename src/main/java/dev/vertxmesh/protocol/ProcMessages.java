@@ -34,10 +34,10 @@ public final class ProcMessages {
    * Proc agent → sender of an ask: the answers, each rank in one of the three lists.
    *
    * @param refused the live ranks that failed the message, do not consume, did not reply in time,
-   *     or are stopping and take nothing more
-   * @param ended the ranks that had ended, or ended while they were asked, with the cause
-   * @param missed those of the last two lists that did not get the message, because they had ended
-   *     before, are stopping or starting: if they are restarted, they can be asked again
+   *     or are stopping and accept no messages
+   * @param ended the ranks that terminated before or during the ask, with the cause
+   * @param missed the ranks in the last two lists that never received the message, because they had
+   *     terminated or were stopping or starting. They can be asked again after a restart
    */
   public record AskReply(
       List<Reply> replies, List<Refused> refused, List<MeshEvent> ended, Ranks missed) {
@@ -58,8 +58,8 @@ public final class ProcMessages {
       /**
        * The reply {@code body} of {@code rank}.
        *
-       * @throws IllegalArgumentException if no JSON value and no buffer; other bodies cannot travel
-       *     together with those of other ranks
+       * @throws IllegalArgumentException if the body is neither a JSON value nor a buffer, because
+       *     only those can be batched with the replies of other ranks
        */
       public static Reply of(int rank, Object body) {
         if (body instanceof Buffer buffer) {
@@ -122,7 +122,7 @@ public final class ProcMessages {
             false);
       }
 
-      /** As many messages wait for these ranks as may. */
+      /** The inboxes of these ranks are full. */
       public static Refused busy(String mesh, Ranks ranks, int inbox) {
         String why = "busy: " + inbox + " messages are already queued";
         return new Refused(
@@ -151,11 +151,11 @@ public final class ProcMessages {
   }
 
   /**
-   * Proc agent → sender of a cast: which ranks took it.
+   * Proc agent → sender of a cast: which ranks accepted it.
    *
    * @param withoutConsumer the live ranks that do not consume from their inbox
-   * @param refused the live ranks that take nothing more, because they are stopping
-   * @param ended the ranks that have ended, with the cause, or were never here
+   * @param refused the live ranks that accept no messages, because they are stopping
+   * @param ended the ranks that have terminated, with the cause, or were never here
    */
   public record CastReply(
       Ranks accepted,
@@ -172,7 +172,7 @@ public final class ProcMessages {
   }
 
   /**
-   * Anyone → proc agent: tell what waits for your actors, and what they serve.
+   * Anyone → proc agent: report the queue depths and the traffic of your actors.
    *
    * <p>The last two fields are sent only if they are set. An agent of an earlier release refuses
    * them; {@code CompatibleClient} then asks it again without them, and gets no evidence.
@@ -214,7 +214,7 @@ public final class ProcMessages {
   public record ExamineProc(boolean withdraw) {}
 
   /**
-   * Proc agent → who asked it to examine itself: two texts for people, of about 24 KB at most.
+   * The reply to {@link ExamineProc}: two readable texts, of about 24 KB at most.
    *
    * @param threads a thread dump, busy and blocked application threads first
    * @param histogram the classes that take most of the heap, or why they are unknown
@@ -228,9 +228,9 @@ public final class ProcMessages {
   }
 
   /**
-   * Proc agent → who asked it to describe itself.
+   * The reply to {@link DescribeProc}.
    *
-   * @param backlogs the actors for which much waits, or for long; at most 20, the longest first
+   * @param backlogs the actors with a deep or stalled queue; at most 20, the longest first
    * @param metrics as Prometheus reads them; absent if not wanted, or if the proc has none
    * @param traffic one entry for each actor mesh
    */
@@ -238,10 +238,10 @@ public final class ProcMessages {
       String proc, List<Backlog> backlogs, Optional<String> metrics, List<Traffic> traffic) {
 
     /**
-     * What waits for one actor.
+     * The queue of one actor.
      *
      * @param messages how many casts and asks it has not begun to handle
-     * @param idle how long it has begun none
+     * @param idle the time since it last began to handle one
      */
     public record Backlog(
         String mesh, int rank, int messages, @JsonProperty("idle-ms") Duration idle) {}
@@ -309,7 +309,10 @@ public final class ProcMessages {
     }
   }
 
-  /** Host agent → proc, in the environment variable {@value #VARIABLE}: who it is. */
+  /**
+   * Host agent → proc, in the environment variable {@value #VARIABLE}: the proc's identity and
+   * configuration.
+   */
   public record ProcBootstrap(
       String id,
       String host,
@@ -373,11 +376,11 @@ public final class ProcMessages {
   /**
    * Actor mesh controller → proc agent: deploy these actors. Answered when that has begun.
    *
-   * @param lease how long the actors run without a message from the controller; zero for ever
-   * @param ranks the ranks to deploy on this proc: neighbours, in the view of the mesh
+   * @param lease how long the actors run without a message from the controller; zero for no limit
+   * @param ranks the consecutive ranks of the mesh to deploy on this proc
    * @param config its {@code config()}, without the entry {@code "mesh"}
    * @param onEscape what an uncaught exception does to its actor; the proc's setting if absent
-   * @param inbox how many messages may wait for each actor; {@value #LARGEST_INBOX} if absent
+   * @param inbox the capacity of each actor's inbox; {@value #LARGEST_INBOX} if absent
    * @param updateOrder stop-first if absent
    * @param stopDeadline for {@code replace-actors}: how long the predecessors may take to stop; the
    *     proc's setting if absent
@@ -399,7 +402,7 @@ public final class ProcMessages {
       @JsonProperty("stop-deadline-ms") Optional<Duration> stopDeadline)
       implements Order {
 
-    /** No program that works reaches it. */
+    /** The default inbox capacity, which a healthy application never reaches. */
     public static final int LARGEST_INBOX = 1_000_000;
 
     public enum Threading {
@@ -447,7 +450,8 @@ public final class ProcMessages {
     }
 
     /**
-     * A number above that of every earlier life of these ranks, also in meshes of the same name.
+     * A number above that of every earlier incarnation of these ranks, even in earlier meshes of
+     * the same name.
      */
     public long fencingToken() {
       return epoch * 1_000 + incarnation;

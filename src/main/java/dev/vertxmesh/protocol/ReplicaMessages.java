@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a host and the Java agent in a standalone replica say to each other on the control socket. A
- * host may adopt a replica that an earlier version launched. So a note never changes its
- * components, and gains only optional ones or lists, at its end. Unknown notes are ignored.
+ * The control socket messages between a host and the Java agent of a standalone replica. A host may
+ * adopt a replica that an earlier version launched. So a note never changes its components, and
+ * gains only optional ones or lists, at its end. Unknown notes are ignored.
  *
  * <p>Besides the notes here, the agent sends HELLO and BEAT as every proc does, READY once (without
  * text), and LAST_WORDS before it terminates its JVM; and it answers {@link

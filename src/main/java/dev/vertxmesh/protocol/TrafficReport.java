@@ -73,13 +73,14 @@ public record TrafficReport(long stepMs, List<Point> points, Optional<Recent> ev
       Optional<Boolean> notMeasured) {
 
     public static Recent of(Evidence evidence, long periodMs) {
-      Comparator<Route> worst = most(Route::errors).thenComparing(most(Route::requests));
+      Comparator<Route> worst =
+          descending(Route::errors).thenComparing(descending(Route::requests));
       return new Recent(
           periodMs,
           evidence.millis(),
           first(evidence.routes(), worst, MAX_ROUTES).map(RouteRow::of).toList(),
-          first(evidence.exceptions(), most(Thrown::count), MAX_OTHERS).toList(),
-          first(evidence.holds(), most(Hold::longestMillis), MAX_OTHERS).toList(),
+          first(evidence.exceptions(), descending(Thrown::count), MAX_OTHERS).toList(),
+          first(evidence.holds(), descending(Hold::longestMillis), MAX_OTHERS).toList(),
           evidence.unread().map(any -> true));
     }
   }
@@ -110,7 +111,7 @@ public record TrafficReport(long stepMs, List<Point> points, Optional<Recent> ev
     }
   }
 
-  private static <T> Comparator<T> most(ToLongFunction<T> count) {
+  private static <T> Comparator<T> descending(ToLongFunction<T> count) {
     return Comparator.comparingLong(count).reversed();
   }
 

@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param roster absent if the receiver is known to have the same one
  * @param quorum whether the sender has quorum; only set along with a roster
  * @param settles whether the sender's votes for all hosts that the newest list removes have expired
- * @param unreachable if the sender is no voter, the nodes of the voters that do not answer it
+ * @param unreachable if the sender is not a voter, the nodes of the voters that do not answer it
  * @param unsynced the nodes that may have later records than the sender's registry
  * @param behind whether the sender has yet to catch up for a change of the voter list
  * @param diskFails whether the sender cannot store meshes

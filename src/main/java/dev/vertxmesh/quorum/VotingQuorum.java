@@ -51,7 +51,7 @@ public final class VotingQuorum implements Quorum {
   private final Executor loop;
   private final Supplier<List<String>> hosts;
   private final VoterStore store;
-  private final Duration patience;
+  private final Duration requestTimeout;
   private final int initialHosts;
   private final QuorumState state;
   private final Endpoint endpoint;
@@ -98,7 +98,7 @@ public final class VotingQuorum implements Quorum {
     this.loop = scheduler.here();
     this.hosts = hosts;
     this.store = store;
-    this.patience = self.timeout().dividedBy(3);
+    this.requestTimeout = self.timeout().dividedBy(3);
     this.initialHosts = settings.get(MeshSettings.QUORUM_INITIAL_HOSTS);
     this.state =
         new QuorumState(
@@ -125,7 +125,9 @@ public final class VotingQuorum implements Quorum {
             open -> {
               ticks.start();
               tick();
-              return scheduler.within(patience, "quorum", confirmed.future()).recover(this::warn);
+              return scheduler
+                  .within(requestTimeout, "quorum", confirmed.future())
+                  .recover(this::warn);
             });
   }
 
@@ -143,7 +145,7 @@ public final class VotingQuorum implements Quorum {
     state().roster().leave();
     advance();
     return scheduler
-        .within(patience, "leaving the voter list", removed.future())
+        .within(requestTimeout, "leaving the voter list", removed.future())
         .onFailure(late -> LOG.warn("host {} remains in the voter list: {}", self.name(), reason()))
         .transform(done -> stop());
   }
@@ -305,7 +307,8 @@ public final class VotingQuorum implements Quorum {
   private void ask(String node, Duration askedAt) {
     Heartbeat request = state.request(node);
     transport
-        .ask(Addresses.quorum(node), Action.CONFIRM_QUORUM, request, Heartbeat.class, patience)
+        .ask(
+            Addresses.quorum(node), Action.CONFIRM_QUORUM, request, Heartbeat.class, requestTimeout)
         .onComplete(reply -> onReply(reply, askedAt), failure -> onFailure(node, failure));
   }
 
@@ -432,7 +435,7 @@ public final class VotingQuorum implements Quorum {
     saving = true;
     scheduler
         .within(
-            patience,
+            requestTimeout,
             "the write",
             store.save(new Stored(self, roster, Optional.of(state.roster().former()))))
         .onComplete(saved -> onSaved(roster, Optional.ofNullable(saved.cause())));

@@ -142,9 +142,9 @@ public final class KeyFile {
                 .map(name -> (name.matches("[0-9.]+|.*:.*") ? "ip:" : "dns:") + name)
                 .collect(Collectors.joining(",", "san=", "")));
       }
-      String said = ProcessLauncher.output(command.toArray(String[]::new));
+      String keytoolOutput = ProcessLauncher.output(command.toArray(String[]::new));
       if (!Files.exists(made)) {
-        throw new IOException("keytool failed: " + said);
+        throw new IOException("keytool failed: " + keytoolOutput);
       }
       Files.setPosixFilePermissions(made, PosixFilePermissions.fromString("rw-------"));
       return Files.move(made, file);

@@ -122,12 +122,12 @@ public final class PeerUser {
   /** Reads twice: a socket that is being closed may seem to be root's for a moment. */
   private static Set<String> read() {
     begin();
-    Set<String> sockets = look();
-    sockets.retainAll(look());
+    Set<String> sockets = readTables();
+    sockets.retainAll(readTables());
     return sockets;
   }
 
-  private static Set<String> look() {
+  private static Set<String> readTables() {
     Set<String> sockets = new HashSet<>();
     for (Path table : SOCKETS) {
       try (Stream<String> rows = Files.lines(table)) {

@@ -45,7 +45,7 @@ import java.util.stream.Stream;
  */
 public final class Deployer {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration QUERY_WAIT = Duration.ofSeconds(5);
   private static final Duration PROC_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration SETTLE_LIMIT = Duration.ofSeconds(30);
 
@@ -299,7 +299,7 @@ public final class Deployer {
   private Future<Optional<Deployed>> update(
       DeployService request, Service service, List<HostRecord> hosts) {
     return services
-        .query(service.procs().name(), Optional.empty(), PATIENCE)
+        .query(service.procs().name(), Optional.empty(), QUERY_WAIT)
         .compose(
             state ->
                 !state.settled() || state.stopped()
@@ -388,7 +388,7 @@ public final class Deployer {
     Supplier<Future<Optional<ServiceState>>> once =
         () ->
             services
-                .query(mesh, Optional.of(id), PATIENCE)
+                .query(mesh, Optional.of(id), QUERY_WAIT)
                 .map(Optional::of)
                 .recover(againIf(Services::isUnanswered));
     Supplier<RuntimeException> silent =

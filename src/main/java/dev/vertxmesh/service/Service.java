@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 public record Service(
     String name, MeshRecord procs, Optional<MeshRecord> actors, Optional<HostRecord> releasedHost) {
 
-  /** Finds the service of that name among {@code meshes}, also if it has recently stopped. */
+  /** Finds the service of that name among {@code meshes}, even if it has recently stopped. */
   public static Optional<Service> of(String name, List<MeshRecord> meshes, List<HostRecord> hosts) {
     Optional<MeshRecord> found = named(ServiceMessages.procMesh(name), meshes);
     if (found.isEmpty()) {

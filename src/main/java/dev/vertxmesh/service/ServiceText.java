@@ -18,13 +18,13 @@ public record ServiceText(String service) {
       Pattern.compile("[\\w.-]{1,100}?\\.(\\d+)\\.e[0-9a-z]+(?:\\.\\d+)?(?![\\w-])");
 
   /** The maximum length of the cause in the description of an event. */
-  public static final int LONGEST_CAUSE = 400;
+  public static final int MAX_CAUSE_LENGTH = 400;
 
   /** One line for an event, as in "shop: replica 1 failed: ...". */
   public String of(MeshEvent event) {
     String who = event.isMeshWide() ? "the service" : Vocabulary.SERVICE.named(event.ranks());
     String cause =
-        LogText.cut(event.cause().message().lines().findFirst().orElse(""), LONGEST_CAUSE);
+        LogText.cut(event.cause().message().lines().findFirst().orElse(""), MAX_CAUSE_LENGTH);
     boolean stays = OlderWording.isAbandoned(event.cause());
     boolean several = event.ranks().size() > 1;
     String is = several ? " are " : " is ";

@@ -61,7 +61,7 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
     return new Services(Scheduler.of(vertx), new CompatibleClient(vertx), Registry.of(vertx));
   }
 
-  /** Finds a service by its name, also if it has recently stopped. */
+  /** Finds a service by its name, even if it has recently stopped. */
   public Future<Optional<Service>> find(String name) {
     return registry
         .meshes()
@@ -245,20 +245,23 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
     if (!ErrorCode.FAILED.matches(failure)) {
       return Future.failedFuture(failure);
     }
-    Future<List<MeshEvent>> news = incidents(service).map(after -> Advice.since(before, after));
+    Future<List<MeshEvent>> newIncidents =
+        incidents(service).map(after -> Advice.since(before, after));
     Future<ServiceState> state = query(service.procs().name(), Optional.empty(), Duration.ZERO);
-    return Future.all(news, state)
+    return Future.all(newIncidents, state)
         .map(
             both ->
                 Advice.explain(
-                    failure.getMessage(), news.result(), state.result().spec().startsFirst()))
+                    failure.getMessage(),
+                    newIncidents.result(),
+                    state.result().spec().startsFirst()))
         .otherwise(failure.getMessage())
         .compose(message -> Future.failedFuture(ErrorCode.FAILED.because(message)));
   }
 
-  Future<ServiceState> query(String mesh, Optional<String> deployment, Duration patience) {
-    ServiceQuery query = new ServiceQuery(mesh, deployment, patience);
-    return ask(mesh, Action.GET_SERVICE, query, ServiceState.class, patience);
+  Future<ServiceState> query(String mesh, Optional<String> deployment, Duration maxWait) {
+    ServiceQuery query = new ServiceQuery(mesh, deployment, maxWait);
+    return ask(mesh, Action.GET_SERVICE, query, ServiceState.class, maxWait);
   }
 
   // Requests

@@ -2,7 +2,7 @@ package dev.vertxmesh.serving;
 
 import java.util.regex.Pattern;
 
-/** The outcome of a gRPC call, whose HTTP status is 200 also when it fails. */
+/** The outcome of a gRPC call, whose HTTP status is 200 even when it fails. */
 public final class GrpcStatus {
 
   /** A trailer, or a header of a response without messages. */

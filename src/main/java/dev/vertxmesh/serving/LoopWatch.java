@@ -81,7 +81,7 @@ public final class LoopWatch {
     pause = IDLE_POLL;
     Map<Recorder, Duration> longest = new HashMap<>();
     for (Loop loop : loops) {
-      Task task = loop.look(now, passed, late);
+      Task task = loop.check(now, passed, late);
       if (task != null) {
         pause = Math.min(pause, Math.max(SAMPLE, task.age / 10));
         if (task.age > BLOCKED && task.owner != null) {
@@ -109,7 +109,7 @@ public final class LoopWatch {
           loops.add(new Loop(thread, type.getMethod("startTime")));
         }
       } catch (ReflectiveOperationException otherVersion) {
-        // Its event loops are not watched.
+        // The event loops of an unknown Vert.x version are not watched.
       }
     }
   }
@@ -147,7 +147,7 @@ public final class LoopWatch {
     }
 
     /** Null unless it is in a long task. */
-    Task look(long now, long passed, long late) {
+    Task check(long now, long passed, long late) {
       long start = taskStart();
       if (start == 0 || now - start < SAMPLE) {
         task = null;

@@ -245,8 +245,8 @@ public final class Recorder {
         cause = cause.getCause();
       }
       frame = Names.frame(chosen.getStackTrace());
-      String said = chosen.getMessage();
-      message = said == null ? "" : Names.harmless(said, MAX_MESSAGE_LENGTH);
+      String rawMessage = chosen.getMessage();
+      message = rawMessage == null ? "" : Names.harmless(rawMessage, MAX_MESSAGE_LENGTH);
     } catch (RuntimeException | StackOverflowError | LinkageError broken) {
       // The methods of an exception are the application's code; its type is still known.
     }

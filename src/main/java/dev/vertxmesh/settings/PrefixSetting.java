@@ -10,18 +10,22 @@ import java.util.stream.Collectors;
  * A family of settings whose last part the user chooses: {@code mesh.host.classpath.<entry>}. In
  * the environment it is in upper case: {@code MESH_HOST_CLASSPATH_MY_APP}.
  *
- * @param prefix the key up to and with the last dot
- * @param extremes what it costs to give no entry
- * @param reader what the text of an entry means; refuses with an IllegalArgumentException
+ * @param prefix the key up to and including the last dot
+ * @param extremes describes the effect of having no entry
+ * @param reader parses the value of an entry; throws IllegalArgumentException if it is invalid
  */
 public record PrefixSetting(
     String prefix, String meaning, String extremes, UnaryOperator<String> reader) {
   private static final Pattern ENTRY = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]*");
 
-  /** An option whose value is a word of its own, as {@code --add-opens java.base/java.io=x}. */
-  private static final Pattern APART = Pattern.compile("(?<!\\S)(--[a-z-]+)\\s+(?=[^-\\s])");
+  /**
+   * Matches an option whose value is a separate argument, as in {@code --add-opens
+   * java.base/java.io=x}.
+   */
+  private static final Pattern OPTION_WITH_SEPARATE_VALUE =
+      Pattern.compile("(?<!\\S)(--[a-z-]+)\\s+(?=[^-\\s])");
 
-  /** A family whose texts mean what they say. */
+  /** Creates a family whose values are used verbatim. */
   public PrefixSetting(String prefix, String meaning, String extremes) {
     this(prefix, meaning, extremes, UnaryOperator.identity());
   }
@@ -33,7 +37,7 @@ public record PrefixSetting(
   }
 
   static String jvmOptions(String text) {
-    String options = APART.matcher(UserText.value(text)).replaceAll("$1=");
+    String options = OPTION_WITH_SEPARATE_VALUE.matcher(UserText.value(text)).replaceAll("$1=");
     if (!options.isEmpty()
         && !Arrays.stream(options.split("\\s+")).allMatch(word -> word.startsWith("-"))) {
       throw new IllegalArgumentException(
@@ -49,7 +53,7 @@ public record PrefixSetting(
   }
 
   /**
-   * What the text of an entry means.
+   * Parses the value of an entry.
    *
    * @throws IllegalArgumentException naming the key, its source and what is wrong
    */

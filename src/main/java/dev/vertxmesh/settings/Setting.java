@@ -113,7 +113,7 @@ public final class Setting<T> {
   }
 
   /** Returns a warning if the value contains quotes or a comment that may be unintended. */
-  Optional<String> doubt(String text, String source) {
+  Optional<String> warningFor(String text, String source) {
     String meant = UserText.value(text);
     if (meant.equals(text.strip()) || !parse(text, source).equals(text.strip())) {
       return Optional.empty();

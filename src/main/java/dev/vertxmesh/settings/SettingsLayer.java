@@ -25,7 +25,7 @@ public final class SettingsLayer {
   private static final String ROOT = "mesh.";
   private static final String VARIABLES = "MESH_";
   private static final Pattern SERVICE_ADDRESS = Pattern.compile("(tcp|udp|sctp)://.*");
-  private static final int MOST_BYTES = 1 << 20;
+  private static final int MAX_BYTES = 1 << 20;
 
   /** Longer than any valid key, and short enough to keep the search for similar keys fast. */
   private static final int MAX_KEY_LENGTH = 200;
@@ -88,7 +88,7 @@ public final class SettingsLayer {
    */
   public static SettingsLayer file(Path file) {
     try {
-      SettingsLayer layer = file(file.toString(), UserText.read(file, MOST_BYTES));
+      SettingsLayer layer = file(file.toString(), UserText.read(file, MAX_BYTES));
       layer.origin = Optional.of(file);
       return layer;
     } catch (IllegalArgumentException unreadable) {
@@ -221,7 +221,7 @@ public final class SettingsLayer {
         warnings.stream(),
         texts.keySet().stream()
             .flatMap(key -> MeshSettings.find(key).stream())
-            .flatMap(one -> one.doubt(texts.get(one.name()), describe(one.name())).stream()));
+            .flatMap(one -> one.warningFor(texts.get(one.name()), describe(one.name())).stream()));
   }
 
   /** Describes the source of a key: {@code file mesh.properties}, {@code environment MESH_…}. */

@@ -360,7 +360,7 @@ final class Replica {
                     : Future.succeededFuture());
   }
 
-  /** A jar that the cache could not provide may be in the state directory all the same. */
+  /** A jar that the cache could not provide may still be in the state directory. */
   private Future<Void> noteJars(Set<String> saved, Map<String, Throwable> failures) {
     missingJars.keySet().removeAll(saved);
     if (failures.isEmpty()) {

@@ -153,7 +153,9 @@ final class Replication {
     return Round.run(hosts, new Round.Request(failure, WRITE_TIMEOUT, Duration.ZERO, ask));
   }
 
-  /** Has a majority grant the claim of {@code mesh}, and learns what they had stored until then. */
+  /**
+   * Asks a majority to grant the claim of {@code mesh}, and learns what they had stored until then.
+   */
   Future<?> fence(StoredMesh mesh, Durability durability) {
     String failure = "the earlier controller of mesh '" + mesh.name() + "' was not fenced";
     return read(failure, Optional.of(mesh), durability);

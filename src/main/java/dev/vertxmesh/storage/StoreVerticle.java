@@ -27,7 +27,8 @@ public final class StoreVerticle extends VerticleBase {
   /** Creates the store of {@code host}, to be deployed on {@code node}. */
   public StoreVerticle(Vertx node, Settings settings, String host, Quorum quorum, JarCache jars) {
     this.registry = Registry.of(node);
-    // It outlives this verticle, because controllers still write while their host shuts down.
+    // This context outlives this verticle, because controllers still write while their host shuts
+    // down.
     Context loop = Contexts.detached(node);
     this.directory = StateDirectory.of(settings, registry.membership().clusterName(), host);
     MeshStore.Ports ports =

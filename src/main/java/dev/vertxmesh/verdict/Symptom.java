@@ -12,7 +12,7 @@ final class Symptom {
   /** Whether the symptom counts against the version, or may be due to a cold JVM. */
   enum Standing {
     COUNTS,
-    /** It may pass, and the trial waits for that. */
+    /** The symptom may be temporary, so the trial waits for it to disappear. */
     AWAITED,
     /** It has outlasted the warm-up, but a new replica of the old version would have it too. */
     EXCUSED,

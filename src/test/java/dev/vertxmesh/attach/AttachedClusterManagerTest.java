@@ -162,7 +162,7 @@ class AttachedClusterManagerTest {
   }
 
   @Test
-  @DisplayName("finds consumers elsewhere as they come and go, and is found itself until it ends")
+  @DisplayName("a proc tracks remote consumers, and is itself reachable until it exits")
   void eventBus() {
     MessageConsumer<String> first = answer(other, "there", "other");
     assertThat(ask(proc, "there")).isEqualTo("other");
@@ -182,7 +182,8 @@ class AttachedClusterManagerTest {
   }
 
   @Test
-  @DisplayName("a node hears that nobody is there, also if somebody went while it asked")
+  @DisplayName(
+      "a request fails with no handlers even if the registrations change during the lookup")
   void goneMeanwhile() {
     for (Vertx node : List.of(proc, host)) {
       ClusterManager manager = ((VertxInternal) node).clusterManager();
@@ -200,8 +201,10 @@ class AttachedClusterManagerTest {
   }
 
   @Test
-  @DisplayName("is told of changes where it found a consumer, be that its own, and nowhere else")
-  void news() {
+  @DisplayName(
+      "a proc gets registration updates only for addresses where it found a consumer, even a local"
+          + " one")
+  void registrationUpdates() {
     IntStream.range(0, 20)
         .forEach(one -> assertThatThrownBy(() -> ask(proc, "nobody." + one)).isNotNull());
     answer(other, "there", "other");
@@ -268,7 +271,8 @@ class AttachedClusterManagerTest {
   }
 
   @Test
-  @DisplayName("finds a consumer also while the verticle is blocked that looked for it first")
+  @DisplayName(
+      "a lookup succeeds even while the verticle that first looked up the address is blocked")
   void blockedLookUp() throws InterruptedException {
     answer(other, "there", "other");
     CountDownLatch asked = new CountDownLatch(1);
@@ -290,7 +294,7 @@ class AttachedClusterManagerTest {
   }
 
   @Test
-  @DisplayName("reaches a node also while the verticle is blocked that spoke to it first")
+  @DisplayName("a node is reachable even while the verticle that first sent to it is blocked")
   void blockedVerticle() {
     answer(other, "there", "other");
     for (Vertx node : List.of(proc, host)) {
@@ -308,7 +312,8 @@ class AttachedClusterManagerTest {
   }
 
   @Test
-  @DisplayName("its end is told to every node as that of a member, and its proc is forgotten")
+  @DisplayName(
+      "a proc's exit is reported to every node as a member leaving, and its record is removed")
   void end() throws InterruptedException {
     String node = Registry.of(proc).membership().localNode();
     BlockingQueue<MembershipChange> changes = new LinkedBlockingQueue<>();
@@ -347,7 +352,7 @@ class AttachedClusterManagerTest {
   }
 
   @Test
-  @DisplayName("knows who is there after a change that it was told of while it joined")
+  @DisplayName("a proc sees a membership change that happened while it was joining")
   void changeMeanwhile() {
     List<Member> members = List.of(new Member("new", "127.0.0.1:1", true));
     View view = new View(cluster.name(), "127.0.0.1", "127.0.0.1:2", true, members);
@@ -371,7 +376,7 @@ class AttachedClusterManagerTest {
   }
 
   @Test
-  @DisplayName("what is left of others that are gone is removed, also if nobody heard them leave")
+  @DisplayName("entries of departed procs are removed, even if their departure was missed")
   void leftovers() {
     MultiMap<String, HazelcastRegistrationInfo> consumers =
         Registry.hazelcast(host).getMultiMap("__vertx.subs");
@@ -393,7 +398,7 @@ class AttachedClusterManagerTest {
   }
 
   @Test
-  @DisplayName("reads and writes the registry through its host, and hears who comes and goes")
+  @DisplayName("a proc accesses the registry through its host, and receives membership changes")
   void registry() throws InterruptedException {
     Registry registry = Registry.of(proc);
     MeshRecord record =
@@ -432,7 +437,7 @@ class AttachedClusterManagerTest {
   }
 
   @Test
-  @DisplayName("listens at no address of hosts and other procs, and changes no record of them")
+  @DisplayName("a proc cannot consume the addresses or change the records of hosts and other procs")
   void othersAddresses() {
     List.of("mesh.spawn", "mesh.host.h", "mesh.registry.n", "mesh.proc.q")
         .forEach(
@@ -451,7 +456,8 @@ class AttachedClusterManagerTest {
   }
 
   @Test
-  @DisplayName("becomes a member also where Hazelcast has multicast, other partitions and groups")
+  @DisplayName(
+      "a proc can become a member with multicast, a custom partition count and partition groups")
   void otherConfiguration() {
     Config config = new Config().setClusterName(cluster.name() + "-other");
     config.setProperty("hazelcast.phone.home.enabled", "false");
@@ -482,7 +488,7 @@ class AttachedClusterManagerTest {
   }
 
   @Test
-  @DisplayName("what its host cannot read is passed over")
+  @DisplayName("a host ignores malformed requests from a proc")
   void badRequests() {
     List.of("", "{}", "{\"call\":1,\"want\":\"everything\"}", "[]").forEach(attachment::hear);
     answer(proc, "still", "here");

@@ -121,7 +121,7 @@ final class ClientCommandsTest {
   }
 
   @Test
-  @DisplayName("events are listed, or followed until the stream says that it ends")
+  @DisplayName("events are listed, or followed until the stream ends")
   void events() throws IOException {
     assertThat(api.run("events", "scores")).isZero();
     assertThat(api.stdout()).containsPattern("1 +failed +proc workers\\[1\\] +process-exit");
@@ -136,7 +136,7 @@ final class ClientCommandsTest {
   }
 
   @Test
-  @DisplayName("logs of one rank are lines, of more they name their proc")
+  @DisplayName("logs prints plain lines for one rank, and prefixes the proc for several")
   void logs() {
     assertThat(api.run("logs", "scores/1", "--stream", "err")).isZero();
     assertThat(api.stdout()).isEqualTo("loading model\nserving\n");
@@ -149,7 +149,7 @@ final class ClientCommandsTest {
   }
 
   @Test
-  @DisplayName("a log is followed to the proc that takes the place of one that ended")
+  @DisplayName("following a log continues with the proc that replaces an exited one")
   void restarted() {
     api.answer("logs/workers.1.1", lines("first")).answer("logs/workers.1.2", lines("second"));
     CompletableFuture<Integer> code =
@@ -163,7 +163,7 @@ final class ClientCommandsTest {
   }
 
   @Test
-  @DisplayName("who follows a log ends when nobody reads what it prints")
+  @DisplayName("following a log stops on a broken pipe")
   void brokenPipe() {
     api.answer("logs/workers.1.1", lines("ready"));
     api.reader = new PipedWriter();
@@ -172,7 +172,7 @@ final class ClientCommandsTest {
 
   @Test
   @Timeout(60)
-  @DisplayName("top ends when its terminal has gone, whoever keeps signals from it")
+  @DisplayName("top exits when its terminal is gone, even without a signal")
   void lostTerminal() {
     api.reader = new PipedWriter();
     System.setProperty("launcher.terminal", "true");
@@ -184,7 +184,7 @@ final class ClientCommandsTest {
   }
 
   @Test
-  @DisplayName("what others wrote neither steers the terminal nor reaches the shell")
+  @DisplayName("untrusted text cannot control the terminal or inject shell commands")
   void foreignTexts() throws IOException {
     String title = "\\u001b]0;owned\\u0007\\u009b2J\\r";
     api.answer(
@@ -200,7 +200,7 @@ final class ClientCommandsTest {
   }
 
   @Test
-  @DisplayName("what others wrote is no line of its own, in tables and events")
+  @DisplayName("untrusted text cannot add lines to tables or events")
   void foreignLines() throws IOException {
     String cause = "boom\\n2026-01-02T12:00:00Z  1  failed  proc  faked";
     String event =
@@ -240,7 +240,7 @@ final class ClientCommandsTest {
   }
 
   @Test
-  @DisplayName("top shows a mesh whose controller does not answer as the list has it")
+  @DisplayName("top falls back to the listed state of a mesh whose controller does not answer")
   void topWithoutController() {
     api.answer("meshes/scores", "{\"error\": {\"code\": \"gateway_timeout\"}}");
     assertThat(api.run("top", "--once")).isZero();
@@ -270,7 +270,7 @@ final class ClientCommandsTest {
     "scores, pom.xml,            '',     'scores consists of actors, and a jar is for procs: roll workers'",
     "pool,   pom.xml,            '',     accepts no jars"
   })
-  @DisplayName("a jar that cannot be rolled to rolls nothing, and says what to do")
+  @DisplayName("roll with an unusable jar changes nothing, and says what to do")
   void noJar(String mesh, String jar, String more, String words) {
     api.answer("meshes/pool", "{\"mesh\": \"pool\", \"kind\": \"procs\"}")
         .answer(
@@ -355,8 +355,8 @@ final class ClientCommandsTest {
   }
 
   @Test
-  @DisplayName("Ctrl-C ends a command that waits for its order, which the host goes on with")
-  void interruptedOrder() throws IOException {
+  @DisplayName("Ctrl-C stops waiting for a command, which the host continues")
+  void interruptedCommand() throws IOException {
     StringWriter stderr = new StringWriter();
     Console console = new Console(new PrintWriter(stderr), new PrintWriter(stderr), false, "mesh");
     Await await = new Await(console);
@@ -370,7 +370,7 @@ final class ClientCommandsTest {
   }
 
   @Test
-  @DisplayName("cast says who took the message, and who did not")
+  @DisplayName("cast reports which ranks accepted the message and which did not")
   void cast() {
     String missed = "[{\"ranks\": \"2-3\", \"problem\": \"they ended\"}]";
     api.answer("meshes/scores/cast", "{\"delivered\": \"0\", \"missed\": " + missed + "}");
@@ -422,7 +422,7 @@ final class ClientCommandsTest {
   }
 
   @Test
-  @DisplayName("stop says what ended with the procs")
+  @DisplayName("stop reports the actors that stopped together with the procs")
   void stopOfProcs() {
     api.answer("meshes/workers/stop", "{\"left\": \"\", \"forced\": \"\"}");
     assertThat(api.run("stop", "workers")).isZero();
@@ -431,8 +431,7 @@ final class ClientCommandsTest {
   }
 
   @Test
-  @DisplayName(
-      "kill concerns ranks that have not ended, by mesh or proc; more than one needs --yes")
+  @DisplayName("kill selects live ranks by mesh or proc, and needs --yes for more than one")
   void kill() throws IOException {
     String killed = "{\"ranks\": \"0\", \"left\": \"\", \"procs\": [], \"along\": []}";
     api.answer("meshes/scores/kill", killed).answer("meshes/workers/kill", killed);
@@ -457,7 +456,7 @@ final class ClientCommandsTest {
   }
 
   @Test
-  @DisplayName("drain asks nothing of any host if one of the names is wrong")
+  @DisplayName("drain drains no host if one of the names is wrong")
   void drain() {
     api.answer("hosts/alpha/drain", "{\"host\": \"alpha\", \"procs\": [], \"left\": 0}");
     assertThat(api.run("drain", "alpha", "beta")).isEqualTo(4);
@@ -526,7 +525,7 @@ final class ClientCommandsTest {
   }
 
   @Test
-  @DisplayName("--text sends a text as it is; otherwise the blanks around a message are not meant")
+  @DisplayName("--text keeps the whitespace around a message, which is otherwise stripped")
   void texts(@TempDir Path directory) throws IOException {
     Path file = Files.writeString(directory.resolve("poem.txt"), "  one\n  two\n");
     api.answer("meshes/scores/cast", "{\"delivered\": \"0\"}");
@@ -551,7 +550,7 @@ final class ClientCommandsTest {
   }
 
   @Test
-  @DisplayName("no host is exit code 3, with a hint that can be pasted")
+  @DisplayName("a missing host gives exit code 3, with a hint that can be pasted")
   void noHost() {
     assertThat(api.runAlone("hosts", "--cluster", "no-such-cluster")).isEqualTo(3);
     assertThat(api.stderr()).contains("cluster 'no-such-cluster'", "`./launcher/mesh up` starts");
@@ -560,7 +559,7 @@ final class ClientCommandsTest {
   }
 
   @Test
-  @DisplayName("of several hosts on this machine one that is frozen is left out")
+  @DisplayName("a frozen host is skipped if this machine has other hosts")
   void frozenHost() throws IOException, TimeoutException {
     String cluster = "test-" + UUID.randomUUID();
     Path frozen = ApiSocket.of(cluster, "alpha");
@@ -586,7 +585,8 @@ final class ClientCommandsTest {
   }
 
   @Test
-  @DisplayName("a host with a certificate of its own is asked only if that is given")
+  @DisplayName(
+      "a host with a self-signed certificate is contacted only if that certificate is given")
   void certificate(@TempDir Path directory) throws IOException, GeneralSecurityException {
     Path keys = directory.resolve("keys.p12");
     assertThat(api.runAlone("keys", keys.toString())).isZero();

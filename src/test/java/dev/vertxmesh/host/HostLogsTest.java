@@ -102,7 +102,7 @@ class HostLogsTest {
   }
 
   @Test
-  @DisplayName("NOT_FOUND of a proc that this host never had")
+  @DisplayName("Reading the log of an unknown proc fails with NOT_FOUND")
   void unknownProc() {
     host.start();
     assertThatThrownBy(() -> get(tryRead(Map.of("proc", "nobody"))))
@@ -114,7 +114,7 @@ class HostLogsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"../secret", "..", "/etc/passwd", "a/../../secret", "", "a\u0000b"})
-  @DisplayName("BAD_REQUEST of what is no proc's id: no path leads out of the folder")
+  @DisplayName("An invalid proc id is a BAD_REQUEST, which prevents path traversal")
   void noPaths(String proc) throws IOException {
     Files.createDirectories(log("x").getParent());
     Files.writeString(home.resolve("logs").resolve("secret.out"), "secret");
@@ -126,7 +126,7 @@ class HostLogsTest {
   }
 
   @Test
-  @DisplayName("BAD_REQUEST of too much at once, and of a position that cannot be")
+  @DisplayName("An oversized read or an invalid position is a BAD_REQUEST")
   void bounds() {
     host.start();
     assertThatThrownBy(() -> get(tryRead(Map.of("proc", "w", "most-bytes", 262_145))))
@@ -138,8 +138,8 @@ class HostLogsTest {
   }
 
   @Test
-  @DisplayName("the log of a proc that writes on and on is cut, and read on across the cut")
-  void cutsTheLogsOfTheLiving() {
+  @DisplayName("a growing log is rotated, and reading continues across the rotation")
+  void rotatesLogsOfRunningProcs() {
     host.running("/bin/sh", "-c", "i=0; while :; do i=$((i+1)); echo line $i; sleep 0.001; done")
         .start("mesh.host.log-limit", "1kB", "mesh.host.spawn-ready-timeout", "0");
     host.spawn(FIRST);
@@ -154,8 +154,8 @@ class HostLogsTest {
   }
 
   @Test
-  @DisplayName("cleaners of old files find neither the logs nor the pid file of a living proc old")
-  void touchesTheLiving() throws IOException {
+  @DisplayName("keeps the logs and pid file of a running proc fresh for tmp cleaners")
+  void touchesFilesOfRunningProcs() throws IOException {
     host.start().up(FIRST);
     try (Stream<Path> records = Files.list(home.resolve("jvms"))) {
       List<Path> files =
@@ -174,8 +174,9 @@ class HostLogsTest {
   }
 
   @Test
-  @DisplayName("the logs of the dead beyond the retention go, those of the living stay")
-  void forgetsTheDead() throws IOException {
+  @DisplayName(
+      "deletes the logs of exited procs beyond the retention, and keeps those of running procs")
+  void deletesOldLogs() throws IOException {
     Files.createDirectories(log("x").getParent());
     Files.writeString(log("old.0.e1.out"), "old");
     Files.writeString(log("old.1.e1.out"), "old");

@@ -85,7 +85,7 @@ class LaunchPlannerTest {
   }
 
   @Test
-  @DisplayName("A proc keeps the version that a link has at its start, and says which it is")
+  @DisplayName("A proc keeps and reports the version that a link pointed to at its start")
   void version() throws IOException {
     for (String version : List.of("v1", "v2")) {
       Path jar = hostDirectory.resolve(version).resolve("app.jar");
@@ -131,7 +131,7 @@ class LaunchPlannerTest {
   }
 
   @Test
-  @DisplayName("An uploaded jar comes last, also if it has its own copy of the platform")
+  @DisplayName("An uploaded jar comes last, even if it has its own copy of the platform")
   void uploadedJar() throws IOException {
     LaunchPlanner planner = planner(new JsonObject());
     String fresh = upload("fresh.jar@0123456789abcdef", "com/acme/Fresh.class");
@@ -188,8 +188,7 @@ class LaunchPlannerTest {
   }
 
   @Test
-  @DisplayName(
-      "Entries that were added to the configuration file count; a broken file changes none")
+  @DisplayName("New entries in the configuration file take effect, and a broken file is ignored")
   void newEntries(@TempDir Path directory) throws IOException {
     Path file = Files.writeString(directory.resolve("mesh.properties"), "mesh.host.max-procs=3\n");
     Settings settings = Settings.of(SettingsLayer.file(file));
@@ -209,7 +208,7 @@ class LaunchPlannerTest {
   }
 
   @Test
-  @DisplayName("A proc is told who it is, and settings without the host's own")
+  @DisplayName("A proc receives its identity and settings, without the host-only settings")
   void bootstrap() throws IOException {
     List<ProcPlan> plans = plans();
     ProcBootstrap bootstrap = bootstrap(plans.get(1));
@@ -230,7 +229,7 @@ class LaunchPlannerTest {
   }
 
   @Test
-  @DisplayName("JVM options that are none, and a name too long: refused at the start")
+  @DisplayName("Invalid JVM options and an overlong name are refused at startup")
   void badOptions() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> options(new JsonObject().put("mesh.host.jvm-options.x", "-Xmx1g big")))

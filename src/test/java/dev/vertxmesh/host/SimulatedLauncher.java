@@ -229,7 +229,7 @@ final class SimulatedLauncher implements ProcLauncher {
   private void retire(LaunchedProc proc) {
     children.remove(proc);
     stopping.remove(proc);
-    proc.isGoneNow();
+    proc.markGone();
     scheduler.after(
         settings.get(MeshSettings.ENDED_RETENTION),
         () -> procs.reporter().quiet().onComplete(reported -> procs.forget(proc)));

@@ -190,14 +190,14 @@ class UploadedJarsTest {
 
   @Test
   @DisplayName("Cleanup keeps the jars in use and the ten most recently used")
-  void tidy() throws IOException {
+  void deleteUnused() throws IOException {
     Path jars = Files.createDirectories(elsewhere.resolve("jars"));
     for (int age = 0; age < 13; age++) {
       Path folder = Files.createDirectory(jars.resolve("old" + age));
       Files.createFile(folder.resolve("scores.jar"));
       Files.setLastModifiedTime(folder, FileTime.from(BUILT.minusSeconds(age)));
     }
-    UploadedJars.tidy(jars, folder -> folder.endsWith("old12"));
+    UploadedJars.deleteUnused(jars, folder -> folder.endsWith("old12"));
     assertThat(jars.resolve("old12/scores.jar")).exists();
     assertThat(jars.resolve("old8/scores.jar")).exists();
     assertThat(jars.resolve("old9")).doesNotExist();

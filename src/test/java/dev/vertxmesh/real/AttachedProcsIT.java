@@ -168,8 +168,8 @@ class AttachedProcsIT {
 
   @Test
   @DisplayName(
-      "a host that froze, was removed and merged: its living proc is found, its dead not, and the"
-          + " controller on it lost no rank elsewhere")
+      "after a frozen host rejoins, only its live proc is found, and its controller has lost no"
+          + " rank elsewhere")
   @Tag("full")
   void frozenHost() {
     // Longer than mesh.observer.hold: a shorter freeze is no reason to doubt departures.

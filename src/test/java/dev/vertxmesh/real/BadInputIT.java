@@ -41,7 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@DisplayName("bad input is refused with a sentence, and changes nothing")
+@DisplayName("bad input is refused with an explanation, and changes nothing")
 class BadInputIT {
 
   private static final int BAD_REQUEST = 400;
@@ -175,7 +175,7 @@ class BadInputIT {
 
   @ParameterizedTest(name = "{0} {1}")
   @MethodSource("places")
-  @DisplayName("every action at every address refuses every body that makes no sense")
+  @DisplayName("every action at every address refuses every invalid body")
   void badBodiesAreRefused(String address, String action) {
     Map<String, Object> bodies = badBodies();
     if (action.equals("get-states")) {
@@ -208,7 +208,7 @@ class BadInputIT {
 
   @ParameterizedTest(name = "{0} {1}")
   @MethodSource("places")
-  @DisplayName("an action that is not known there is refused, and what is known is said")
+  @DisplayName("an unknown action is refused, listing the known ones")
   void unknownActionsAreRefused(String address, String action) {
     assertThat(refusal(address, "explode\n", new JsonObject()).getMessage())
         .contains("asks for 'explode")

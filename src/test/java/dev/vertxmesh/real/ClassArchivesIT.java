@@ -95,7 +95,7 @@ class ClassArchivesIT {
   }
 
   @Test
-  @DisplayName("two hosts make theirs at the same time, each once its proc is ready")
+  @DisplayName("two hosts write their archives at the same time, each once its proc is ready")
   @Tag("full")
   void twoHosts() throws IOException {
     String cluster = "archives-" + UUID.randomUUID();

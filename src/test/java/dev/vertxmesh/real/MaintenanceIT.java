@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("planned ends of hosts, while a client asks all the time")
+@DisplayName("host drains and shutdowns under continuous requests")
 class MaintenanceIT {
 
   private static final Duration LONG = RealCluster.GENEROUS;
@@ -121,7 +121,7 @@ class MaintenanceIT {
   }
 
   @Test
-  @DisplayName("a host is drained: what it ran goes on elsewhere, and no ask fails")
+  @DisplayName("draining a host migrates its ranks, and no ask fails")
   @Tag("full")
   void drain() {
     await(MESH.drain("leaver", "new kernel", LONG));
@@ -129,14 +129,14 @@ class MaintenanceIT {
   }
 
   @Test
-  @DisplayName("a host ends in order: what it ran and controlled goes on elsewhere; no ask fails")
+  @DisplayName("a graceful host shutdown migrates its ranks and controllers, and no ask fails")
   void end() {
     leaver.end();
     assertMoved();
   }
 
   @Test
-  @DisplayName("the host of controllers is killed: others go on with them, and no ask fails")
+  @DisplayName("controllers fail over when their host is killed, and no ask fails")
   void crash() {
     await(MESH.drain("leaver", "new kernel", LONG));
     subscriber.await(Kind.MOVED);

@@ -145,7 +145,7 @@ class RestartIT {
   }
 
   @Test
-  @DisplayName("an exception that ends no actor is its answer, and subscribers hear of it")
+  @DisplayName("a non-fatal exception is returned to the caller, and reported to subscribers")
   void survived() {
     ActorMesh actors =
         await(PROCS.spawn(ActorSpec.of("stoic", Obedient.class).onEscape(EscapeAction.REPORT)));
@@ -160,7 +160,7 @@ class RestartIT {
   }
 
   @Test
-  @DisplayName("an ask that is sent when the end of a rank is heard is answered by its next life")
+  @DisplayName("an ask sent on a rank's termination event is answered by its next incarnation")
   void askAtTheEnd() {
     ProcMesh procs =
         await(HOSTS.spawn(ProcSpec.named("ashes").restart(Restart.onFailure().forever())));
@@ -191,7 +191,7 @@ class RestartIT {
 
   @Test
   @DisplayName(
-      "a host stands still: its procs run on another host; when it goes on, the old ones end")
+      "the procs of a frozen host restart elsewhere, and the old ones exit when it resumes")
   @Tag("full")
   void host() {
     Map<String, String> settings = new HashMap<>(CLUSTER.settings());
@@ -239,7 +239,7 @@ class RestartIT {
 
   @Test
   @Tag("endurance")
-  @DisplayName("200 random kills: after each the mesh is at strength, and no rank ever ran twice")
+  @DisplayName("200 random kills: after each the mesh recovers fully, and no rank ever ran twice")
   void randomKills() throws IOException {
     Random random = new Random();
     ProcMesh procs =

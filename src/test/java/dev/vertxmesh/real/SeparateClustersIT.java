@@ -51,7 +51,8 @@ class SeparateClustersIT {
 
   @Test
   @DisplayName(
-      "meshes that it gets by a merge with an application wait until their cluster is forgotten")
+      "meshes that a new cluster gains by merging with an application wait until their old cluster"
+          + " is forgotten")
   void mergesWithAnApplication() {
     try (LanCluster cluster = LanCluster.start(1, directory)) {
       Vertx application = cluster.joinWithData();
@@ -88,7 +89,9 @@ class SeparateClustersIT {
   }
 
   @Test
-  @DisplayName("persistent meshes on its own disk are a restored backup, and resume")
+  @DisplayName(
+      "a new cluster treats persistent meshes on its own disk as a restored backup, and resumes"
+          + " them")
   @Tag("full")
   void restoresABackup() {
     try (LanCluster cluster = LanCluster.start(1, directory)) {
@@ -111,7 +114,8 @@ class SeparateClustersIT {
   }
 
   @Test
-  @DisplayName("an application creates its singleton there only if it has seen the old one stop")
+  @DisplayName(
+      "an application creates its singleton in a new cluster only if it has seen the old one stop")
   @Tag("full")
   void singletonIsNotCreatedTwice() {
     Logger keeper = (Logger) LoggerFactory.getLogger("dev.vertxmesh.SingletonKeeper");

@@ -34,7 +34,7 @@ public final class BeforeUpdateRuns {
   /** A running process; {@code ended} completes once it and its descendants have exited. */
   public record Task(Future<End> ended, Runnable kill) {}
 
-  /** How a process has ended; {@code failure} is empty for exit code 0. */
+  /** How a process has exited; {@code failure} is empty for exit code 0. */
   public record End(Optional<String> failure, List<String> lastLines) {}
 
   private static final class Run {

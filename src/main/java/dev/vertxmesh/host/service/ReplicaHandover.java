@@ -255,7 +255,7 @@ public final class ReplicaHandover {
     staying.clear();
   }
 
-  /** Whether the end of this host leaves {@code proc} running. */
+  /** Whether the shutdown of this host leaves {@code proc} running. */
   public boolean stays(LaunchedProc proc) {
     return staying.contains(proc) && isAdoptable(proc);
   }

@@ -234,7 +234,10 @@ final class StandIns {
     }
   }
 
-  /** With the epoch of its proc, its fencing token is below those that controllers give out. */
+  /**
+   * The actor uses the epoch of its proc, so its fencing token is below any that a controller
+   * issues.
+   */
   private void spawnActor(LaunchedProc proc) {
     ProcPlan plan = proc.plan();
     SpawnActors spawn =

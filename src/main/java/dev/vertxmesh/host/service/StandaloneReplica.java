@@ -71,9 +71,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stands in for the proc agent of a standalone replica, whose JVM is no node of the cluster. It
- * answers at the proc's address, holds its lease, and translates what its Java agent says. Belongs
- * to the host agent's context.
+ * Stands in for the proc agent of a standalone replica, whose JVM is not a cluster node. It answers
+ * at the proc's address, holds its lease, and translates the messages of its Java agent. Belongs to
+ * the host agent's context.
  */
 public final class StandaloneReplica implements Replica {
 
@@ -86,17 +86,20 @@ public final class StandaloneReplica implements Replica {
 
   private static final Logger LOG = LoggerFactory.getLogger(StandaloneReplica.class);
 
-  /** Longer than callers wait: they take a refusal for a proc that counts nothing. */
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
+  /**
+   * Exceeds the callers' timeout, because they would interpret a refusal as a proc without traffic
+   * counters.
+   */
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
 
-  /** Longer than the agent takes to give up both of its steps. */
-  private static final Duration EXAMINATION_LIMIT = Duration.ofSeconds(10);
+  /** Exceeds the combined timeouts of the agent's two examination steps. */
+  private static final Duration EXAMINATION_TIMEOUT = Duration.ofSeconds(10);
 
   /** How long a JVM whose start has failed may take to print why, and to exit. */
-  private static final Duration EXIT_LIMIT = Duration.ofSeconds(2);
+  private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(2);
 
-  /** A replica that hangs delays its successor by so much. */
-  private static final Duration PORTS_LIMIT = Duration.ofMillis(500);
+  /** The longest time by which a hung replica delays its successor. */
+  private static final Duration PORTS_TIMEOUT = Duration.ofMillis(500);
 
   private final Vertx vertx;
   private final LaunchedProc proc;
@@ -216,7 +219,7 @@ public final class StandaloneReplica implements Replica {
 
   private void onExited(Exited exited) {
     earlierStop = exited.stopReason();
-    exited.lastWords().ifPresent(proc::said);
+    exited.lastWords().ifPresent(proc::recordFinalMessage);
   }
 
   // The lease
@@ -255,7 +258,7 @@ public final class StandaloneReplica implements Replica {
     monitor.terminate(proc, LeaseMonitor.lapsed(lease));
   }
 
-  // Questions
+  // Queries
 
   private Future<Void> refuseActors() {
     throw ErrorCode.CONFLICT.because(
@@ -292,7 +295,7 @@ public final class StandaloneReplica implements Replica {
   }
 
   private Future<Examination> examine(ExamineProc request) {
-    return ask(number -> new Examine(number, request.withdraw()), EXAMINATION_LIMIT)
+    return ask(number -> new Examine(number, request.withdraw()), EXAMINATION_TIMEOUT)
         .map(Examined.class::cast)
         .map(answer -> new Examination(answer.threads(), answer.histogram()));
   }
@@ -314,7 +317,7 @@ public final class StandaloneReplica implements Replica {
 
   private Future<State> ask(DescribeProc request) {
     boolean evidence = request.evidence() || request.metrics();
-    return ask(number -> new Describe(number, evidence, request.shed()), ANSWER_LIMIT)
+    return ask(number -> new Describe(number, evidence, request.shed()), ANSWER_TIMEOUT)
         .map(State.class::cast);
   }
 
@@ -337,7 +340,7 @@ public final class StandaloneReplica implements Replica {
     Optional.ofNullable(questions.get(question)).ifPresent(one -> one.tryComplete(answer));
   }
 
-  // What the agent says
+  // Messages from the Java agent
 
   @Override
   public Optional<Cause> startFailure() {
@@ -354,7 +357,7 @@ public final class StandaloneReplica implements Replica {
     Future<Note> asking =
         process.ended().isComplete()
             ? Future.succeededFuture()
-            : ask(number -> new Describe(number, false, 0), PORTS_LIMIT);
+            : ask(number -> new Describe(number, false, 0), PORTS_TIMEOUT);
     return asking.otherwiseEmpty().map(answer -> ports);
   }
 
@@ -406,7 +409,7 @@ public final class StandaloneReplica implements Replica {
 
   private void onStartFailed(Cause cause) {
     startFailure = Optional.of(cause);
-    Deadlines.within(vertx, EXIT_LIMIT, "the exit", process.ended())
+    Deadlines.within(vertx, EXIT_TIMEOUT, "the exit", process.ended())
         .onComplete(over -> ready.tryFail(cause.message()));
   }
 

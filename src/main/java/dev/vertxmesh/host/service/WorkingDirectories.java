@@ -32,7 +32,10 @@ public final class WorkingDirectories {
   /** Longer than a before-update may run, and than a planned replica waits for its start. */
   public static final Duration GRACE = Duration.ofHours(1);
 
-  /** Has the digest and the name of a shipped file on each line. The number is its format. */
+  /**
+   * The index file, which has the digest and the name of a shipped file on each line. The number is
+   * its format version.
+   */
   private static final String INDEX = ".mesh-files.1";
 
   private WorkingDirectories() {}

@@ -8,16 +8,16 @@ import dev.vertxmesh.process.LaunchedProcess.ProcessExit;
 import java.util.List;
 
 /**
- * What the end of a process means for the ranks that run in it.
+ * Maps the exit of a process to the status of its ranks.
  *
- * @param status of those ranks
- * @param message why, in a sentence
+ * @param status the resulting status
+ * @param message a sentence that explains it
  */
 public record ExitClassifier(Status status, String message) {
 
   private static final int KILL = 9;
 
-  /** The end of a process that was {@code asked} to end is no failure, whatever the code. */
+  /** An exit that was {@code asked} for is not a failure, whatever the exit code. */
   static ExitClassifier of(Exit exit, ExitEvidence found, boolean asked) {
     String how = exit.signal().isPresent() ? "was " + exit : exit.toString();
     if (asked) {
@@ -28,17 +28,19 @@ public record ExitClassifier(Status status, String message) {
   }
 
   /**
-   * Whether lack of memory ended a process, as far as that can be told.
+   * Determines, where possible, whether a process exited because it ran out of memory.
    *
    * @param output its last lines
-   * @param signalled whether its host sent it a signal: then its end is no sign of a lack of memory
-   * @param lacked whether the kernel killed a process of its control group for lack of memory
+   * @param signalled whether its host signalled it, in which case a kill does not indicate a lack
+   *     of memory
+   * @param oomKilled whether the OOM killer has killed a process in its cgroup
    */
-  public static Memory memory(Exit exit, List<String> output, boolean signalled, boolean lacked) {
+  public static Memory memory(
+      Exit exit, List<String> output, boolean signalled, boolean oomKilled) {
     if (exit.code() == ProcessExit.OUT_OF_MEMORY && ProcessExit.saysOutOfMemory(output)) {
       return Memory.RAN_OUT;
     }
     boolean killed = exit.signal().orElse(0) == KILL && !signalled;
-    return killed && lacked ? Memory.PROBABLY_KILLED : Memory.NO_SIGN;
+    return killed && oomKilled ? Memory.PROBABLY_KILLED : Memory.NO_SIGN;
   }
 }

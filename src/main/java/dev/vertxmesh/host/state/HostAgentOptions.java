@@ -28,8 +28,8 @@ import java.util.TreeMap;
 /**
  * The configuration of a host agent.
  *
- * @param machine the name of the machine, for people
- * @param directory where sockets, logs and jars of its procs lie
+ * @param machine the display name of the machine
+ * @param directory holds the sockets, logs and jars of its procs
  * @param jvmOptions the JVM options of each entry of {@code mesh.host.jvm-options}
  * @param java the versions of Java that were installed at its start
  */
@@ -41,10 +41,10 @@ public record HostAgentOptions(
     Settings settings,
     List<Integer> java) {
 
-  /** So that {@link InternalNames#hostItself} is a valid name as well. */
-  private static final int LONGEST_NAME = 95;
+  /** Leaves room for {@link InternalNames#hostItself} to be a valid name too. */
+  private static final int MAX_NAME_LENGTH = 95;
 
-  private static final int LONGEST_DIRECTORY = 60;
+  private static final int MAX_DIRECTORY_LENGTH = 60;
   private static final String LOCALHOST = "localhost";
 
   public HostAgentOptions {
@@ -72,8 +72,8 @@ public record HostAgentOptions(
   }
 
   /**
-   * The same, with a copy of the keys that this host uses: its procs go on to have them when their
-   * file is replaced. Blocks.
+   * Returns options that use a private copy of the key file, so that procs keep using this host's
+   * keys if the original is replaced. Blocks.
    */
   public HostAgentOptions withOwnKeys() throws IOException {
     String keys = settings.get(MeshSettings.CLUSTER_KEYS);
@@ -86,29 +86,34 @@ public record HostAgentOptions(
         name, machine, directory, jvmOptions, settings.with(SettingsLayer.commandLine(own)), java);
   }
 
-  /** The same, with the class paths and JVM options that its configuration file has now. Blocks. */
+  /**
+   * Returns options with the class paths and JVM options reread from the configuration file.
+   * Blocks.
+   */
   public HostAgentOptions withRenewedEntries() {
     Settings renewed = settings.withRenewedEntries();
     return new HostAgentOptions(name, machine, directory, jvmOptions(renewed), renewed, java);
   }
 
-  /** Whether nobody has chosen the name. */
+  /** Whether the host has no explicit name. */
   public boolean isUnnamed() {
     return settings.get(MeshSettings.HOST_NAME).isEmpty();
   }
 
-  /** Whether that host is another process of this machine, and lives. */
+  /** Whether the other host is a different, running process on this machine. */
   public boolean isNeighbour(HostRecord other) {
     return other.machine().equals(machine)
         && other.pid() != ProcessHandle.current().pid()
         && ProcessHandle.of(other.pid()).filter(ProcessHandle::isAlive).isPresent();
   }
 
-  /** The name of this machine with a number, as a setting. */
+  /** Returns a configuration that names the host after this machine and a number. */
   public JsonObject numbered(int number) {
     String end = "-" + number;
     return new JsonObject()
-        .put(MeshSettings.HOST_NAME.name(), legalName(machine, LONGEST_NAME - end.length()) + end);
+        .put(
+            MeshSettings.HOST_NAME.name(),
+            legalName(machine, MAX_NAME_LENGTH - end.length()) + end);
   }
 
   /** The directory for the logs of its procs; other hosts have their own. */
@@ -146,7 +151,10 @@ public record HostAgentOptions(
                         MeshSettings.HOST_JDKS)));
   }
 
-  /** Where archives of classes are: hosts of one user share them, unless they have a directory. */
+  /**
+   * The directory for class archives. Hosts of one user share it, unless their directory is
+   * configured.
+   */
   public Path archives() {
     boolean isChosen = !settings.get(MeshSettings.HOST_DIRECTORY).isEmpty();
     return (isChosen ? directory : directory.resolve("../..").normalize()).resolve(".archives");
@@ -155,18 +163,18 @@ public record HostAgentOptions(
   public static String name(Settings settings, String machine) {
     String given = settings.get(MeshSettings.HOST_NAME);
     if (given.isEmpty()) {
-      return legalName(machine, LONGEST_NAME);
+      return legalName(machine, MAX_NAME_LENGTH);
     }
     NameRules.require(MeshSettings.HOST_NAME.name(), given);
-    if (given.length() > LONGEST_NAME) {
+    if (given.length() > MAX_NAME_LENGTH) {
       throw new IllegalArgumentException(
           "%s has %s characters; at most %s are allowed"
-              .formatted(MeshSettings.HOST_NAME, given.length(), LONGEST_NAME));
+              .formatted(MeshSettings.HOST_NAME, given.length(), MAX_NAME_LENGTH));
     }
     return given;
   }
 
-  /** The kernel's name of this machine, else the network's. */
+  /** The kernel's host name, or else the network host name. */
   public static String machineName() {
     try {
       String name = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
@@ -177,9 +185,9 @@ public record HostAgentOptions(
   }
 
   /** A valid name for a host or a directory that is as close as possible to {@code text}. */
-  public static String legalName(String text, int longest) {
+  public static String legalName(String text, int maxLength) {
     String legal = text.replaceAll("[^A-Za-z0-9._-]", "-").replaceAll("^[^A-Za-z0-9]+", "");
-    return legal.isEmpty() ? LOCALHOST : legal.substring(0, Math.min(legal.length(), longest));
+    return legal.isEmpty() ? LOCALHOST : legal.substring(0, Math.min(legal.length(), maxLength));
   }
 
   private static Path directory(Settings settings, String cluster, String name) {
@@ -203,7 +211,9 @@ public record HostAgentOptions(
    */
   static Path defaultDirectory(Path parent, String cluster, String host) throws IOException {
     return Files.createDirectories(
-        UserDirectory.claim(parent).resolve(legalName(cluster, LONGEST_DIRECTORY)).resolve(host));
+        UserDirectory.claim(parent)
+            .resolve(legalName(cluster, MAX_DIRECTORY_LENGTH))
+            .resolve(host));
   }
 
   private static Map<String, List<String>> jvmOptions(Settings settings) {

@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Registers the host in the cluster, by its name, its record and its address, and keeps it so. */
+/** Registers the name, record and address of the host in the cluster, and keeps them registered. */
 public final class HostRegistration {
 
   private static final Logger LOG = LoggerFactory.getLogger(HostRegistration.class);
@@ -95,14 +95,14 @@ public final class HostRegistration {
   }
 
   private IllegalStateException taken(Optional<HostRecord> other) {
-    String who =
+    String holder =
         other
             .map(
                 host -> "process " + host.pid() + " on " + host.machine() + ", node " + host.node())
             .orElse("another host");
     String message =
         "The host name '%s' is taken by %s: give this host another name with %s"
-            .formatted(record.name(), who, MeshSettings.HOST_NAME);
+            .formatted(record.name(), holder, MeshSettings.HOST_NAME);
     return new IllegalStateException(message, ErrorCode.CONFLICT.because(message));
   }
 
@@ -206,15 +206,17 @@ public final class HostRegistration {
       return NodeQuorum.of(vertx).clusterIds();
     }
 
-    /** That host is dead for good; false if it is not silent. */
-    public Future<Boolean> forget(String silent) {
-      return NodeQuorum.of(vertx).forget(silent);
+    /**
+     * Declares an unreachable host permanently dead. Returns false if the host is not listed as
+     * unreachable.
+     */
+    public Future<Boolean> forget(String unreachable) {
+      return NodeQuorum.of(vertx).forget(unreachable);
     }
 
-    /** Tells the controller of a mesh, also while another host takes it over. */
-    public Future<Void> tellController(
-        String mesh, Duration patience, Supplier<Future<Void>> tell) {
-      return registry().askController(mesh, patience, tell);
+    /** Sends a request to the controller of a mesh, waiting for a failover if necessary. */
+    public Future<Void> tellController(String mesh, Duration timeout, Supplier<Future<Void>> send) {
+      return registry().askController(mesh, timeout, send);
     }
 
     /** Calls the handler at each change of the membership, on the present context. */
@@ -222,17 +224,19 @@ public final class HostRegistration {
       return registry().membership().watch(handler);
     }
 
-    /** Makes the proc of that id a node of the cluster, which hears of it by {@code tell}. */
-    public Attachment attach(String id, Consumer<String> tell) {
-      return attached.attach(id, tell);
+    /**
+     * Attaches a proc as a node of the cluster. {@code send} sends cluster messages to the proc.
+     */
+    public Attachment attach(String id, Consumer<String> send) {
+      return attached.attach(id, send);
     }
 
-    /** Enters procs again that are missing; gives how many. */
+    /** Registers missing procs again, and returns their number. */
     public Future<Integer> reconcileProcs() {
       return attached.reconcile();
     }
 
-    /** Attaches no proc any more. */
+    /** Stops attaching procs. */
     public Future<Void> close() {
       return attached.close();
     }

@@ -67,7 +67,7 @@ public final class LaunchedProc {
     return state;
   }
 
-  /** What must not appear in any report about it. */
+  /** The secrets to mask in any report about this proc. */
   public Secrets secrets() {
     return secrets;
   }
@@ -88,13 +88,13 @@ public final class LaunchedProc {
                     end.next()));
   }
 
-  /** It can be launched now; false if that is no longer wanted. */
+  /** Marks the launch as begun. Returns false if the proc is no longer wanted. */
   public boolean beginLaunch() {
     launching = !isGone();
     return launching;
   }
 
-  /** Whether a process of it runs, or is about to. */
+  /** Whether its process is running or being launched. */
   public boolean isLaunching() {
     return launching;
   }
@@ -124,7 +124,7 @@ public final class LaunchedProc {
 
   /**
    * Completes when the start may complete. A standalone replica serves without its entry in the
-   * registry, so a failed write does not fail it: the host enters it again later.
+   * registry, so a failed write does not fail it: the host registers it again later.
    */
   public Future<?> afterRegistration(Future<?> written) {
     registering = true;
@@ -141,7 +141,7 @@ public final class LaunchedProc {
     settled.tryComplete();
   }
 
-  /** Completes once it is ready, or has ended and never will be. */
+  /** Completes once the proc is ready, or has exited without becoming ready. */
   public Future<Void> settled() {
     return settled.future();
   }
@@ -162,22 +162,22 @@ public final class LaunchedProc {
     stopReason = Optional.of(stopReason.orElse(reason));
   }
 
-  /** Why it was asked to end; empty if it was not. */
+  /** The reason for the stop request, if there was one. */
   public Optional<String> stopReason() {
     return stopReason;
   }
 
-  /** Whether it should run: it has not ended, and was not asked to end. */
+  /** Whether the proc has neither exited nor been asked to stop. */
   public boolean isWanted() {
     return !isGone() && stopReason.isEmpty();
   }
 
-  /** Whether its process has ended by now, reported or not. */
+  /** Whether its process has exited, even if that is not reported yet. */
   public boolean hasExited() {
     return isGone() || process.map(running -> running.ended().isComplete()).orElse(false);
   }
 
-  public void said(String words) {
+  public void recordFinalMessage(String words) {
     lastWords = Optional.of(words);
   }
 
@@ -185,7 +185,7 @@ public final class LaunchedProc {
     usage = Optional.of(now);
   }
 
-  /** What it has used lately; empty until that was measured. */
+  /** Its recent resource usage; empty until the first measurement. */
   public Optional<Usage> usage() {
     return usage;
   }
@@ -199,7 +199,7 @@ public final class LaunchedProc {
     return givenUp;
   }
 
-  /** Its host ends it for a reason of its own: it is to go on elsewhere. */
+  /** Marks the proc as migrating: its host is stopping it, and it should restart elsewhere. */
   public void move() {
     moving = true;
   }
@@ -208,7 +208,7 @@ public final class LaunchedProc {
     return moving;
   }
 
-  /** It runs beside another proc of its rank, by the request of their controller. */
+  /** Marks the proc as running beside another proc of its rank, at the controller's request. */
   void pair() {
     paired = true;
   }
@@ -217,7 +217,7 @@ public final class LaunchedProc {
     return paired;
   }
 
-  /** Its predecessor, on any host, serves until this one runs. */
+  /** Marks the proc as a successor: its predecessor, on any host, serves until this one runs. */
   public LaunchedProc asSuccessor() {
     successor = true;
     return this;
@@ -227,7 +227,7 @@ public final class LaunchedProc {
     return successor;
   }
 
-  public void isGoneNow() {
+  public void markGone() {
     launched.tryComplete();
     gone.tryComplete();
     settled.tryComplete();
@@ -237,12 +237,12 @@ public final class LaunchedProc {
     return gone.future().isComplete();
   }
 
-  /** Completes once its process has ended and that was reported. */
+  /** Completes once its process has exited and that was reported. */
   public Future<Void> gone() {
     return gone.future();
   }
 
-  /** What is known of its process, beside the exit. */
+  /** Collects the evidence about its process, other than the exit code. */
   public ExitEvidence postMortem(
       String host, LaunchedProcess of, Memory memory, Optional<Path> crashReport) {
     return new ExitEvidence(
@@ -256,7 +256,7 @@ public final class LaunchedProc {
         of.endedAt());
   }
 
-  /** The same, while its process still runs. */
+  /** Collects the evidence about a process that is still running. */
   public ExitEvidence alive(String host) {
     return postMortem(host, process.orElseThrow(), Memory.NO_SIGN, Optional.empty());
   }
@@ -277,29 +277,29 @@ public final class LaunchedProc {
       return new RankReport(Ranks.of(rank), state);
     }
 
-    /** Whether it was asked to end, and has not. */
-    private boolean isAsked() {
+    /** Whether a requested stop is in progress. */
+    private boolean isStopRequested() {
       return state.status() == Status.STOPPING;
     }
 
-    /** It is ready, or is asked to end; refused after a later status. */
+    /** Changes to running or stopping. Refused if the proc is already past that status. */
     Optional<State> live(Status next) {
       return next(next, Optional.empty());
     }
 
-    /** The process ended; a failure unless it was asked for or clean. */
+    /** Records an exit, which is a failure unless it was requested or clean. */
     Optional<State> exited(Exit exit, List<String> output, ExitEvidence found, Instant now) {
-      ExitClassifier verdict = ExitClassifier.of(exit, found, isAsked());
+      ExitClassifier verdict = ExitClassifier.of(exit, found, isStopRequested());
       Cause cause = Cause.exit(verdict.message(), exit, output).found(found);
       return end(verdict.status(), cause, now);
     }
 
-    /** It has ended because it was asked to; refused if it was not asked. */
+    /** Records the completion of a stop. Refused if none was requested. */
     Optional<State> stopped(Cause cause, Instant now) {
-      return isAsked() ? end(Status.STOPPED, cause, now) : Optional.empty();
+      return isStopRequested() ? end(Status.STOPPED, cause, now) : Optional.empty();
     }
 
-    /** The same end, of a proc that goes on elsewhere. */
+    /** Returns this terminal state, marked as a migration. */
     State moving() {
       return with(end -> end.followedBy(Next.MOVING));
     }
@@ -313,13 +313,15 @@ public final class LaunchedProc {
     }
 
     /**
-     * It never got ready, or does not answer its host, as {@code cause} says.
+     * Records that the proc never became ready or is unresponsive, as {@code cause} explains.
      *
-     * @param unasked the status if it was not asked to end; else it is stopped
+     * @param failureStatus the new status, unless a stop was requested, in which case it is stopped
      */
-    Optional<State> givenUp(Status unasked, Cause cause, Instant now) {
+    Optional<State> givenUp(Status failureStatus, Cause cause, Instant now) {
       String asked = "the process was asked to stop and failed: " + cause.message();
-      return isAsked() ? end(Status.STOPPED, cause.says(asked), now) : end(unasked, cause, now);
+      return isStopRequested()
+          ? end(Status.STOPPED, cause.says(asked), now)
+          : end(failureStatus, cause, now);
     }
 
     private Optional<State> end(Status next, Cause cause, Instant now) {

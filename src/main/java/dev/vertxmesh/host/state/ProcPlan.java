@@ -7,9 +7,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A proc that is to be started, as the controller of that epoch has asked.
+ * A proc that a controller has asked this host to start.
  *
- * @param version its classes, for people; "" if it has those of the host alone
+ * @param version a description of its classes; empty if it uses only the host's
  */
 public record ProcPlan(String id, SpawnProcs request, int rank, String version, LaunchPlan launch) {
 
@@ -42,7 +42,7 @@ public record ProcPlan(String id, SpawnProcs request, int rank, String version, 
     return request.service().flatMap(OptionTable.STOP_TIMEOUT::of);
   }
 
-  /** For people: "rank 3 of procs". */
+  /** Describes the rank, as in "rank 3 of procs". */
   public String place() {
     return "rank " + rank + " of " + mesh();
   }

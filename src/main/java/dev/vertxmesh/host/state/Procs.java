@@ -123,7 +123,7 @@ public final class Procs {
   }
 
   /** Whether that incarnation of that rank exists already; rejects it if a later one does. */
-  public boolean isThere(ProcPlan plan) {
+  public boolean hasIncarnation(ProcPlan plan) {
     long present =
         latest(plan.mesh(), plan.rank())
             .map(LaunchedProc::plan)

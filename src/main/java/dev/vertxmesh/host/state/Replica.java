@@ -41,6 +41,6 @@ public interface Replica {
   /** How many requests outlasted its stop timeout. */
   int interrupted();
 
-  /** Takes a message of the Java agent, if it is one of its notes. */
+  /** Consumes a control message if it is a note from the Java agent, and returns whether it was. */
   boolean hear(ControlMessage message);
 }

@@ -131,7 +131,9 @@ public final class UploadedJars implements JarCache {
         .compose(name -> replicate(name).map(name));
   }
 
-  /** Has all other hosts copy a jar. One that cannot do so now tries again when it needs it. */
+  /**
+   * Asks all other hosts to copy a jar. A host that fails to do so fetches it when it is needed.
+   */
   private Future<?> replicate(String name) {
     return otherHosts()
         .compose(all -> Future.join(all.map(host -> replicate(name, host)).toList()))
@@ -216,7 +218,7 @@ public final class UploadedJars implements JarCache {
                 fill.apply(jar)
                     .compose(whole -> vertx.executeBlocking(() -> keep(jar, modified), false))
                     .onFailure(failure -> vertx.executeBlocking(() -> delete(jar), false)))
-        .onSuccess(name -> context.runOnContext(turn -> tidy()));
+        .onSuccess(name -> context.runOnContext(turn -> deleteUnused()));
   }
 
   /** Refuses unless this host accepts code from users: a jar, or a JVM's environment. */
@@ -382,7 +384,7 @@ public final class UploadedJars implements JarCache {
   }
 
   /** Deletes unused jars, except the most recently used. Runs on the agent's context. */
-  private void tidy() {
+  private void deleteUnused() {
     String commands =
         procs.live().stream()
             .map(proc -> proc.plan().launch().command().toString())
@@ -392,11 +394,11 @@ public final class UploadedJars implements JarCache {
             commands.contains(folder + File.separator)
                 || retained.contains(folder.getFileName().toString());
     vertx
-        .executeBlocking(() -> tidy(options.jars(), isUsed), false)
+        .executeBlocking(() -> deleteUnused(options.jars(), isUsed), false)
         .onFailure(failure -> LOG.warn("old jars were not removed", failure));
   }
 
-  public static Void tidy(Path jars, Predicate<Path> isUsed) throws IOException {
+  public static Void deleteUnused(Path jars, Predicate<Path> isUsed) throws IOException {
     for (Path folder : UserDirectory.latestFirst(jars)) {
       if (isUsed.test(folder)) {
         touch(folder);

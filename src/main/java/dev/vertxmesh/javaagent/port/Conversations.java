@@ -124,7 +124,7 @@ public final class Conversations {
    * Whether the open requests are answered, and the clients have left or are idle. A client that
    * keeps sending requests is left to the application's own shutdown. For one thread only.
    *
-   * @param lingerPolls after so many calls without traffic a connection is idle
+   * @param lingerPolls after this many calls without traffic a connection is idle
    */
   public boolean poll(int lingerPolls) {
     boolean lingered = ++polls > lingerPolls + 1;

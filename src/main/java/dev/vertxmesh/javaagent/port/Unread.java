@@ -21,7 +21,10 @@ public final class Unread {
   private long counted;
   private long reads;
 
-  /** The client's {@code firstByte} tells TLS and the preface of HTTP/2 from other protocols. */
+  /**
+   * The client's {@code firstByte} distinguishes TLS and the preface of HTTP/2 from other
+   * protocols.
+   */
   public Unread(Recorder recorder, int firstByte) {
     this.recorder = recorder;
     this.handshake = firstByte == TLS_HANDSHAKE || firstByte == 'P' ? HANDSHAKE_TURNS : 0;

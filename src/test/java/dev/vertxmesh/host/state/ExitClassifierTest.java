@@ -23,7 +23,7 @@ class ExitClassifierTest {
     "1,   true,  STOPPED, the process was asked to stop and exited with non-zero code 1",
     "143, true,  STOPPED, the process was asked to stop and was killed by signal 15 (TERM)"
   })
-  @DisplayName("a process that ended: a failure unless clean or asked for")
+  @DisplayName("an exit is a failure unless it is clean or was requested")
   void ended(int code, boolean asked, Status status, String message) {
     ExitClassifier verdict = ExitClassifier.of(new Exit(code), Samples.FOUND, asked);
     assertThat(verdict.status()).isEqualTo(status);
@@ -40,14 +40,17 @@ class ExitClassifierTest {
     "0,   false, true,  NO_SIGN",
     "3,   false, false, NO_SIGN"
   })
-  @DisplayName("only a KILL that the host did not send, with the counter risen, is the kernel's")
+  @DisplayName(
+      "a SIGKILL is attributed to the OOM killer only if the host did not send it and the counter"
+          + " has risen")
   void memory(int code, boolean signalled, boolean risen, Memory memory) {
     assertThat(ExitClassifier.memory(new Exit(code), List.of(), signalled, risen))
         .isEqualTo(memory);
   }
 
   @Test
-  @DisplayName("a JVM says that it ends for lack of memory; any program may exit with its code")
+  @DisplayName(
+      "an out-of-memory exit is recognized by the JVM's output, not by the exit code alone")
   void ranOut() {
     List<String> output =
         List.of("takes actors", "Terminating due to java.lang.OutOfMemoryError: Java heap space");

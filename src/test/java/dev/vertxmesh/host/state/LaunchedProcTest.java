@@ -61,7 +61,7 @@ class LaunchedProcTest {
     "FAILED,       TIMEOUT,  ",
     "TIMEOUT,      STOPPED,  "
   })
-  @DisplayName("moves forward only, each with a new generation")
+  @DisplayName("the status only moves forward, and each change increases the generation")
   void moves(Status from, Status to, Status reached) {
     LaunchedProc.State before = move(STARTING, from).orElse(STARTING);
     Optional<LaunchedProc.State> after = move(before, to);
@@ -96,7 +96,7 @@ class LaunchedProcTest {
   @EnumSource(
       value = Status.class,
       names = {"STOPPED", "FAILED", "TIMEOUT"})
-  @DisplayName("any end that was asked for is a stop, with how it ended in the detail")
+  @DisplayName("any requested exit is a stop, with the exit status in its detail")
   void askedEnds(Status end) {
     LaunchedProc.State ended = move(asked(), end).orElseThrow();
     assertThat(ended.state().status()).isEqualTo(Status.STOPPED);
@@ -106,7 +106,7 @@ class LaunchedProcTest {
   }
 
   @Test
-  @DisplayName("a process that does not answer has timed out, unless it was asked to end")
+  @DisplayName("a process that does not answer has timed out, unless it was asked to stop")
   void timedOut() {
     assertThat(timedOut(STARTING).state().status()).isEqualTo(Status.TIMEOUT);
     assertThat(timedOut(asked()).state().status()).isEqualTo(Status.STOPPED);
@@ -118,7 +118,9 @@ class LaunchedProcTest {
   }
 
   @Test
-  @DisplayName("is stopped by any code or signal, or without a process, if it was asked to end")
+  @DisplayName(
+      "after a stop request, a proc counts as stopped with any exit code or signal, or without a"
+          + " process")
   void stopped() {
     Cause killed = Cause.of(DetectedBy.REQUEST, "ended by KILL").exited(new Exit(137));
     LaunchedProc.State ended = asked().stopped(killed, Samples.NOON).orElseThrow();
