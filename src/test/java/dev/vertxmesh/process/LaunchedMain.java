@@ -1,13 +1,14 @@
 package dev.vertxmesh.process;
 
+import com.hazelcast.internal.serialization.SerializationService;
+import com.hazelcast.internal.serialization.impl.DefaultSerializationServiceBuilder;
 import dev.vertxmesh.protocol.ControlMessage.Verb;
 import io.vertx.core.Vertx;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.InvalidClassException;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.impl.CodecManager;
+import io.vertx.core.eventbus.impl.codecs.SerializableCodec;
+import io.vertx.core.impl.SerializableUtils;
 import java.io.ObjectInputStream;
-import java.io.ObjectOutputStream;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /** What the tests launch: behaves as its first argument says. */
@@ -61,6 +63,8 @@ public final class LaunchedMain {
     List<String> options = new ArrayList<>(QUICK);
     if (List.of("sets", "classes").contains(words[1])) {
       options.addAll(LaunchPlan.standardOptions(""));
+    }
+    if (words[1].equals("classes")) {
       options.add("-XX:MaxMetaspaceSize=16m");
     }
     return LaunchPlan.java("", options, classPath, words);
@@ -76,16 +80,32 @@ public final class LaunchedMain {
   }
 
   /** Each set is in the next one twice: to hash the last takes for ever. */
-  private static String readSets() throws IOException {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (ObjectOutputStream stream = new ObjectOutputStream(bytes)) {
-      stream.writeObject(SETS);
+  /** Deserializes deep objects as a clustered map, the event bus and an application would. */
+  private static String readSets() {
+    SerializationService maps = new DefaultSerializationServiceBuilder().build();
+    CodecManager codecs = new CodecManager();
+    codecs.serializableCheck(name -> true);
+    SerializableCodec codec = new SerializableCodec(codecs);
+    Buffer wire = Buffer.buffer();
+    codec.encodeToWire(wire, SETS);
+    Object graph = "leaf";
+    for (int depth = 0; depth < 25; depth++) {
+      graph = new AtomicReference<>(graph);
     }
-    try (ObjectInputStream stream =
-        new ObjectInputStream(new ByteArrayInputStream(bytes.toByteArray()))) {
-      return "read " + stream.readObject().getClass();
-    } catch (InvalidClassException | ClassNotFoundException refused) {
-      return "refused";
+    byte[] own = SerializableUtils.toBytes(graph);
+    return "map %s, message %s, own %s"
+        .formatted(
+            outcome(() -> maps.toObject(maps.toData(new AtomicReference<>(SETS)))),
+            outcome(() -> codec.decodeFromWire(0, wire)),
+            outcome(() -> SerializableUtils.fromBytes(own, ObjectInputStream::new)));
+  }
+
+  private static String outcome(Runnable read) {
+    try {
+      read.run();
+      return "read";
+    } catch (RuntimeException failure) {
+      return failure.toString().contains("REJECTED") ? "refused" : failure.toString();
     }
   }
 

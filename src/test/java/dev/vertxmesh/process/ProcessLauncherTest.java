@@ -90,9 +90,9 @@ class ProcessLauncherTest {
   }
 
   @Test
-  @DisplayName("A JVM with the standard options reads no deep serialized objects")
+  @DisplayName("A proc rejects deep serialized objects from the cluster, and reads its own")
   void deepObjects() {
-    assertThat(get(launch("sets").ready())).isEqualTo("refused");
+    assertThat(get(launch("sets").ready())).isEqualTo("map refused, message refused, own read");
   }
 
   @Test
