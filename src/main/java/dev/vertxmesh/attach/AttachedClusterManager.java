@@ -282,7 +282,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
   private Future<JsonObject> ask(Request request) {
     Promise<JsonObject> answer = Contexts.eventBus(vertx).promise();
     pending.put(request.call(), answer);
-    host.accept(Json.toJson(request).encode());
+    host.accept(Json.toText(request));
     return answer.future();
   }
 

@@ -377,7 +377,7 @@ public final class AttachedNodes {
     }
 
     private void tell(Answer answer) {
-      tell.accept(Json.toJson(answer).encode());
+      tell.accept(Json.toText(answer));
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.vertxmesh.attach;
 
 import dev.vertxmesh.attach.SharedDataMessages.Operation;
 import dev.vertxmesh.attach.SharedDataMessages.Payload;
+import dev.vertxmesh.protocol.InternalMessages;
 import dev.vertxmesh.runtime.Contexts;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -89,8 +90,7 @@ final class SharedDataClient {
             .setTracingPolicy(TracingPolicy.IGNORE)
             .setSendTimeout(TIMEOUT.toMillis());
     slotsInUse += call.slots();
-    vertx
-        .eventBus()
+    InternalMessages.bus(vertx)
         .<Buffer>request(address, call.body(), options)
         .onComplete(reply -> call.reply().complete(reply.body()), call::fail)
         .onComplete(

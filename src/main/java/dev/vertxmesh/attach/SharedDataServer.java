@@ -5,6 +5,7 @@ import dev.vertxmesh.attach.SharedDataMessages.Operation;
 import dev.vertxmesh.attach.SharedDataMessages.Payload;
 import dev.vertxmesh.platform.SerializedMap;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.InternalMessages;
 import dev.vertxmesh.registry.Registry;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -106,8 +107,11 @@ final class SharedDataServer {
         turn ->
             Future.succeededFuture(request)
                 .compose(this::execute)
-                .onSuccess(result -> request.reply(result.encode()))
-                .onFailure(cause -> request.fail(ErrorCode.UNAVAILABLE.code(), cause.toString())));
+                .onSuccess(result -> InternalMessages.reply(request, result.encode()))
+                .onFailure(
+                    cause ->
+                        InternalMessages.fail(
+                            request, ErrorCode.UNAVAILABLE.code(), cause.toString())));
   }
 
   private Future<Payload> execute(Message<Object> request) {

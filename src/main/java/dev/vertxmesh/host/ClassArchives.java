@@ -364,7 +364,7 @@ final class ClassArchives {
             makerId, proc.host(), NAME, 0, 1, proc.extent(), 1, "none", Duration.ZERO, settings);
     return LaunchPlan.of(NAME, plan.logDirectory(), words)
         .with(LIMIT, 0)
-        .withEnvironment(Map.of(ProcBootstrap.VARIABLE, Json.toJson(own).encode()));
+        .withEnvironment(Map.of(ProcBootstrap.VARIABLE, Json.toText(own)));
   }
 
   /** Has it end in order once it is ready: then its JVM writes the archive. */

@@ -408,7 +408,7 @@ final class LaunchPlanner {
             settings,
             request.service().map(ServiceDefinition::withoutEnv),
             request.fastFailover());
-    return Map.of(ProcBootstrap.VARIABLE, Json.toJson(bootstrap).encode());
+    return Map.of(ProcBootstrap.VARIABLE, Json.toText(bootstrap));
   }
 
   private LaunchPlan launch(

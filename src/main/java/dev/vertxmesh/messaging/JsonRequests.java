@@ -2,6 +2,7 @@ package dev.vertxmesh.messaging;
 
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.InternalMessages;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.JsonOutcomes;
 import dev.vertxmesh.protocol.Outcome;
@@ -29,10 +30,7 @@ final class JsonRequests {
         body = payload.original().orElseGet(() -> outbox.payloads().decode(payload));
         options.setCodecName(payload.codecName().isEmpty() ? null : payload.codecName());
       }
-      return outbox
-          .context()
-          .owner()
-          .eventBus()
+      return InternalMessages.bus(outbox.context().owner())
           .request(Addresses.proc(proc), body, options)
           .map(reply -> read(call, reply));
     } catch (RuntimeException unfit) {
@@ -60,7 +58,7 @@ final class JsonRequests {
   private static List<Outcome> read(Call call, Message<Object> reply) {
     if (reply.replyAddress() != null) {
       // The proc is about to exit, and waits until its answers have arrived.
-      reply.reply(null);
+      InternalMessages.reply(reply, null);
     }
     return call.isCast()
         ? JsonOutcomes.of(Json.readNews(CastReply.class, reply.body()))

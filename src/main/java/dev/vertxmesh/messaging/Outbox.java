@@ -5,6 +5,7 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.Batches.Results;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.InternalMessages;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.Payloads;
 import dev.vertxmesh.runtime.Contexts;
@@ -93,7 +94,7 @@ public final class Outbox implements Shareable {
       links.get(batch.link()).onResults(batch);
     }
     if (message.replyAddress() != null) {
-      message.reply(null);
+      InternalMessages.reply(message, null);
     }
   }
 }

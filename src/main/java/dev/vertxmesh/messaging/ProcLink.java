@@ -12,6 +12,7 @@ import dev.vertxmesh.protocol.Batches.Requests;
 import dev.vertxmesh.protocol.Batches.Result;
 import dev.vertxmesh.protocol.Batches.Results;
 import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.InternalMessages;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.Payload;
 import io.vertx.core.AsyncResult;
@@ -116,7 +117,7 @@ final class ProcLink {
   }
 
   private EventBus bus() {
-    return outbox.context().owner().eventBus();
+    return InternalMessages.bus(outbox.context().owner());
   }
 
   private static DeliveryOptions options(Action action) {
@@ -231,6 +232,7 @@ final class ProcLink {
 
   private void write(List<Request> requests, boolean confirm) {
     long previous = lastRequest - requests.size();
+    InternalMessages.filterInterceptors(outbox.context().owner());
     producer
         .write(new Requests(id, previous + 1, confirm, requests))
         .onFailure(

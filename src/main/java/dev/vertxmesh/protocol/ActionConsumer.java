@@ -161,7 +161,7 @@ public final class ActionConsumer implements Endpoint {
    */
   @Override
   public Future<Void> open() {
-    MessageConsumer<Object> opened = vertx.eventBus().consumer(address, this::dispatch);
+    MessageConsumer<Object> opened = InternalMessages.bus(vertx).consumer(address, this::dispatch);
     consumers.add(opened);
     return opened.completion();
   }
@@ -235,9 +235,9 @@ public final class ActionConsumer implements Endpoint {
     try {
       Object body = encode(reply, message.body());
       if (awaited && confirmation.isPresent()) {
-        confirmations.add(message.replyAndRequest(body, confirmation.get()));
+        confirmations.add(InternalMessages.replyAndRequest(message, body, confirmation.get()));
       } else {
-        message.reply(body);
+        InternalMessages.reply(message, body);
       }
     } catch (RuntimeException unfit) {
       refuse(
@@ -250,7 +250,7 @@ public final class ActionConsumer implements Endpoint {
     if (reply instanceof Buffer) {
       return reply;
     }
-    return asked instanceof Buffer ? Json.toBuffer(reply) : Json.toJson(reply);
+    return asked instanceof Buffer ? Json.toBuffer(reply) : Json.toBody(reply);
   }
 
   private void refuse(Message<Object> message, Throwable failure) {
@@ -279,11 +279,12 @@ public final class ActionConsumer implements Endpoint {
       Refusal refused = new Refusal(code, LogText.cut(sentence, MAX_CHARACTERS));
       Optional<RequestOutcome> outcome = RequestOutcome.of(failure);
       if (outcome.isPresent() && message.headers().contains(Headers.OUTCOME)) {
-        message.reply(
+        InternalMessages.reply(
+            message,
             Json.toBuffer(refused),
             new DeliveryOptions().addHeader(Headers.OUTCOME, UserText.of(outcome.get())));
       } else {
-        message.fail(refused.code(), refused.message());
+        InternalMessages.fail(message, refused.code(), refused.message());
       }
     }
   }

@@ -46,7 +46,7 @@ final class DeferredFields extends AbstractMap<String, Object> {
 
   private synchronized Map<String, Object> parsed() {
     if (parsed == null) {
-      parsed = new JsonObject(Buffer.buffer(text())).getMap();
+      parsed = Json.parse(Buffer.buffer(text())).getMap();
     }
     return parsed;
   }

@@ -101,14 +101,13 @@ public class EventBusClient implements Transport {
   @Override
   public Consumer<EncodedMessage> topic(String address, Action action) {
     // Without a local consumer, Vert.x would ask the cluster for consumers at each message.
-    vertx.eventBus().localConsumer(address, ignored -> {});
+    InternalMessages.bus(vertx).localConsumer(address, ignored -> {});
     return message -> publish(address, action, message);
   }
 
   @Override
   public void publish(String address, Action action, EncodedMessage message) {
-    vertx
-        .eventBus()
+    InternalMessages.bus(vertx)
         .publish(
             address,
             message.json(),
@@ -132,9 +131,7 @@ public class EventBusClient implements Transport {
     if (message instanceof Order && cluster != null) {
       options.addHeader(Headers.FROM, cluster.getNodeId());
     }
-    return vertx
-        .eventBus()
-        .<Object>request(address, body, options)
+    return InternalMessages.request(vertx, address, body, options)
         .compose(
             reply ->
                 options.getHeaders().contains(Headers.OUTCOME)

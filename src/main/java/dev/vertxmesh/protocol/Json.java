@@ -38,6 +38,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.EncodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.json.jackson.JacksonCodec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -130,7 +131,23 @@ public final class Json {
 
   /** {@code message} as the object that plain consumers get. */
   public static JsonObject toJson(Object message) {
-    return new JsonObject(toBuffer(message));
+    return parse(toBuffer(message));
+  }
+
+  /** As {@link #toJson}, for a body that goes on the wire unchanged by the application's mapper. */
+  static JsonObject toBody(Object message) {
+    Buffer encoded = toBuffer(message);
+    return new JsonObject(parse(encoded).getMap()) {
+      @Override
+      public Buffer toBuffer() {
+        return encoded;
+      }
+    };
+  }
+
+  /** Parses an object without Vert.x's mapper, which the application may have configured. */
+  static JsonObject parse(Buffer text) {
+    return (JsonObject) new JacksonCodec().fromBuffer(text, Object.class);
   }
 
   /**
@@ -212,7 +229,7 @@ public final class Json {
 
   private static Buffer encoded(JsonObject json) {
     try {
-      return DeferredFields.textOf(json).map(Buffer::buffer).orElseGet(json::toBuffer);
+      return Buffer.buffer(DeferredFields.textOf(json).orElseGet(() -> JsonModule.encoded(json)));
     } catch (EncodeException unfit) {
       throw ErrorCode.BAD_REQUEST.because("the body holds a value that is not JSON");
     } catch (StackOverflowError tooDeep) {

@@ -108,7 +108,7 @@ final class JsonModule {
   }
 
   /** For deep nesting databind, which alone writes beans, needs five times the stack. */
-  private static String encoded(Object json) {
+  static String encoded(Object json) {
     try {
       return new JacksonCodec().toString(json, false);
     } catch (EncodeException bean) {

@@ -8,6 +8,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.json.jackson.JacksonCodec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -118,7 +119,8 @@ final class VoterFile implements VoterStore {
   }
 
   private Void write(JsonObject json) throws IOException {
-    AtomicFiles.write(file, json.encodePrettily().getBytes(StandardCharsets.UTF_8));
+    AtomicFiles.write(
+        file, new JacksonCodec().toString(json, true).getBytes(StandardCharsets.UTF_8));
     return null;
   }
 

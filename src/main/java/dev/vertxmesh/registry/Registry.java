@@ -7,6 +7,7 @@ import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.InternalMessages;
 import dev.vertxmesh.protocol.Json;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -326,9 +327,8 @@ public final class Registry implements MeshRegistry, Shareable {
     String host = Members.memberOf(membership.localNode());
     DeliveryOptions options =
         new DeliveryOptions().setSendTimeout(CALL_DEADLINE.plus(ANSWER_GRACE).toMillis());
-    return vertx
-        .eventBus()
-        .<JsonArray>request(Addresses.registry(host), Json.toJson(call), options)
+    return InternalMessages.bus(vertx)
+        .<JsonArray>request(Addresses.registry(host), Json.toBuffer(call), options)
         .map(answer -> answer.body().stream().map(Object::toString).toList())
         .recover(
             cause ->
@@ -344,10 +344,11 @@ public final class Registry implements MeshRegistry, Shareable {
     Future.succeededFuture(message.body())
         .map(body -> Json.readNews(RecordMap.Call.class, body))
         .compose(this::serve)
-        .onSuccess(texts -> message.reply(new JsonArray(texts)))
+        .onSuccess(texts -> InternalMessages.reply(message, new JsonArray(texts)))
         .onFailure(
             failure ->
-                message.fail(ErrorCode.UNAVAILABLE.code(), String.valueOf(failure.getMessage())));
+                InternalMessages.fail(
+                    message, ErrorCode.UNAVAILABLE.code(), String.valueOf(failure.getMessage())));
   }
 
   private Future<List<String>> serve(RecordMap.Call call) {

@@ -8,6 +8,7 @@ import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.InternalMessages;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Registry;
@@ -288,7 +289,8 @@ public final class SubscriptionHub implements Shareable {
 
   private Future<Void> lookUpAgain(String address) {
     String why = "the hosts have just come back; send it again";
-    Handler<Message<Object>> refuse = message -> message.fail(ErrorCode.UNAVAILABLE.code(), why);
+    Handler<Message<Object>> refuse =
+        message -> InternalMessages.fail(message, ErrorCode.UNAVAILABLE.code(), why);
     MessageConsumer<Object> passing = vertx.eventBus().localConsumer(address, refuse);
     return passing.completion().transform(known -> passing.unregister());
   }

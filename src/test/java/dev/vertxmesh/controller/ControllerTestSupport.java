@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
+import dev.vertxmesh.Wiretap;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;
@@ -159,7 +160,7 @@ public final class ControllerTestSupport implements BeforeEachCallback, AfterEac
   /** Ends a node without a goodbye: from then on it neither hears nor says anything. */
   public void kill(Vertx guest) {
     // While its Hazelcast terminates, it sees the others leave, and would report that.
-    guest.eventBus().addOutboundInterceptor(dropped -> {});
+    guest.eventBus().addOutboundInterceptor(Wiretap.of(dropped -> {}));
     Registry.hazelcast(guest).getLifecycleService().terminate();
     ((EventBusInternal) guest.eventBus()).close(Promise.promise());
   }

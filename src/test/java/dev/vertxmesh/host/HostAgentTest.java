@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.vertxmesh.Wiretap;
 import dev.vertxmesh.host.state.HostAgentOptions;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.RankReport;
@@ -105,13 +106,14 @@ class HostAgentTest {
     host.vertx
         .eventBus()
         .addOutboundInterceptor(
-            sent -> {
-              if (sent.message().address().startsWith(Addresses.proc(""))) {
-                boolean runs = host.toldStatuses(1).contains(Status.RUNNING);
-                requests.add(sent.message().address() + (runs ? " runs" : " starts"));
-              }
-              sent.next();
-            });
+            Wiretap.of(
+                sent -> {
+                  if (sent.message().address().startsWith(Addresses.proc(""))) {
+                    boolean runs = host.toldStatuses(1).contains(Status.RUNNING);
+                    requests.add(sent.message().address() + (runs ? " runs" : " starts"));
+                  }
+                  sent.next();
+                }));
 
     host.up(FIRST);
     get(host.ask(Action.SPAWN_BESIDE, request(1, Ranks.of(1), 2), Ack.class));

@@ -7,6 +7,7 @@ import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.ActorSpec;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshContext;
+import dev.vertxmesh.Wiretap;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.node.TestCluster;
 import dev.vertxmesh.proc.ProcAgent;
@@ -138,7 +139,7 @@ public abstract class MessagingFixture {
             delivery.next();
           }
         };
-    sender.eventBus().addOutboundInterceptor(interceptor);
+    sender.eventBus().addOutboundInterceptor(Wiretap.of(interceptor));
     cleanup.add(() -> sender.eventBus().removeOutboundInterceptor(interceptor));
   }
 

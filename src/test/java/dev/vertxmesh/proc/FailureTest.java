@@ -3,6 +3,7 @@ package dev.vertxmesh.proc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.vertxmesh.Wiretap;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.FailureKind;
@@ -133,11 +134,12 @@ class FailureTest {
         .vertx
         .eventBus()
         .addOutboundInterceptor(
-            sent -> {
-              String address = sent.message().address();
-              order.add(address.startsWith("__vertx") ? "answer" : address);
-              sent.next();
-            });
+            Wiretap.of(
+                sent -> {
+                  String address = sent.message().address();
+                  order.add(address.startsWith("__vertx") ? "answer" : address);
+                  sent.next();
+                }));
     ProcBench.get(bench.request(Action.ASK, Ranks.of(1), "throw", ProcBench.PATIENCE));
     Awaitility.await().until(() -> order.contains("stop"));
     assertThat(order).containsSubsequence(ProcBench.CONTROLLER, "answer", "stop");

@@ -18,6 +18,7 @@ import dev.vertxmesh.protocol.AgentMessages.StopRanks;
 import dev.vertxmesh.protocol.AgentMessages.WaitStatus;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.HangReport;
+import dev.vertxmesh.protocol.InternalMessages;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcBootstrap;
@@ -111,7 +112,7 @@ public final class ProcBench implements AutoCloseable {
 
   private void take(Message<Object> message) {
     reports.add(Json.read(StateReport.class, message.body()));
-    message.reply("thanks");
+    InternalMessages.reply(message, "thanks");
   }
 
   public static ProcBench foreign(Map<String, String> settings) {
@@ -121,6 +122,11 @@ public final class ProcBench implements AutoCloseable {
   /** An agent whose watchdog reports to {@code lifeline}. */
   public static ProcBench watched(Map<String, String> settings, Consumer<HangReport> lifeline) {
     return new ProcBench(settings, Optional.empty(), Optional.of(lifeline));
+  }
+
+  /** An external proc in an application's Vertx. */
+  public static ProcBench on(Vertx vertx, Map<String, String> settings) {
+    return new ProcBench(vertx, "p1", settings, Optional.empty(), Optional.empty());
   }
 
   public static ProcBench in(TestCluster cluster, String proc) {

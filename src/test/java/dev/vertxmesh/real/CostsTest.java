@@ -8,6 +8,7 @@ import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.ActorSpec;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.ProcMesh;
+import dev.vertxmesh.Wiretap;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshEvent.Kind;
 import dev.vertxmesh.model.Ranks;
@@ -137,12 +138,15 @@ class CostsTest {
         .owner()
         .eventBus()
         .addOutboundInterceptor(
-            sending -> {
-              if (Action.NOTICE.text().equals(sending.message().headers().get(Headers.ACTION))) {
-                bodies.add(sending.body());
-              }
-              sending.next();
-            });
+            Wiretap.of(
+                sending -> {
+                  if (Action.NOTICE
+                      .text()
+                      .equals(sending.message().headers().get(Headers.ACTION))) {
+                    bodies.add(sending.body());
+                  }
+                  sending.next();
+                }));
     await(actors.cast(Ranks.of(0), "throw"));
     awaitAll(hearers, Ranks.of(0));
     Set<?> registrations = cluster.registrations();

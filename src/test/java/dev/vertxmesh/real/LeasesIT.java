@@ -13,6 +13,7 @@ import dev.vertxmesh.ActorSpec;
 import dev.vertxmesh.LogStream;
 import dev.vertxmesh.ProcMesh;
 import dev.vertxmesh.ProcSpec;
+import dev.vertxmesh.Wiretap;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshEvent.Kind;
@@ -215,17 +216,19 @@ class LeasesIT {
   private static void partition(Vertx vertx, AtomicBoolean cut) {
     EventBus bus = vertx.eventBus();
     bus.addOutboundInterceptor(
-        delivery -> {
-          if (!cut.get() || !delivery.message().address().startsWith(Addresses.proc(""))) {
-            delivery.next();
-          }
-        });
+        Wiretap.of(
+            delivery -> {
+              if (!cut.get() || !delivery.message().address().startsWith(Addresses.proc(""))) {
+                delivery.next();
+              }
+            }));
     bus.addInboundInterceptor(
-        delivery -> {
-          String action = delivery.message().headers().get(Headers.ACTION);
-          if (!cut.get() || !Action.REPORT.text().equals(action)) {
-            delivery.next();
-          }
-        });
+        Wiretap.of(
+            delivery -> {
+              String action = delivery.message().headers().get(Headers.ACTION);
+              if (!cut.get() || !Action.REPORT.text().equals(action)) {
+                delivery.next();
+              }
+            }));
   }
 }

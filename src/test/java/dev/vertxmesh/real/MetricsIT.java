@@ -14,6 +14,7 @@ import dev.vertxmesh.ActorSpec;
 import dev.vertxmesh.LogStream;
 import dev.vertxmesh.ProcMesh;
 import dev.vertxmesh.ProcSpec;
+import dev.vertxmesh.Wiretap;
 import dev.vertxmesh.metrics.Exposition;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshEvent;
@@ -228,7 +229,7 @@ class MetricsIT {
           delivery.next();
         };
     assertThat(host.get("/health/live").status()).isEqualTo(200);
-    vertx.eventBus().addInboundInterceptor(block);
+    vertx.eventBus().addInboundInterceptor(Wiretap.of(block));
     try {
       Future<Message<Object>> asked =
           new EventBusClient(vertx)

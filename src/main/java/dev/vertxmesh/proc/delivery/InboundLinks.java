@@ -12,6 +12,7 @@ import dev.vertxmesh.protocol.Batches.Requests;
 import dev.vertxmesh.protocol.Batches.Result;
 import dev.vertxmesh.protocol.Batches.Results;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.InternalMessages;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.Payload;
 import dev.vertxmesh.protocol.Payloads;
@@ -66,7 +67,7 @@ public final class InboundLinks {
     if (!(message.body() instanceof Long id)) {
       throw notForApplications();
     }
-    message.reply(!exiting);
+    InternalMessages.reply(message, !exiting);
     prune();
     if (!exiting) {
       links.computeIfAbsent(id, fresh -> new Link(id, mesh, message));

@@ -5,19 +5,21 @@ import dev.vertxmesh.runtime.Contexts;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import java.util.Optional;
 
 /** A verticle that an actor has deployed, directly or not. Its exceptions go to its parent. */
 final class ChildVerticle implements Deployable, Caller.Descendant {
 
-  private final Context parent;
+  private final Handler<Throwable> toParent;
   private final Caller actor;
   private final Deployable verticle;
   private Context context;
 
   private ChildVerticle(Context parent, Caller actor, Deployable verticle) {
-    this.parent = parent;
+    // A context may outlive its verticle, so its handler must not refer to this object.
+    this.toParent = failure -> SupervisedVertx.report(parent, failure);
     this.actor = actor;
     this.verticle = verticle;
   }
@@ -51,7 +53,7 @@ final class ChildVerticle implements Deployable, Caller.Descendant {
   @Override
   public Future<?> deploy(Context own) throws Exception {
     context = Contexts.avoidEventBus(own);
-    context.exceptionHandler(failure -> SupervisedVertx.report(parent, failure));
+    context.exceptionHandler(toParent);
     return SupervisedVertx.call(own, context, () -> actor.startChild(verticle, context));
   }
 

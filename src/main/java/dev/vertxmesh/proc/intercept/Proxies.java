@@ -7,7 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Creates the stand-ins through which actors use Vert.x. */
+/** Creates the proxies through which actors use Vert.x. */
 public final class Proxies {
 
   public interface Interceptor {
@@ -37,7 +37,7 @@ public final class Proxies {
         interfaces.toArray(Class<?>[]::new),
         (self, method, arguments) -> {
           if (method.getName().equals("equals")) {
-            return self == arguments[0];
+            return self == arguments[0] || target.equals(arguments[0]);
           }
           try {
             Object result = interceptor.call(method, arguments);

@@ -17,6 +17,8 @@ final class SupervisedEventBus {
 
   static EventBus of(EventBus bus) {
     ActorCodecs codecs = new ActorCodecs(bus);
+    ActorInterceptors inbound = ActorInterceptors.inbound(bus);
+    ActorInterceptors outbound = ActorInterceptors.outbound(bus);
     return (EventBus)
         Proxies.of(
             bus,
@@ -27,6 +29,13 @@ final class SupervisedEventBus {
                       codecs.register(method, arguments);
                   case "unregisterCodec", "unregisterDefaultCodec" ->
                       codecs.unregister(arguments[0]);
+                  case "addInboundInterceptor" -> ActorInterceptors.ADD.invoke(inbound, arguments);
+                  case "addOutboundInterceptor" ->
+                      ActorInterceptors.ADD.invoke(outbound, arguments);
+                  case "removeInboundInterceptor" ->
+                      ActorInterceptors.REMOVE.invoke(inbound, arguments);
+                  case "removeOutboundInterceptor" ->
+                      ActorInterceptors.REMOVE.invoke(outbound, arguments);
                   default -> method.invoke(bus, arguments);
                 });
   }

@@ -2,6 +2,7 @@ package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.platform.CloseHooks;
 import dev.vertxmesh.proc.intercept.Proxies.Interceptor;
+import dev.vertxmesh.protocol.InternalMessages;
 import dev.vertxmesh.runtime.Contexts;
 import io.vertx.core.AbstractVerticle;
 import io.vertx.core.Context;
@@ -28,11 +29,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class SupervisedVertx {
 
+  private static final long INTERCEPTOR_CHECK_MS = 1000;
+
   private final Vertx supervised;
   private final Listeners listeners = new Listeners();
 
   public SupervisedVertx(Vertx vertx) {
     EventBus eventBus = SupervisedEventBus.of(vertx.eventBus());
+    // An idle proc sends nothing, so it would not notice an interceptor on an injected event bus.
+    vertx.setPeriodic(INTERCEPTOR_CHECK_MS, tick -> InternalMessages.filterInterceptors(vertx));
     ChildVerticle.superviseAll(Contexts.eventBus(vertx).owner());
     this.supervised =
         (Vertx)

@@ -169,6 +169,16 @@ class PlainVerticlesTest {
   }
 
   @Test
+  @DisplayName("see the number of instances of their service, in each instance")
+  void instanceCount() {
+    given(
+        service(3, Optional.empty(), Map.of()),
+        (vertx, context) -> note(context.getInstanceCount()));
+    bench.running(spawn(ServiceDefinition.ACTOR_TYPE, 1));
+    assertThat(seen).containsExactly(3, 3, 3);
+  }
+
+  @Test
   @DisplayName("are subject to mesh.spawn.allow as services, and need a factory for a prefix")
   void refusals() {
     bench = service(1, Optional.empty(), Map.of("mesh.spawn.allow", "guice:com.example."));

@@ -1,0 +1,105 @@
+package dev.vertxmesh.protocol;
+
+import dev.vertxmesh.platform.Interceptors;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.eventbus.EventBus;
+import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.eventbus.ReplyFailure;
+import java.util.function.Supplier;
+
+/**
+ * Sends the mesh's own messages so that the application's interceptors and codecs do not see them.
+ * Vert.x does not announce a new interceptor, so each call looks for one.
+ */
+public final class InternalMessages {
+
+  /** The address to which this thread is sending. A reply does not show what it answers. */
+  private static final ThreadLocal<String> SENDING = new ThreadLocal<>();
+
+  private InternalMessages() {}
+
+  /** The event bus for messages to an {@linkplain Addresses#isInternal internal address}. */
+  public static EventBus bus(Vertx vertx) {
+    EventBus bus = Interceptors.busOf(vertx);
+    filterInterceptors(bus);
+    return bus;
+  }
+
+  /** Hides the mesh's messages from the interceptors that were added since the last call. */
+  public static void filterInterceptors(Vertx vertx) {
+    filterInterceptors(Interceptors.busOf(vertx));
+  }
+
+  private static void filterInterceptors(EventBus bus) {
+    Interceptors.filterAll(bus, InternalMessages::isInbound, InternalMessages::isOutbound);
+  }
+
+  /** Whether the mesh receives this message. That includes an actor's reply to an ask. */
+  public static boolean isInbound(Message<?> message) {
+    return Addresses.isInternal(message.address())
+        || Interceptors.requestAddress(message)
+            .filter(asked -> Addresses.isInternal(asked) || ActorAddress.isInbox(asked))
+            .isPresent();
+  }
+
+  /** Whether a message that this thread is sending belongs to the mesh. */
+  public static boolean isOutbound(Message<?> message) {
+    return Addresses.isInternal(message.address()) || message.address().equals(SENDING.get());
+  }
+
+  /** Sends a request to any address, such as that of a subscriber. */
+  static Future<Message<Object>> request(
+      Vertx vertx, String address, Object body, DeliveryOptions options) {
+    return sendTo(address, () -> bus(vertx).request(address, body, options));
+  }
+
+  public static void reply(Message<?> request, Object body) {
+    reply(request, body, new DeliveryOptions());
+  }
+
+  public static void reply(Message<?> request, Object body, DeliveryOptions options) {
+    answer(
+        request,
+        () -> {
+          request.reply(body, options);
+          return null;
+        });
+  }
+
+  public static Future<Message<Object>> replyAndRequest(
+      Message<?> request, Object body, DeliveryOptions options) {
+    return answer(request, () -> request.replyAndRequest(body, options));
+  }
+
+  public static void fail(Message<?> request, int code, String text) {
+    reply(request, new Failure(code, text));
+  }
+
+  private static <T> T answer(Message<?> request, Supplier<T> reply) {
+    Interceptors.busOf(request).ifPresent(InternalMessages::filterInterceptors);
+    return sendTo(request.replyAddress(), reply);
+  }
+
+  private static <T> T sendTo(String address, Supplier<T> send) {
+    String outer = SENDING.get();
+    SENDING.set(address);
+    try {
+      return send.get();
+    } finally {
+      SENDING.set(outer);
+    }
+  }
+
+  /** A subclass, because an application can register a default codec for ReplyException itself. */
+  private static final class Failure extends ReplyException {
+
+    private static final long serialVersionUID = 1L;
+
+    Failure(int code, String text) {
+      super(ReplyFailure.RECIPIENT_FAILURE, code, text);
+    }
+  }
+}
