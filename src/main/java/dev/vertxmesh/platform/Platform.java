@@ -22,6 +22,7 @@ public final class Platform {
           "CloseHooks",
           "Consumers",
           "Deployments",
+          "Interceptors",
           "Registrations",
           "RoutedRequest",
           "Servers",
