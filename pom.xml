@@ -758,6 +758,7 @@
           </environmentVariables>
           <systemPropertyVariables>
             <test.class.archive>${test.class.archive}</test.class.archive>
+            <test.vertx.version>${vertx.version}</test.vertx.version>
           </systemPropertyVariables>
         </configuration>
         <executions>
@@ -880,6 +881,9 @@
       <!-- Adds Vert.x's suites, and the tests that are tagged "full" or "timed". With -Dtest.groups=full, only those run. -->
       <id>full</id>
       <properties>
+        <vertx-5.0.version>5.0.10</vertx-5.0.version>
+        <vertx-5.1.version>5.1.6</vertx-5.1.version>
+        <vertx.replaced>com.hazelcast:*,io.netty:*,io.vertx:vertx-core*,io.vertx:vertx-web,io.vertx:*-common,io.vertx:vertx-hazelcast,io.vertx:vertx-micrometer-metrics,io.vertx:vertx-launcher-application</vertx.replaced>
         <vertx.suites.phase>integration-test</vertx.suites.phase>
         <test.excluded.groups>endurance</test.excluded.groups>
       </properties>
@@ -888,6 +892,83 @@
           <plugin>
             <artifactId>maven-failsafe-plugin</artifactId>
             <executions>
+              <!-- The library's tests again, with the same jar, on each older Vert.x with its Hazelcast and Netty. -->
+              <execution>
+                <id>vertx-5.0</id>
+                <goals>
+                  <goal>integration-test</goal>
+                </goals>
+                <configuration>
+                  <includes>
+                    <include>**/real/*IT.java</include>
+                  </includes>
+                  <reportNameSuffix>vertx-5.0</reportNameSuffix>
+                  <systemPropertyVariables>
+                    <test.vertx.version>${vertx-5.0.version}</test.vertx.version>
+                  </systemPropertyVariables>
+                  <classpathDependencyExcludes>${vertx.replaced}</classpathDependencyExcludes>
+                  <additionalClasspathDependencies>
+                    <additionalClasspathDependency>
+                      <groupId>io.vertx</groupId>
+                      <artifactId>vertx-hazelcast</artifactId>
+                      <version>${vertx-5.0.version}</version>
+                    </additionalClasspathDependency>
+                    <additionalClasspathDependency>
+                      <groupId>io.vertx</groupId>
+                      <artifactId>vertx-web</artifactId>
+                      <version>${vertx-5.0.version}</version>
+                    </additionalClasspathDependency>
+                    <additionalClasspathDependency>
+                      <groupId>io.vertx</groupId>
+                      <artifactId>vertx-micrometer-metrics</artifactId>
+                      <version>${vertx-5.0.version}</version>
+                    </additionalClasspathDependency>
+                    <additionalClasspathDependency>
+                      <groupId>io.vertx</groupId>
+                      <artifactId>vertx-launcher-application</artifactId>
+                      <version>${vertx-5.0.version}</version>
+                    </additionalClasspathDependency>
+                  </additionalClasspathDependencies>
+                </configuration>
+              </execution>
+              <execution>
+                <id>vertx-5.1</id>
+                <goals>
+                  <goal>integration-test</goal>
+                </goals>
+                <configuration>
+                  <includes>
+                    <include>**/real/*IT.java</include>
+                  </includes>
+                  <reportNameSuffix>vertx-5.1</reportNameSuffix>
+                  <systemPropertyVariables>
+                    <test.vertx.version>${vertx-5.1.version}</test.vertx.version>
+                  </systemPropertyVariables>
+                  <classpathDependencyExcludes>${vertx.replaced}</classpathDependencyExcludes>
+                  <additionalClasspathDependencies>
+                    <additionalClasspathDependency>
+                      <groupId>io.vertx</groupId>
+                      <artifactId>vertx-hazelcast</artifactId>
+                      <version>${vertx-5.1.version}</version>
+                    </additionalClasspathDependency>
+                    <additionalClasspathDependency>
+                      <groupId>io.vertx</groupId>
+                      <artifactId>vertx-web</artifactId>
+                      <version>${vertx-5.1.version}</version>
+                    </additionalClasspathDependency>
+                    <additionalClasspathDependency>
+                      <groupId>io.vertx</groupId>
+                      <artifactId>vertx-micrometer-metrics</artifactId>
+                      <version>${vertx-5.1.version}</version>
+                    </additionalClasspathDependency>
+                    <additionalClasspathDependency>
+                      <groupId>io.vertx</groupId>
+                      <artifactId>vertx-launcher-application</artifactId>
+                      <version>${vertx-5.1.version}</version>
+                    </additionalClasspathDependency>
+                  </additionalClasspathDependencies>
+                </configuration>
+              </execution>
               <!-- These tests measure durations, so no other test may change the load while they run. -->
               <execution>
                 <id>timed</id>
