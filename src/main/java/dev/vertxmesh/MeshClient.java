@@ -243,7 +243,7 @@ final class MeshClient {
   }
 
   /** The request for {@code spec}; a node without hosts, as in tests, may have an adapter. */
-  private SpawnMesh request(MeshSpec<?> spec, Optional<MeshHandle<?>> base) {
+  SpawnMesh request(MeshSpec<?> spec, Optional<MeshHandle<?>> base) {
     base.ifPresent(below -> below.extent().concat(spec.extent));
     Optional<Region> slice = base.filter(MeshHandle::isSlice).map(MeshHandle::region);
     LocalMap<String, UnaryOperator<SpawnMesh>> adapters =
@@ -255,19 +255,23 @@ final class MeshClient {
   /** Spawns the mesh of {@code spec}, on {@code base} if present. */
   Future<MeshClientState> spawn(MeshSpec<?> spec, Optional<MeshHandle<?>> base) {
     SpawnMesh request = request(spec, base);
-    Context caller = vertx.getOrCreateContext();
-    Handler<MeshEvent> handler = spec.onFailure.orElse(event -> LOG.warn("{}", event));
-    Handler<MeshEvent> owner =
-        event -> {
-          if (!event.isComingBack() && !event.isBack()) {
-            caller.runOnContext(turn -> handler.handle(event));
-          }
-        };
+    Handler<MeshEvent> owner = owner(spec.onFailure);
     Future<MeshRecord> spawned =
         spec.resident ? spawnResident(request) : spawner.spawn(request, owner);
     return spawned
         .map(this::open)
         .recover(cause -> Future.failedFuture(notSpawned(spec.name, cause)));
+  }
+
+  /** Passes an owner's events to {@code onFailure} on the caller's context, or else logs them. */
+  Handler<MeshEvent> owner(Optional<Handler<MeshEvent>> onFailure) {
+    Context caller = vertx.getOrCreateContext();
+    Handler<MeshEvent> handler = onFailure.orElse(event -> LOG.warn("{}", event));
+    return event -> {
+      if (!event.isComingBack() && !event.isBack()) {
+        caller.runOnContext(turn -> handler.handle(event));
+      }
+    };
   }
 
   /** Spawns a resident mesh, or returns the existing one. */
@@ -335,7 +339,7 @@ final class MeshClient {
         .map(found -> found.orElseThrow(() -> new MeshException("it terminated immediately")));
   }
 
-  private static MeshException notSpawned(String mesh, Throwable cause) {
+  static MeshException notSpawned(String mesh, Throwable cause) {
     if (cause instanceof RequestRejectedException rejected && !rejected.failures().isEmpty()) {
       return new MeshException(cause.getMessage(), cause);
     }

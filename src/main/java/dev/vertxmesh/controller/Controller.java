@@ -21,6 +21,7 @@ import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.RequestOutcome;
 import dev.vertxmesh.protocol.Term;
+import dev.vertxmesh.reconciler.Slot;
 import dev.vertxmesh.registry.ControllerStore.Fenced;
 import dev.vertxmesh.registry.Lineage;
 import dev.vertxmesh.registry.MeshRecord;
@@ -90,6 +91,15 @@ final class Controller {
   }
 
   private record Predecessor(MeshRecord mesh, SavedMesh saved, Lineage lineage, long takeovers) {}
+
+  MeshRecord record() {
+    return spawned.record();
+  }
+
+  /** Whether any of {@code ranks} has failed, and will not be restarted. */
+  boolean hasGivenUp(Ranks ranks) {
+    return mesh.ranks(Slot::hasFailed).intersects(ranks);
+  }
 
   // Spawning
 
@@ -301,8 +311,8 @@ final class Controller {
         .compose(ended -> undeployment.get());
   }
 
-  void undeploy() {
-    undeployment
+  Future<?> undeploy() {
+    return undeployment
         .get()
         .onFailure(failure -> LOG.debug("{} was undeployed already", order.spec().mesh(), failure));
   }

@@ -86,7 +86,7 @@ public final class MeshSpawnService extends VerticleBase {
   }
 
   /** A standalone service reserves its name, although no mesh has that name. */
-  private static Future<?> requireNoService(ControllerHost node, SpawnMesh spec) {
+  static Future<?> requireNoService(ControllerHost node, SpawnMesh spec) {
     return node.registry()
         .meshes()
         .get(ServiceMessages.procMesh(spec.mesh()))

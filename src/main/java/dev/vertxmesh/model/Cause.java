@@ -231,6 +231,9 @@ public record Cause(
 
     /** Copies {@code throwable}, even if its methods throw or never return. */
     public static ExceptionInfo of(Throwable throwable) {
+      if (throwable instanceof EscalatedFailure escalated) {
+        return alone(throwable, escalated.causes(MAX_CAUSES));
+      }
       List<ExceptionInfo> causes = new ArrayList<>();
       Throwable cause = GuardedThrowables.call(throwable, Throwable::getCause, broken -> null);
       while (cause != null && causes.size() < MAX_CAUSES) {

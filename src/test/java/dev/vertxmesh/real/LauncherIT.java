@@ -6,10 +6,12 @@ import static dev.vertxmesh.real.RealCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.ActorMesh;
+import dev.vertxmesh.ActorMeshController;
 import dev.vertxmesh.Answer;
 import dev.vertxmesh.FreePorts;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshOptions;
+import dev.vertxmesh.ProcMeshController;
 import dev.vertxmesh.model.ValueMesh;
 import dev.vertxmesh.node.ClientNode;
 import dev.vertxmesh.registry.HostRecord;
@@ -69,14 +71,24 @@ class LauncherIT {
   }
 
   @Test
-  @DisplayName("controllers spawn, and their meshes end with their JVMs")
-  void controllers() {
+  @DisplayName("controllers are deployed by class name, and their meshes stop with their JVMs")
+  void byClassName() {
+    controllers(ProcMeshController.class.getName(), ActorMeshController.class.getName());
+  }
+
+  @Test
+  @DisplayName("controllers are deployed by short name, and their meshes stop with their JVMs")
+  void byShortName() {
+    controllers("mesh:procs", "mesh:actors");
+  }
+
+  private static void controllers(String procController, String actorController) {
     CommandLines.Running workers =
-        lines.application("mesh:procs", new JsonObject().put("mesh", "workers"));
+        lines.application(procController, new JsonObject().put("mesh", "workers"));
     eventually(() -> assertThat(runningMeshes()).contains("workers"));
     CommandLines.Running actors =
         lines.legacy(
-            "mesh:actors",
+            actorController,
             new JsonObject()
                 .put("mesh", "plain")
                 .put("on", "workers")

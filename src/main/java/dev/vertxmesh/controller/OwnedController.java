@@ -1,0 +1,70 @@
+package dev.vertxmesh.controller;
+
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Kind;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.runtime.Contexts;
+import dev.vertxmesh.settings.Settings;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
+import java.util.Optional;
+
+/**
+ * A controller that its owner starts and stops. It is a deployment of its own, because a failed
+ * actor and its children receive no messages, and the controller must still stop the mesh.
+ */
+public final class OwnedController {
+
+  private final VertxNode node;
+  private final SpawnMesh spec;
+  private final Handler<MeshEvent> owner;
+  private final Handler<MeshEvent> onGivenUp;
+  private final Controller controller;
+
+  /**
+   * Creates a controller, which calls both handlers on its own context.
+   *
+   * @param onGivenUp receives the cause whenever ranks stay down that nobody has asked to stop
+   */
+  public OwnedController(
+      Vertx vertx,
+      SpawnMesh spec,
+      Settings settings,
+      Handler<MeshEvent> owner,
+      Handler<MeshEvent> onGivenUp) {
+    this.node = new VertxNode(vertx);
+    this.spec = spec;
+    this.owner = owner;
+    this.onGivenUp = onGivenUp;
+    this.controller =
+        new Controller(
+            node, new ControllerContext.Order(spec, settings, Optional.of(this::onEvent), false));
+  }
+
+  /** Spawns the mesh, and completes once every rank runs. */
+  public Future<MeshRecord> start() {
+    return Contexts.run(
+            node.vertx(),
+            () ->
+                MeshSpawnService.requireNoService(node, spec)
+                    .compose(free -> node.deploy(controller)))
+        .map(deployed -> controller.record());
+  }
+
+  /** Stops the mesh and frees its name. The controller of an ended mesh may be gone already. */
+  public Future<?> stop() {
+    return Contexts.run(node.vertx(), () -> controller.undeploy().otherwiseEmpty());
+  }
+
+  private void onEvent(MeshEvent event) {
+    owner.handle(event);
+    boolean terminated = event.isEnd() && event.cause().learned() != DetectedBy.REQUEST;
+    if ((terminated || event.kind() == Kind.GAVE_UP) && controller.hasGivenUp(event.ranks())) {
+      onGivenUp.handle(event);
+    }
+  }
+}
