@@ -8,6 +8,7 @@ import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.settings.EscapeAction;
 import io.vertx.core.Deployable;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -87,6 +88,16 @@ public final class ActorSpec extends MeshSpec<ActorSpec> {
    */
   public ActorSpec inbox(int messages) {
     inbox = Optional.of(messages);
+    return this;
+  }
+
+  /**
+   * Sets how long one handler may run on a worker or virtual thread before its actor times out. By
+   * default a worker has Vert.x's limit of 60 s, or {@code mesh.hang-timeout} if that is set, and a
+   * virtual thread has none.
+   */
+  public ActorSpec maxWorkerExecuteTime(Duration time) {
+    maxWorkerExecuteTime = Optional.of(time);
     return this;
   }
 

@@ -46,6 +46,7 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
   final Map<String, String> settings = new TreeMap<>();
   Optional<Restart> restart = Optional.empty();
   Optional<EscapeAction> onEscape = Optional.empty();
+  Optional<Duration> maxWorkerExecuteTime = Optional.empty();
   Optional<Integer> inbox = Optional.empty();
   Optional<Boolean> fastFailover = Optional.empty();
   Optional<KeyMapping> keyMapping = Optional.empty();
@@ -158,6 +159,7 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
     spec.restart = restart;
     spec.onEscape = onEscape;
     spec.inbox = inbox;
+    spec.maxWorkerExecuteTime = maxWorkerExecuteTime;
     spec.updateOrder = updateOrder;
     spec.minHealthy = minHealthy;
     spec.replicas = replicas;

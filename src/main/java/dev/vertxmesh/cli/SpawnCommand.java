@@ -143,6 +143,12 @@ final class SpawnCommand {
     private boolean virtualThreads;
 
     @Option(
+        names = "--max-worker-execute-time",
+        paramLabel = "<time>",
+        description = "How long a handler may run on such a thread. Default: 60s for a worker.")
+    private Duration maxWorkerExecuteTime;
+
+    @Option(
         names = "--on-escape",
         paramLabel = "<action>",
         description = "What an uncaught exception does: fail the actor, or only report it.")
@@ -171,6 +177,9 @@ final class SpawnCommand {
         body.put("key-mapping", UserText.of(keyMapping));
       }
       Json.putGiven(body, "inbox", inbox);
+      if (maxWorkerExecuteTime != null) {
+        body.put("max-worker-execute-time-ms", maxWorkerExecuteTime.toMillis());
+      }
       return spawn("actors", actors, body.put("threading", threading()));
     }
 

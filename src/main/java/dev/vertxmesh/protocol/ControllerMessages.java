@@ -393,6 +393,7 @@ public final class ControllerMessages {
    * @param fastFailover whether a host without quorum kills the procs, so that they can be replaced
    *     before their lease expires
    * @param keyMapping how keys select ranks; modulo if absent
+   * @param maxWorkerExecuteTime how long a handler on a worker or virtual thread may run
    */
   public record SpawnMesh(
       String mesh,
@@ -420,7 +421,8 @@ public final class ControllerMessages {
       Optional<ServiceDefinition> service,
       Optional<Boolean> persistent,
       Optional<Boolean> fastFailover,
-      Optional<KeyMapping> keyMapping)
+      Optional<KeyMapping> keyMapping,
+      @JsonProperty("max-worker-execute-time-ms") Optional<Duration> maxWorkerExecuteTime)
       implements Order {
 
     /**
@@ -518,6 +520,13 @@ public final class ControllerMessages {
         throw new IllegalArgumentException(
             "field 'on-escape' is only for actors; procs have the setting "
                 + MeshSettings.ON_ESCAPE);
+      }
+      requireUse(
+          threading != SpawnActors.Threading.EVENT_LOOP,
+          "actors on worker or virtual threads",
+          Map.of("max-worker-execute-time-ms", maxWorkerExecuteTime.isPresent()));
+      if (maxWorkerExecuteTime.filter(time -> time.toMillis() < 1).isPresent()) {
+        throw new IllegalArgumentException("field 'max-worker-execute-time-ms' must be 1 or more");
       }
       if (inbox.isPresent() && (!actors || inbox.get() < 1)) {
         throw new IllegalArgumentException(
@@ -617,6 +626,7 @@ public final class ControllerMessages {
       copy.restart = restart;
       copy.onEscape = onEscape;
       copy.inbox = inbox;
+      copy.maxWorkerExecuteTime = maxWorkerExecuteTime;
       copy.updateOrder = updateOrder;
       copy.minHealthy = minHealthy;
       copy.replicas = replicas;
@@ -648,6 +658,7 @@ public final class ControllerMessages {
       public Map<String, String> settings;
       public Optional<Restart> restart = Optional.empty();
       public Optional<EscapeAction> onEscape = Optional.empty();
+      public Optional<Duration> maxWorkerExecuteTime = Optional.empty();
       public Optional<Integer> inbox = Optional.empty();
       public Optional<UpdateOrder> updateOrder = Optional.empty();
       public Optional<Duration> minHealthy = Optional.empty();
@@ -689,7 +700,8 @@ public final class ControllerMessages {
             service,
             persistent,
             fastFailover,
-            keyMapping);
+            keyMapping,
+            maxWorkerExecuteTime);
       }
     }
   }

@@ -384,6 +384,7 @@ public final class ProcMessages {
    * @param updateOrder stop-first if absent
    * @param stopDeadline for {@code replace-actors}: how long the predecessors may take to stop; the
    *     proc's setting if absent
+   * @param maxWorkerExecuteTime how long a handler on a worker or virtual thread may run
    */
   public record SpawnActors(
       String mesh,
@@ -399,7 +400,8 @@ public final class ProcMessages {
       Optional<EscapeAction> onEscape,
       Optional<Integer> inbox,
       Optional<UpdateOrder> updateOrder,
-      @JsonProperty("stop-deadline-ms") Optional<Duration> stopDeadline)
+      @JsonProperty("stop-deadline-ms") Optional<Duration> stopDeadline,
+      @JsonProperty("max-worker-execute-time-ms") Optional<Duration> maxWorkerExecuteTime)
       implements Order {
 
     /** The default inbox capacity, which a healthy application never reaches. */
@@ -446,7 +448,8 @@ public final class ProcMessages {
           spec.onEscape(),
           spec.inbox(),
           spec.updateOrder(),
-          stopDeadline);
+          stopDeadline,
+          spec.maxWorkerExecuteTime());
     }
 
     /**

@@ -182,7 +182,8 @@ public final class ProcBench implements AutoCloseable {
         Optional.of(EscapeAction.REPORT),
         Optional.empty(),
         Optional.of(UpdateOrder.START_FIRST),
-        Optional.of(PATIENCE.multipliedBy(5)));
+        Optional.of(PATIENCE.multipliedBy(5)),
+        Optional.empty());
   }
 
   public void replace(SpawnActors spawn) {
@@ -253,6 +254,7 @@ public final class ProcBench implements AutoCloseable {
         onEscape,
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -270,6 +272,7 @@ public final class ProcBench implements AutoCloseable {
         spawn.threading(),
         spawn.onEscape(),
         spawn.inbox(),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty());
   }

@@ -224,6 +224,7 @@ class SpawnTest {
         spawn.onEscape(),
         spawn.inbox(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 }

@@ -163,6 +163,7 @@ class ActionConsumerTest {
               Optional.empty(),
               Optional.empty(),
               Optional.empty(),
+              Optional.empty(),
               Optional.empty());
       DeliveryOptions options =
           new DeliveryOptions()

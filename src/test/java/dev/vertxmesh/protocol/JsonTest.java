@@ -99,6 +99,7 @@ class JsonTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty()));
     assertThat(body.fieldNames())
         .as("the first release refuses them")
@@ -220,6 +221,7 @@ class JsonTest {
             "T",
             config,
             null,
+            Optional.empty(),
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),

@@ -341,6 +341,7 @@ public final class MessageExamples {
         Optional.of(EscapeAction.REPORT),
         Optional.of(1000),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -365,6 +366,7 @@ public final class MessageExamples {
         Optional.of(Restart.onFailure()),
         Optional.of(EscapeAction.REPORT),
         Optional.of(1000),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
@@ -401,6 +403,7 @@ public final class MessageExamples {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -422,6 +425,7 @@ public final class MessageExamples {
         Optional.empty(),
         Optional.empty(),
         Map.of("mesh.hang-timeout", "2s"),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),

@@ -381,7 +381,8 @@ public final class EventLoopMonitor implements AutoCloseable {
 
     /** As in Vert.x, a virtual thread has no limit by default. */
     private Optional<Duration> workerLimit() {
-      return VertxThreads.maxExecuteTime(Thread.currentThread()).map(explicitTimeout::orElse);
+      Optional<Duration> ofPool = VertxThreads.maxExecuteTime(Thread.currentThread());
+      return request.maxWorkerExecuteTime().or(() -> ofPool.map(explicitTimeout::orElse));
     }
 
     public void stopping(int rank) {

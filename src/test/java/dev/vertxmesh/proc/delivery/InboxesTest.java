@@ -159,6 +159,7 @@ class InboxesTest {
         spawn.onEscape(),
         Optional.of(3),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 }

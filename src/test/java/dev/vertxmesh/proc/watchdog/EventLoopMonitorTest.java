@@ -15,10 +15,13 @@ import dev.vertxmesh.proc.ProcBench;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.HostMessages.HangReport;
+import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors.Threading;
 import dev.vertxmesh.runtime.Contexts;
 import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
 import io.vertx.core.eventbus.DeliveryOptions;
 import java.lang.management.MemoryUsage;
 import java.time.Duration;
@@ -28,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -221,6 +225,34 @@ class EventLoopMonitorTest {
                     .isEqualTo(late + ": blocked by rank " + guilty + " of scores"));
     Ranks others = spawn.ranks().minus(sharing);
     assertThat(bench.awaitStatus(others.first(), Status.STOPPED).event()).isPresent();
+  }
+
+  @Test
+  @DisplayName("Without an explicit hang timeout, a worker has the limit of Vert.x")
+  void workerLimitOfVertx() {
+    bench.close();
+    VertxOptions options =
+        new VertxOptions().setMaxWorkerExecuteTime(3).setMaxWorkerExecuteTimeUnit(TimeUnit.SECONDS);
+    bench = ProcBench.on(Vertx.vertx(options), Map.of());
+    bench.spawned(workerThatBlocksAtStart());
+
+    assertThat(endOf(1)).contains("for more than 3000 ms");
+  }
+
+  @Test
+  @DisplayName("The limit in a worker's specification overrides the hang timeout")
+  void workerLimitOfSpecification() {
+    Object limited = Json.toJson(workerThatBlocksAtStart()).put("max-worker-execute-time-ms", 900);
+    bench.spawned(Json.read(SpawnActors.class, limited));
+
+    assertThat(endOf(1)).contains("for more than 900 ms");
+  }
+
+  private static SpawnActors workerThatBlocksAtStart() {
+    SpawnActors spawn =
+        ProcBench.spawn(Blocking.class.getName(), 1, Threading.WORKER, Duration.ZERO);
+    spawn.config().put("at-start", true);
+    return spawn;
   }
 
   private String endOf(int rank) {
