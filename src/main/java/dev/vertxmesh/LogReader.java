@@ -1,6 +1,7 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.MeshClient.Request;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
@@ -8,7 +9,6 @@ import dev.vertxmesh.protocol.HostMessages;
 import dev.vertxmesh.protocol.HostMessages.LogPart;
 import dev.vertxmesh.protocol.HostMessages.ReadLog;
 import dev.vertxmesh.registry.HostRecord;
-import dev.vertxmesh.runtime.Contexts;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;

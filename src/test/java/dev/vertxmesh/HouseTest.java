@@ -12,10 +12,10 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -64,24 +64,6 @@ class HouseTest {
           "io.vertx..impl..",
           "com.hazelcast.internal..",
           "com.hazelcast..impl..");
-
-  /** Who uses internals of Vert.x and Hazelcast, and the test that fails if they change. */
-  private static final Map<String, String> USERS_OF_INTERNALS =
-      Map.ofEntries(
-          Map.entry("runtime.Contexts", "runtime.EventBusLoopTest"),
-          Map.entry("runtime.MessageSpans", "node.TracingTest"),
-          Map.entry("attach.AttachedClusterManager", "attach.AttachedClusterManagerTest"),
-          Map.entry("proc.intercept.ActorCodecs", "proc.intercept.PlainVerticlesTest"),
-          Map.entry("proc.intercept.Caller", "proc.FailureTest"),
-          Map.entry("proc.intercept.TrackedConsumer", "proc.intercept.HandoverTest"),
-          Map.entry("proc.intercept.TrackedServer", "proc.intercept.HandoverTest"),
-          Map.entry("proc.intercept.SupervisedVertx", "proc.FailureTest"),
-          Map.entry("protocol.EventBusClient", "protocol.ActionConsumerTest"),
-          Map.entry("protocol.Payloads", "messaging.MessagingTest"),
-          Map.entry("attach.AttachedNodes", "attach.AttachedClusterManagerTest"),
-          Map.entry("attach.SharedDataServer", "attach.SharedDataTest"),
-          Map.entry("registry.Registry", "registry.RegistryTest"),
-          Map.entry("subscription.Subscription", "subscription.SubscriptionTest"));
 
   /** Classes that read the messages of the JVM, of a library or of an application. */
   private static final List<String> READ_FOREIGN_TEXT =
@@ -340,23 +322,29 @@ class HouseTest {
   }
 
   @ArchTest
-  static void fewUseInternals(JavaClasses classes) {
-    assertThat(
-            classes.stream()
-                .filter(
-                    one ->
-                        one.getDirectDependenciesFromSelf().stream()
-                            .anyMatch(use -> INTERNALS.test(use.getTargetClass())))
-                .map(HouseTest::topLevel)
-                .filter(name -> !name.startsWith(ROOT + ".platform."))
-                .distinct())
-        .as("each class that uses internals of Vert.x or Hazelcast is named, with its test")
-        .containsExactlyInAnyOrderElementsOf(
-            USERS_OF_INTERNALS.keySet().stream().map(name -> ROOT + "." + name).toList());
-    assertThat(USERS_OF_INTERNALS.values())
-        .allSatisfy(
-            test -> assertThatNoException().isThrownBy(() -> Class.forName(ROOT + "." + test)));
-  }
+  static final ArchRule ONLY_PLATFORM_USES_PRIVATE_PARTS =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage(ROOT + ".platform")
+          .should()
+          .dependOnClassesThat(INTERNALS)
+          .as("only platform uses the private parts of Vert.x and Hazelcast");
+
+  /**
+   * The Java agent runs on the application's own libraries, which platform cannot link against.
+   * Proxies opens only methods of its own package.
+   */
+  @ArchTest
+  static final ArchRule ONLY_PLATFORM_AND_THE_JAVA_AGENT_OPEN_PRIVATE_MEMBERS =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages(ROOT + ".platform", JAVA_AGENT + "..")
+          .and()
+          .doNotHaveFullyQualifiedName(ROOT + ".proc.intercept.Proxies")
+          .should()
+          .callMethodWhere(
+              JavaCall.Predicates.target(nameMatching("(set|trySet)Accessible|privateLookupIn")))
+          .as("only platform and the Java agent open private members by reflection");
 
   @ArchTest
   static final ArchRule NO_SLEEP =

@@ -3,7 +3,7 @@ package dev.vertxmesh.bench;
 import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.model.MeshEvent;
-import dev.vertxmesh.runtime.Contexts;
+import dev.vertxmesh.platform.Contexts;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -15,6 +15,9 @@ import dev.vertxmesh.attach.AttachMessages.Request;
 import dev.vertxmesh.attach.AttachMessages.Want;
 import dev.vertxmesh.attach.SharedDataMessages.Operation;
 import dev.vertxmesh.attach.SharedDataMessages.Payload;
+import dev.vertxmesh.platform.CloseHooks;
+import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.platform.HazelcastMembers;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.registry.Members;
@@ -23,7 +26,6 @@ import dev.vertxmesh.registry.Membership.Member;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.Membership.View;
-import dev.vertxmesh.runtime.Contexts;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
@@ -31,8 +33,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxException;
-import io.vertx.core.internal.CloseFuture;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.AsyncMap;
 import io.vertx.core.shareddata.Counter;
@@ -42,8 +42,7 @@ import io.vertx.core.spi.cluster.NodeInfo;
 import io.vertx.core.spi.cluster.NodeListener;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import io.vertx.core.spi.cluster.RegistrationListener;
-import io.vertx.spi.cluster.hazelcast.impl.ConversionUtils;
-import io.vertx.spi.cluster.hazelcast.impl.HazelcastObjectProviderImpl;
+import io.vertx.spi.cluster.hazelcast.spi.HazelcastObjectProvider;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -79,7 +78,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
   private final Map<String, Set<RegistrationInfo>> localOnly = new ConcurrentHashMap<>();
 
   private final Set<Consumer<MembershipChange>> listeners = new CopyOnWriteArraySet<>();
-  private VertxInternal vertx;
+  private Vertx vertx;
   private RegistrationListener addresses;
   private volatile ConsumerLookups lookups;
   private volatile Optional<NodeListener> nodes = Optional.empty();
@@ -99,7 +98,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
   private final Set<HeldLock> locks = ConcurrentHashMap.newKeySet();
 
   /** Clustered data, as vertx-hazelcast has it, of a member that this proc has started. */
-  private record Data(HazelcastInstance member, HazelcastObjectProviderImpl provider) {}
+  private record Data(HazelcastInstance member, HazelcastObjectProvider provider) {}
 
   /** How a proc configures and starts a member of its own. Both methods block. */
   public interface LiteMembers {
@@ -122,7 +121,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
 
   @Override
   public void init(Vertx node) {
-    vertx = (VertxInternal) node;
+    vertx = node;
   }
 
   @Override
@@ -280,7 +279,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
   }
 
   private Future<JsonObject> ask(Request request) {
-    Promise<JsonObject> answer = Contexts.eventBus(vertx).promise();
+    Promise<JsonObject> answer = Contexts.promiseOn(Contexts.eventBus(vertx));
     pending.put(request.call(), answer);
     host.accept(Json.toText(request));
     return answer.future();
@@ -380,7 +379,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
       fromMember(member -> member.getLockWithTimeout(name, timeout)).onComplete(promise);
       return;
     }
-    HeldLock lock = new HeldLock(vertx.getOrCreateContext().closeFuture());
+    HeldLock lock = new HeldLock(vertx.getOrCreateContext());
     ask(new Request(lock.call, Want.LOCK, name, timeout, Optional.empty()))
         .compose(granted -> lock.hold(name))
         .onComplete(promise);
@@ -402,7 +401,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
     return new MapSerializer(config.getSerializationConfig(), () -> data.get().map(Data::member));
   }
 
-  private <T> Future<T> fromMember(Function<HazelcastObjectProviderImpl, T> call) {
+  private <T> Future<T> fromMember(Function<HazelcastObjectProvider, T> call) {
     return data.get()
         .compose(known -> vertx.executeBlocking(() -> call.apply(known.provider()), false));
   }
@@ -422,8 +421,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
         .map(MemberGroupType::valueOf)
         .ifPresent(type -> config.getPartitionGroupConfig().setEnabled(true).setGroupType(type));
     HazelcastInstance member = liteMembers.start(config, common.joiner());
-    HazelcastObjectProviderImpl provider = new HazelcastObjectProviderImpl();
-    provider.onJoin(vertx, new ConversionUtils(), member, Executors.newCachedThreadPool());
+    HazelcastObjectProvider provider = HazelcastMembers.sharedData(vertx, member);
     LOG.info("this proc is a lite member of the cluster");
     return new Data(member, provider);
   }
@@ -434,15 +432,15 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
   private final class HeldLock implements Lock, Closeable {
 
     private final long call = calls.incrementAndGet();
-    private final CloseFuture verticle;
+    private final Context verticle;
 
-    HeldLock(CloseFuture verticle) {
+    HeldLock(Context verticle) {
       this.verticle = verticle;
     }
 
     Future<Lock> hold(String name) {
       locks.add(this);
-      if (verticle.add(this)) {
+      if (CloseHooks.add(verticle, this)) {
         return Future.succeededFuture(this);
       }
       release();
@@ -452,7 +450,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
     @Override
     public void release() {
       if (locks.remove(this)) {
-        verticle.remove(this);
+        CloseHooks.remove(verticle, this);
         ask(Want.UNLOCK, "", call);
       }
     }

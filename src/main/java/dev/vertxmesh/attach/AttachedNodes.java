@@ -12,6 +12,7 @@ import dev.vertxmesh.attach.AttachMessages.News;
 import dev.vertxmesh.attach.AttachMessages.Place;
 import dev.vertxmesh.attach.AttachMessages.Request;
 import dev.vertxmesh.platform.ClusterLocks;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.EventBusMaps;
 import dev.vertxmesh.platform.HazelcastMembers;
 import dev.vertxmesh.protocol.Addresses;
@@ -24,12 +25,11 @@ import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.Membership.View;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.Registry;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.spi.cluster.NodeInfo;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
@@ -63,13 +63,13 @@ public final class AttachedNodes {
   /** All attached nodes of this JVM: one Vertx may have several hosts. */
   private static final Set<String> LIVING = ConcurrentHashMap.newKeySet();
 
-  private final VertxInternal vertx;
+  private final Vertx vertx;
   private final HazelcastClusterManager manager;
   private final Registry registry;
   private final HazelcastInstance hazelcast;
   private final EventBusMaps maps;
   private final SharedDataServer sharedData;
-  private final ContextInternal sweeper;
+  private final Context sweeper;
   private final Map<String, Session> sessions = new ConcurrentHashMap<>();
   private final Future<UUID> listener;
   private final Registration watch;
@@ -94,13 +94,13 @@ public final class AttachedNodes {
    * @throws IllegalStateException when the Vertx is not clustered by Hazelcast
    */
   public AttachedNodes(Vertx vertx) {
-    this.vertx = (VertxInternal) vertx;
+    this.vertx = vertx;
     this.manager = Registry.manager(vertx);
     this.registry = Registry.of(vertx);
     this.hazelcast = Registry.hazelcast(vertx);
     this.maps = new EventBusMaps(hazelcast);
     this.sharedData = new SharedDataServer(this.vertx);
-    this.sweeper = this.vertx.createEventLoopContext();
+    this.sweeper = Contexts.detached(vertx);
     this.listener =
         vertx
             .executeBlocking(() -> maps.addListener(this::onConsumersChanged), false)
@@ -235,7 +235,7 @@ public final class AttachedNodes {
     private final String node = manager.getNodeId() + "/" + ATTACHED.incrementAndGet();
     private final String id;
     private final Consumer<String> tell;
-    private final ContextInternal context = vertx.createEventLoopContext();
+    private final Context context = Contexts.detached(vertx);
     private final ProcLocks locks = new ProcLocks(new ClusterLocks(hazelcast, context));
 
     /** The addresses whose consumers the node has cached, each with the id of its lookup. */
@@ -308,7 +308,8 @@ public final class AttachedNodes {
     }
 
     private Future<Place> locate(String other) {
-      return context.<NodeInfo>future(found -> manager.getNodeInfo(other, found)).map(Place::of);
+      return Contexts.<NodeInfo>future(context, found -> manager.getNodeInfo(other, found))
+          .map(Place::of);
     }
 
     private Registered registered(Request request) {
@@ -326,19 +327,21 @@ public final class AttachedNodes {
         return Future.failedFuture(refusal);
       }
       registered.add(one);
-      return context.future(done -> manager.addRegistration(one.address(), one.info(), done));
+      return Contexts.future(
+          context, done -> manager.addRegistration(one.address(), one.info(), done));
     }
 
     private Future<Void> unregister(Registered one) {
       registered.remove(one);
-      return context.future(done -> manager.removeRegistration(one.address(), one.info(), done));
+      return Contexts.future(
+          context, done -> manager.removeRegistration(one.address(), one.info(), done));
     }
 
     private Future<Consumers> lookUp(Request request) {
       String address = request.name();
       lookedUp.put(address, request.call());
-      return context
-          .<List<RegistrationInfo>>future(found -> manager.getRegistrations(address, found))
+      return Contexts.<List<RegistrationInfo>>future(
+              context, found -> manager.getRegistrations(address, found))
           .map(
               all -> {
                 Map<String, Integer> nodes = new HashMap<>();

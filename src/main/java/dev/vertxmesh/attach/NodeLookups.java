@@ -1,6 +1,6 @@
 package dev.vertxmesh.attach;
 
-import dev.vertxmesh.runtime.Contexts;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.security.PeerUser;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;

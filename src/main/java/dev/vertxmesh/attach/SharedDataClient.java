@@ -2,8 +2,8 @@ package dev.vertxmesh.attach;
 
 import dev.vertxmesh.attach.SharedDataMessages.Operation;
 import dev.vertxmesh.attach.SharedDataMessages.Payload;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.InternalMessages;
-import dev.vertxmesh.runtime.Contexts;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -3,16 +3,17 @@ package dev.vertxmesh.attach;
 import com.hazelcast.core.HazelcastInstance;
 import dev.vertxmesh.attach.SharedDataMessages.Operation;
 import dev.vertxmesh.attach.SharedDataMessages.Payload;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.SerializedMap;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.InternalMessages;
 import dev.vertxmesh.registry.Registry;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.Message;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.shareddata.Counter;
 import io.vertx.core.spi.cluster.ClusterManager;
 import java.nio.ByteBuffer;
@@ -37,7 +38,7 @@ final class SharedDataServer {
 
   private final HazelcastInstance hazelcast;
   private final ClusterManager manager;
-  private final ContextInternal context;
+  private final Context context;
 
   /** The least recently used first. Opening a counter costs a blocking call to the cluster. */
   private final Map<String, Future<Counter>> counters = new LinkedHashMap<>(16, 0.75f, true);
@@ -96,10 +97,10 @@ final class SharedDataServer {
     }
   }
 
-  SharedDataServer(VertxInternal vertx) {
+  SharedDataServer(Vertx vertx) {
     this.hazelcast = Registry.hazelcast(vertx);
     this.manager = Registry.manager(vertx);
-    this.context = vertx.createEventLoopContext();
+    this.context = Contexts.detached(vertx);
   }
 
   void serve(Message<Object> request) {
@@ -186,7 +187,7 @@ final class SharedDataServer {
   }
 
   private Future<Counter> openCounter(String name) {
-    Promise<Counter> opened = context.promise();
+    Promise<Counter> opened = Contexts.promiseOn(context);
     manager.getCounter(name, opened);
     counters.put(name, opened.future());
     if (counters.size() > CACHED_COUNTERS) {

@@ -1,13 +1,13 @@
 package dev.vertxmesh.controller;
 
 import dev.vertxmesh.compat.CompatibleClient;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.AgentMetrics;
-import dev.vertxmesh.runtime.Contexts;
 import dev.vertxmesh.runtime.LocalHub;
 import dev.vertxmesh.runtime.OrphanCleaner;
 import dev.vertxmesh.runtime.Scheduler;

@@ -2,12 +2,12 @@ package dev.vertxmesh.host;
 
 import dev.vertxmesh.host.state.LaunchedProc;
 import dev.vertxmesh.host.state.Procs;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.process.LaunchedProcess;
 import dev.vertxmesh.process.ProcessGroup;
 import dev.vertxmesh.protocol.HostMessages.HostState;
 import dev.vertxmesh.protocol.HostMessages.HostState.Proc.Usage;
 import dev.vertxmesh.runtime.AgentMetrics.ProcSample;
-import dev.vertxmesh.runtime.Contexts;
 import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.runtime.PeriodicTask;
 import dev.vertxmesh.runtime.PeriodicTask.Ticker;

@@ -2,13 +2,13 @@ package dev.vertxmesh.messaging;
 
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.Batches.Results;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.InternalMessages;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.Payloads;
-import dev.vertxmesh.runtime.Contexts;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

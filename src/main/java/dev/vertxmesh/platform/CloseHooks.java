@@ -2,6 +2,7 @@ package dev.vertxmesh.platform;
 
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.ContextInternal;
 import java.lang.invoke.VarHandle;
@@ -19,6 +20,20 @@ public final class CloseHooks {
 
   private CloseHooks() {}
 
+  /** Adds a hook to the verticle of {@code context}; returns false if that is undeployed. */
+  public static boolean add(Context context, Closeable hook) {
+    return ((ContextInternal) context).closeFuture().add(hook);
+  }
+
+  public static void remove(Context context, Closeable hook) {
+    ((ContextInternal) context).closeFuture().remove(hook);
+  }
+
+  /** Completes when all hooks of the verticle of {@code context} have run. */
+  public static Future<Void> closed(Context context) {
+    return ((ContextInternal) context).closeFuture().future();
+  }
+
   /** Runs {@code task} when the verticle of {@code context} is undeployed, or now if it is. */
   public static void onClose(Context context, Runnable task) {
     Closeable hook =
@@ -26,7 +41,7 @@ public final class CloseHooks {
           task.run();
           closed.succeed();
         };
-    if (!((ContextInternal) context).closeFuture().add(hook)) {
+    if (!add(context, hook)) {
       task.run();
     }
   }

@@ -17,6 +17,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.Optional;
 
 /** Hooks into the deployments of a Vert.x instance, for which Vert.x has no SPI. */
 public final class Deployments {
@@ -43,6 +44,14 @@ public final class Deployments {
   }
 
   private Deployments() {}
+
+  /** The first verticle of the deployment to which {@code context}, which may be null, belongs. */
+  public static Optional<Deployable> verticleOf(Context context) {
+    return context == null || context.deploymentID() == null
+        ? Optional.empty()
+        : Optional.ofNullable(((ContextInternal) context).deployment())
+            .map(deployed -> deployed.deployment().instances().iterator().next());
+  }
 
   /** Sets the listener of {@code vertx}, unless it has one. */
   public static synchronized void listen(Vertx vertx, Listener listener) {

@@ -20,9 +20,13 @@ public final class Platform {
   static final List<String> VERTX_USERS =
       List.of(
           "CloseHooks",
+          "ClusterManagers",
+          "Codecs",
           "Consumers",
+          "Contexts",
           "Deployments",
           "Interceptors",
+          "MessageSpans",
           "Registrations",
           "RoutedRequest",
           "Servers",

@@ -1,7 +1,7 @@
 package dev.vertxmesh.proc;
 
 import dev.vertxmesh.model.Ranks;
-import dev.vertxmesh.runtime.Contexts;
+import dev.vertxmesh.platform.Contexts;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package dev.vertxmesh.proc;
 
 import dev.vertxmesh.logging.StderrLogging;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.proc.watchdog.QuorumWatch;
 import dev.vertxmesh.process.ControlSocket;
 import dev.vertxmesh.process.LaunchTicket;
@@ -10,7 +11,6 @@ import dev.vertxmesh.protocol.ControlMessage.ThreadDumpPart;
 import dev.vertxmesh.protocol.ControlMessage.Verb;
 import dev.vertxmesh.protocol.ProcMessages.ProcBootstrap;
 import dev.vertxmesh.protocol.QuorumLease;
-import dev.vertxmesh.runtime.Contexts;
 import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import dev.vertxmesh.serving.ThreadDumper;
 import dev.vertxmesh.settings.MeshSettings;

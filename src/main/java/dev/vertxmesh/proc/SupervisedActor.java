@@ -1,5 +1,6 @@
 package dev.vertxmesh.proc;
 
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.proc.intercept.Caller;
 import dev.vertxmesh.proc.intercept.Endpoints;
@@ -9,7 +10,6 @@ import dev.vertxmesh.proc.intercept.SupervisedVertx;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.runtime.AgentMetrics;
-import dev.vertxmesh.runtime.Contexts;
 import dev.vertxmesh.serving.Recorder;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Context;

@@ -1,9 +1,9 @@
 package dev.vertxmesh.process;
 
 import dev.vertxmesh.model.Exit;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.process.ProcessGroup.Signal;
 import dev.vertxmesh.protocol.ControlMessage;
-import dev.vertxmesh.runtime.Contexts;
 import dev.vertxmesh.settings.DurationText;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

@@ -1,7 +1,7 @@
 package dev.vertxmesh.process;
 
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.process.OrphanReaper.PidFile;
-import dev.vertxmesh.runtime.Contexts;
 import dev.vertxmesh.settings.DurationText;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Setting;

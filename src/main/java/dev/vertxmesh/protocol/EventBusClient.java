@@ -1,5 +1,7 @@
 package dev.vertxmesh.protocol;
 
+import dev.vertxmesh.platform.ClusterManagers;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.ActionConsumer.Refusal;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
@@ -11,7 +13,6 @@ import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.core.spi.cluster.RegistrationInfo;
@@ -72,7 +73,7 @@ public class EventBusClient implements Transport {
    * for what changes nothing, and is answered at once.
    */
   private <T> Future<T> askTwice(Supplier<Future<T>> send, Duration timeout) {
-    Promise<T> answer = ((VertxInternal) vertx).promise();
+    Promise<T> answer = Contexts.promise(vertx);
     long again =
         vertx.setTimer(
             Math.max(1, timeout.dividedBy(3).toMillis()),
@@ -127,7 +128,7 @@ public class EventBusClient implements Transport {
 
   private Future<Message<Object>> send(
       String address, Object message, Object body, DeliveryOptions options) {
-    ClusterManager cluster = ((VertxInternal) vertx).clusterManager();
+    ClusterManager cluster = ClusterManagers.of(vertx);
     if (message instanceof Order && cluster != null) {
       options.addHeader(Headers.FROM, cluster.getNodeId());
     }
@@ -147,12 +148,11 @@ public class EventBusClient implements Transport {
    */
   @Override
   public Future<Boolean> isListed(String address) {
-    VertxInternal node = (VertxInternal) vertx;
-    ClusterManager cluster = node.clusterManager();
+    ClusterManager cluster = ClusterManagers.of(vertx);
     if (cluster == null) {
       return Future.succeededFuture(true);
     }
-    Promise<List<RegistrationInfo>> found = node.promise();
+    Promise<List<RegistrationInfo>> found = Contexts.promise(vertx);
     cluster.getRegistrations(address, found);
     return found
         .future()

@@ -1,18 +1,15 @@
 package dev.vertxmesh.protocol;
 
+import dev.vertxmesh.platform.Codecs;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageCodec;
-import io.vertx.core.eventbus.impl.CodecManager;
-import io.vertx.core.eventbus.impl.EventBusImpl;
-import io.vertx.core.eventbus.impl.MessageImpl;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
-import java.lang.invoke.VarHandle;
 import java.util.Optional;
 
 /**
@@ -21,19 +18,12 @@ import java.util.Optional;
  */
 public final class Payloads {
 
-  private static final VarHandle CODECS;
-  private static final VarHandle SENT_BODY;
   private static final MethodHandle ENCODE;
   private static final MethodHandle TRANSFORM;
-  private static final byte BUFFER = CodecManager.BUFFER_MESSAGE_CODEC.systemCodecID();
-  private static final byte JSON_OBJECT = CodecManager.JSON_OBJECT_MESSAGE_CODEC.systemCodecID();
 
   static {
     try {
-      MethodHandles.Lookup lookup =
-          MethodHandles.privateLookupIn(EventBusImpl.class, MethodHandles.lookup());
-      CODECS = lookup.findVarHandle(EventBusImpl.class, "codecManager", CodecManager.class);
-      SENT_BODY = lookup.findVarHandle(MessageImpl.class, "sentBody", Object.class);
+      MethodHandles.Lookup lookup = MethodHandles.lookup();
       ENCODE =
           lookup.findVirtual(
               MessageCodec.class,
@@ -41,27 +31,22 @@ public final class Payloads {
               MethodType.methodType(void.class, Buffer.class, Object.class));
       TRANSFORM =
           lookup.findVirtual(MessageCodec.class, "transform", MethodType.genericMethodType(1));
-    } catch (ReflectiveOperationException changed) {
-      throw new IllegalStateException(
-          "vertx-mesh does not support this version of Vert.x", changed);
+    } catch (ReflectiveOperationException impossible) {
+      throw new LinkageError("MessageCodec has changed", impossible);
     }
   }
 
-  private final CodecManager codecs;
+  private final Codecs codecs;
 
   /** Uses the codecs of {@code vertx}, and registers those of {@link Batches} there. */
   public Payloads(Vertx vertx) {
-    codecs = (CodecManager) CODECS.get((EventBusImpl) vertx.eventBus());
-    synchronized (codecs) {
-      Batches.CODECS.stream()
-          .filter(codec -> codecs.getCodec(codec.name()) == null)
-          .forEach(codecs::registerCodec);
-    }
+    codecs = new Codecs(vertx.eventBus());
+    Batches.CODECS.forEach(codecs::registerIfAbsent);
   }
 
   /** Makes further replies to {@code message} go to {@code address} on the node that sent it. */
   public static void redirectReplies(Message<?> message, String address) {
-    ((MessageImpl<?, ?>) message).setReplyAddress(address);
+    Codecs.setReplyAddress(message, address);
   }
 
   /**
@@ -72,8 +57,7 @@ public final class Payloads {
    * @throws IllegalArgumentException if there is no such codec, or a built-in one fails
    */
   public Optional<Payload> encode(Object body, String codecName) {
-    MessageCodec<?, ?> codec =
-        codecName == null ? codecs.lookupCodec(body, null, false) : named(codecName);
+    MessageCodec<?, ?> codec = codecName == null ? codecs.defaultFor(body) : named(codecName);
     try {
       return Optional.of(encodeWith(codec, body instanceof Buffer bytes ? bytes.copy() : body));
     } catch (IllegalArgumentException failed) {
@@ -86,16 +70,15 @@ public final class Payloads {
 
   /** The body of a local reply, encoded by the codec that its sender chose. */
   public Payload encodeReply(Message<?> reply) {
-    MessageImpl<?, ?> message = (MessageImpl<?, ?>) reply;
-    Object copy = message.body();
-    if (message.codec().systemCodecID() != Payload.USER_CODEC) {
+    MessageCodec<?, ?> codec = Codecs.of(reply);
+    Object copy = reply.body();
+    if (codec.systemCodecID() != Payload.USER_CODEC) {
       Object body = portable(copy);
-      return encodeWith(codecs.lookupCodec(body, null, false), body);
+      return encodeWith(codecs.defaultFor(body), body);
     }
     // A codec may transform into another type, which it cannot encode.
-    Object sent = SENT_BODY.get(message);
-    return encodeWith(
-        message.codec(), sent != null && sent.getClass().isInstance(copy) ? copy : sent);
+    Object sent = Codecs.sentBody(reply);
+    return encodeWith(codec, sent != null && sent.getClass().isInstance(copy) ? copy : sent);
   }
 
   /** Replies may be any text or number, even of a type that the cluster has no codec for. */
@@ -116,10 +99,10 @@ public final class Payloads {
 
   /** The two most common bodies have cheaper forms than their codecs give them. */
   private static Buffer bytesOf(MessageCodec<?, ?> codec, Object body) {
-    if (codec.systemCodecID() == BUFFER) {
+    if (codec.systemCodecID() == Codecs.BUFFER) {
       return (Buffer) body;
     }
-    if (codec.systemCodecID() == JSON_OBJECT) {
+    if (codec.systemCodecID() == Codecs.JSON_OBJECT) {
       return PackedJson.pack((JsonObject) body);
     }
     try {
@@ -138,16 +121,16 @@ public final class Payloads {
    */
   public Object decode(Payload payload) {
     byte id = payload.codecId();
-    if (id == BUFFER) {
+    if (id == Codecs.BUFFER) {
       return Buffer.buffer(payload.bytes().length()).appendBuffer(payload.bytes());
     }
     MessageCodec<?, ?> codec =
-        id == Payload.USER_CODEC ? named(payload.codecName()) : codecs.systemCodecs()[id];
+        id == Payload.USER_CODEC ? named(payload.codecName()) : codecs.system(id);
     try {
       if (payload.original().isPresent()) {
         return TRANSFORM.invoke(codec, payload.original().get());
       }
-      return id == JSON_OBJECT
+      return id == Codecs.JSON_OBJECT
           ? PackedJson.unpack(payload.bytes())
           : codec.decodeFromWire(0, payload.bytes());
     } catch (Throwable failure) {
@@ -156,7 +139,7 @@ public final class Payloads {
   }
 
   private MessageCodec<?, ?> named(String name) {
-    MessageCodec<?, ?> codec = codecs.getCodec(name);
+    MessageCodec<?, ?> codec = codecs.named(name);
     if (codec == null) {
       throw new IllegalArgumentException(
           "no codec '" + name + "' is registered: register it in the sender and in the actor");

@@ -4,6 +4,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.map.IMap;
 import com.hazelcast.partition.NoDataMemberInClusterException;
+import dev.vertxmesh.platform.ClusterManagers;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
@@ -17,7 +18,6 @@ import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.shareddata.Shareable;
 import io.vertx.core.spi.cluster.ClusterManager;
@@ -98,7 +98,7 @@ public final class Registry implements MeshRegistry, Shareable {
 
   /** An attached node's view of its host; empty for a member of the cluster. */
   private static Optional<Membership.Source> host(Vertx vertx) {
-    return ((VertxInternal) vertx).clusterManager() instanceof Membership.Source host
+    return ClusterManagers.of(vertx) instanceof Membership.Source host
         ? Optional.of(host)
         : Optional.empty();
   }
@@ -132,7 +132,7 @@ public final class Registry implements MeshRegistry, Shareable {
   }
 
   public static HazelcastClusterManager manager(Vertx vertx) {
-    ClusterManager manager = ((VertxInternal) vertx).clusterManager();
+    ClusterManager manager = ClusterManagers.of(vertx);
     if (manager instanceof HazelcastClusterManager hazelcast) {
       return hazelcast;
     }

@@ -1,5 +1,6 @@
 package dev.vertxmesh.runtime;
 
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.LeaseRecord;

@@ -1,5 +1,6 @@
 package dev.vertxmesh.runtime;
 
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;

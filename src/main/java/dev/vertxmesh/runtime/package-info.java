@@ -1,5 +1,2 @@
-/**
- * Internal: the contexts, timers, leases, state reports and tracing that agents and controllers
- * share.
- */
+/** Internal: the timers, leases, state reports and tracing that agents and controllers share. */
 package dev.vertxmesh.runtime;

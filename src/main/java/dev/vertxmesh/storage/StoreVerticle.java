@@ -1,10 +1,10 @@
 package dev.vertxmesh.storage;
 
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.registry.Registry;
-import dev.vertxmesh.runtime.Contexts;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Context;

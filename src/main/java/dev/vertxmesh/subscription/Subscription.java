@@ -3,13 +3,14 @@ package dev.vertxmesh.subscription;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.platform.CloseHooks;
+import dev.vertxmesh.platform.Contexts;
 import io.netty.channel.EventLoop;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
-import io.vertx.core.internal.ContextInternal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,7 +37,7 @@ public final class Subscription {
   private final Ranks ranks;
 
   private final Duration watchdogTimeout;
-  private final ContextInternal context;
+  private final Context context;
   private final Handler<MeshEvent> handler;
   private final Function<Subscription, Future<Void>> onCancel;
   private final Promise<Subscription> subscribed;
@@ -56,12 +57,12 @@ public final class Subscription {
     this.mesh = NameRules.require("mesh", mesh);
     this.ranks = ranks;
     this.watchdogTimeout = watchdogTimeout;
-    this.context = (ContextInternal) context;
+    this.context = context;
     this.handler = handler;
     this.onCancel = onCancel;
-    this.subscribed = this.context.promise();
-    if (this.context.isDeployment()) {
-      this.context.closeFuture().add(undeployed);
+    this.subscribed = Contexts.promiseOn(context);
+    if (context.deploymentID() != null) {
+      CloseHooks.add(context, undeployed);
     }
   }
 
@@ -112,7 +113,7 @@ public final class Subscription {
   /** No more events will come; those on their way are still handled. */
   void end() {
     active = false;
-    context.closeFuture().remove(undeployed);
+    CloseHooks.remove(context, undeployed);
   }
 
   /** Calls the handler later, on its own context, if {@code event} concerns its ranks. */
@@ -133,7 +134,7 @@ public final class Subscription {
    * context.
    */
   private void dispatch(MeshEvent event) {
-    partOf(event).ifPresent(part -> context.dispatch(part, this::handle));
+    partOf(event).ifPresent(part -> Contexts.callAs(context, part, this::handle));
   }
 
   private Optional<MeshEvent> partOf(MeshEvent event) {
@@ -202,7 +203,7 @@ public final class Subscription {
           continue;
         }
         if (one.context.isEventLoopContext()) {
-          EventLoop loop = one.context.nettyEventLoop();
+          EventLoop loop = Contexts.eventLoopOf(one.context);
           byLoop.computeIfAbsent(loop, first -> new ArrayList<>()).add(one);
         } else {
           found.add(one::send);

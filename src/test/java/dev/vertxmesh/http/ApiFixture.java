@@ -1,6 +1,6 @@
 package dev.vertxmesh.http;
 
-import dev.vertxmesh.runtime.Contexts;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.SettingsLayer;
 import io.vertx.core.Context;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.AgentMessages.GetStates;
@@ -14,7 +15,6 @@ import dev.vertxmesh.protocol.ControllerMessages.SubscriberCount;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
 import dev.vertxmesh.protocol.EventBusClient.EncodedMessage;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
-import dev.vertxmesh.runtime.Contexts;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

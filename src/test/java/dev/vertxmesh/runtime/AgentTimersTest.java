@@ -3,6 +3,7 @@ package dev.vertxmesh.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import io.vertx.core.AbstractVerticle;
 import io.vertx.core.Context;

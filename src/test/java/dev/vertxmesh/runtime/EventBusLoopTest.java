@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.vertxmesh.agent.AgentVerticle;
 import dev.vertxmesh.node.TestCluster;
+import dev.vertxmesh.platform.Contexts;
 import io.netty.channel.EventLoop;
 import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;
@@ -60,7 +61,7 @@ class EventBusLoopTest {
   void everyVerticle(Vertx vertx) {
     List<Untidy> all = Stream.generate(Untidy::new).limit(5).toList();
     all.forEach(one -> await(vertx.deployVerticle(one)));
-    EventLoop stations = Contexts.eventBus(vertx).nettyEventLoop();
+    EventLoop stations = Contexts.eventLoopOf(Contexts.eventBus(vertx));
     assertThat(all).allMatch(one -> one.home.nettyEventLoop() == stations);
     assertThat(all.stream().map(one -> one.home.deploymentID()))
         .containsExactlyInAnyOrderElementsOf(vertx.deploymentIDs());
@@ -107,13 +108,13 @@ class EventBusLoopTest {
   @Test
   @DisplayName("a verticle that may block runs elsewhere, unless there is no other event loop")
   void avoid(Vertx vertx) {
-    ContextInternal agents = Contexts.eventBus(vertx);
-    ContextInternal other = Contexts.avoidEventBus(agents);
+    ContextInternal agents = (ContextInternal) Contexts.eventBus(vertx);
+    ContextInternal other = (ContextInternal) Contexts.avoidEventBus(agents);
     assertThat(other.nettyEventLoop()).isNotSameAs(agents.nettyEventLoop());
     assertThat(Contexts.avoidEventBus(other)).isSameAs(other);
     assertThat(Contexts.isOnlyLoop(vertx)).isFalse();
     Vertx single = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
-    ContextInternal only = Contexts.eventBus(single);
+    ContextInternal only = (ContextInternal) Contexts.eventBus(single);
     assertThat(Contexts.avoidEventBus(only)).isSameAs(only);
     assertThat(Contexts.isOnlyLoop(single)).isTrue();
     await(single.close());

@@ -1,6 +1,7 @@
 package dev.vertxmesh.host.state;
 
 import dev.vertxmesh.artifact.ApplicationArchive;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
@@ -13,7 +14,6 @@ import dev.vertxmesh.protocol.ServiceMessages.JarOffset;
 import dev.vertxmesh.protocol.ServiceMessages.UploadJar;
 import dev.vertxmesh.protocol.ServiceMessages.Uploaded;
 import dev.vertxmesh.registry.HostRecord;
-import dev.vertxmesh.runtime.Contexts;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.storage.AtomicFiles;
 import dev.vertxmesh.storage.JarCache;

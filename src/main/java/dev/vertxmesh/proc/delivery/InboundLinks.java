@@ -2,6 +2,8 @@ package dev.vertxmesh.proc.delivery;
 
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.platform.MessageSpans;
 import dev.vertxmesh.proc.delivery.ActorRouter.Route;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Action.Headers;
@@ -16,8 +18,6 @@ import dev.vertxmesh.protocol.InternalMessages;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.Payload;
 import dev.vertxmesh.protocol.Payloads;
-import dev.vertxmesh.runtime.Contexts;
-import dev.vertxmesh.runtime.MessageSpans;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;

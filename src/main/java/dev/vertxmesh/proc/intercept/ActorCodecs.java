@@ -1,9 +1,11 @@
 package dev.vertxmesh.proc.intercept;
 
+import dev.vertxmesh.platform.CloseHooks;
+import dev.vertxmesh.platform.Contexts;
 import io.vertx.core.Context;
+import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.MessageCodec;
-import io.vertx.core.internal.ContextInternal;
 import java.lang.reflect.Method;
 import java.util.HashMap;
 import java.util.Map;
@@ -49,8 +51,7 @@ final class ActorCodecs {
     Set<Context> users = registrations.get(key).users();
     caller()
         .filter(users::add)
-        .ifPresent(
-            user -> user.closeFuture().future().onComplete(undeployed -> users.remove(user)));
+        .ifPresent(user -> CloseHooks.closed(user).onComplete(undeployed -> users.remove(user)));
     return bus;
   }
 
@@ -75,7 +76,7 @@ final class ActorCodecs {
     }
   }
 
-  private static Optional<ContextInternal> caller() {
-    return Optional.ofNullable(ContextInternal.current()).map(ContextInternal::unwrap);
+  private static Optional<Context> caller() {
+    return Optional.ofNullable(Vertx.currentContext()).map(Contexts::unwrap);
   }
 }

@@ -1,10 +1,10 @@
 package dev.vertxmesh.proc.intercept;
 
+import dev.vertxmesh.platform.Deployments;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.deployment.DeploymentContext;
+import io.vertx.core.Vertx;
 import java.util.Optional;
 
 /**
@@ -36,18 +36,11 @@ public interface Caller {
 
   /** The actor whose verticle, or one of whose descendants, is running on this thread. */
   static Optional<Caller> current() {
-    return of(ContextInternal.current());
+    return of(Vertx.currentContext());
   }
 
   static Optional<Caller> of(Context context) {
-    DeploymentContext deployed =
-        context == null || context.deploymentID() == null
-            ? null
-            : ((ContextInternal) context).deployment();
-    if (deployed == null) {
-      return Optional.empty();
-    }
-    Deployable verticle = deployed.deployment().instances().iterator().next();
+    Deployable verticle = Deployments.verticleOf(context).orElse(null);
     if (verticle instanceof Descendant child) {
       return child.actor();
     }

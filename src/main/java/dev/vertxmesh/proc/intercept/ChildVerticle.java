@@ -1,7 +1,7 @@
 package dev.vertxmesh.proc.intercept;
 
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Deployments;
-import dev.vertxmesh.runtime.Contexts;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;

@@ -1,7 +1,7 @@
 package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.logging.StderrLogging;
-import dev.vertxmesh.runtime.Contexts;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.serving.PortBookings;
 import io.netty.bootstrap.ServerBootstrap;

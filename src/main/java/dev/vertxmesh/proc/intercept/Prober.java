@@ -1,8 +1,8 @@
 package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.model.ProbeUrl;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Servers;
-import dev.vertxmesh.runtime.Contexts;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;

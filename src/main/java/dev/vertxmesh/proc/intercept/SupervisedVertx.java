@@ -1,9 +1,9 @@
 package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.platform.CloseHooks;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.proc.intercept.Proxies.Interceptor;
 import dev.vertxmesh.protocol.InternalMessages;
-import dev.vertxmesh.runtime.Contexts;
 import io.vertx.core.AbstractVerticle;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
@@ -15,7 +15,6 @@ import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.ServerSSLOptions;
 import java.util.Arrays;
@@ -62,7 +61,7 @@ public final class SupervisedVertx {
     if (context == own) {
       return task.call();
     }
-    Promise<Object> done = ((ContextInternal) own).promise();
+    Promise<Object> done = Contexts.promiseOn(own);
     context.runOnContext(
         turn -> {
           try {
@@ -93,7 +92,7 @@ public final class SupervisedVertx {
       return base.start();
     }
     if (verticle instanceof AbstractVerticle traditional) {
-      Promise<Void> started = ((ContextInternal) context).promise();
+      Promise<Void> started = Contexts.promiseOn(context);
       traditional.init(supervised, context);
       try {
         traditional.start(started);
@@ -116,15 +115,15 @@ public final class SupervisedVertx {
         new UnsupportedOperationException(
             "an actor must not close its Vertx, which all actors of its proc use:"
                 + " vertx.undeploy(deploymentID()) stops only the actor");
-    ContextInternal caller = ContextInternal.current();
+    Context caller = Vertx.currentContext();
     if (caller != null) {
-      caller.reportException(refused);
+      Contexts.reportException(caller, refused);
     }
     return Future.failedFuture(refused);
   }
 
   static void report(Context context, Throwable failure) {
-    ((ContextInternal) context).reportException(failure);
+    Contexts.reportException(context, failure);
   }
 
   // Servers

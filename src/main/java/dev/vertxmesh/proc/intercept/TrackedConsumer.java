@@ -1,6 +1,7 @@
 package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.platform.Consumers;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ActorFailures;
 import dev.vertxmesh.protocol.Addresses;
@@ -8,11 +9,11 @@ import dev.vertxmesh.serving.Call;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.MultiMap;
+import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.ReplyException;
-import io.vertx.core.internal.ContextInternal;
 import java.lang.reflect.Method;
 import java.util.Objects;
 import java.util.Optional;
@@ -141,7 +142,7 @@ final class TrackedConsumer {
       return processor.apply(message);
     } catch (Throwable escaped) {
       onThrown.handle(escaped);
-      ContextInternal.current().reportException(escaped);
+      Contexts.reportException(Vertx.currentContext(), escaped);
       message.reply(new ActorFailures.Thrown(escaped));
       return Future.failedFuture(escaped);
     }

@@ -1,8 +1,8 @@
 package dev.vertxmesh.proc.intercept;
 
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.RoutedRequest;
 import dev.vertxmesh.platform.Servers;
-import dev.vertxmesh.runtime.Contexts;
 import dev.vertxmesh.serving.Call;
 import dev.vertxmesh.serving.Shedding;
 import io.netty.channel.Channel;
@@ -13,9 +13,9 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetSocket;
 import java.time.Duration;
@@ -51,7 +51,7 @@ final class TrackedServer {
   private boolean closing;
   private volatile Handler<HttpServerRequest> handler;
   private volatile Handler<NetSocket> connectHandler;
-  private volatile ContextInternal context;
+  private volatile Context context;
   private volatile int port;
   private volatile boolean draining;
 
@@ -61,7 +61,7 @@ final class TrackedServer {
     this.owner = actor.endpoints();
     this.drainsTcp = actor.startsFirst() || actor.isService();
     this.listeners = actor.listeners();
-    this.context = ContextInternal.current().unwrap();
+    this.context = Contexts.unwrap(Vertx.currentContext());
   }
 
   Object proxy() {
@@ -121,7 +121,7 @@ final class TrackedServer {
   }
 
   private Future<?> onListen(Future<?> bound) {
-    context = context.owner().getOrCreateContext().unwrap();
+    context = Contexts.unwrap(context.owner().getOrCreateContext());
     Future<?> recorded =
         bound.andThen(
             result -> {

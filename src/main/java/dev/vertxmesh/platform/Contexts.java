@@ -1,4 +1,4 @@
-package dev.vertxmesh.runtime;
+package dev.vertxmesh.platform;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -7,6 +7,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
@@ -15,14 +16,14 @@ import java.util.Iterator;
 import java.util.function.Supplier;
 
 /**
- * The contexts that agents run on: the event loop on which messages from other nodes arrive, the
- * first of its group, so that no message is handed to another thread.
+ * Creates and uses Vert.x contexts. Agents run on the event loop on which messages from other nodes
+ * arrive, the first of its group, so that no message is handed to another thread.
  */
 public final class Contexts {
   private Contexts() {}
 
   /** A fresh context on the event bus's loop, which belongs to no verticle. */
-  public static ContextInternal eventBus(Vertx vertx) {
+  public static Context eventBus(Vertx vertx) {
     return ((VertxInternal) vertx).contextBuilder().withEventLoop(first(vertx)).build();
   }
 
@@ -30,7 +31,7 @@ public final class Contexts {
    * A substitute for a verticle's context on the event bus's loop. Its resources close with the
    * verticle.
    */
-  public static ContextInternal inPlaceOf(Context own) {
+  public static Context inPlaceOf(Context own) {
     return ((ContextInternal) own).toBuilder().withEventLoop(first(own.owner())).build();
   }
 
@@ -39,7 +40,7 @@ public final class Contexts {
   }
 
   /** A fresh context on any event loop, which belongs to no verticle. */
-  public static ContextInternal detached(Vertx vertx) {
+  public static Context detached(Vertx vertx) {
     return ((VertxInternal) vertx).createEventLoopContext();
   }
 
@@ -84,7 +85,7 @@ public final class Contexts {
   }
 
   /** Returns a context for a verticle that may block, off the agents' event loop if possible. */
-  public static ContextInternal avoidEventBus(Context own) {
+  public static Context avoidEventBus(Context own) {
     ContextInternal given = (ContextInternal) own;
     EventLoopGroup group = given.owner().nettyEventLoopGroup();
     EventLoop first = first(given.owner());
@@ -105,5 +106,34 @@ public final class Contexts {
     Iterator<?> loops = ((VertxInternal) vertx).nettyEventLoopGroup().iterator();
     loops.next();
     return !loops.hasNext();
+  }
+
+  /** A promise that completes on {@code context}. */
+  public static <T> Promise<T> promiseOn(Context context) {
+    return ((ContextInternal) context).promise();
+  }
+
+  /** As {@link Future#future}, for a future that completes on {@code context}. */
+  public static <T> Future<T> future(Context context, Handler<Promise<T>> task) {
+    return ((ContextInternal) context).future(task);
+  }
+
+  /** Calls {@code handler} now, on this thread, with {@code context} as the current one. */
+  public static <T> void callAs(Context context, T event, Handler<T> handler) {
+    ((ContextInternal) context).dispatch(event, handler);
+  }
+
+  /** The context itself, or the one of which it is the duplicate for a request or a message. */
+  public static Context unwrap(Context context) {
+    return ((ContextInternal) context).unwrap();
+  }
+
+  public static EventLoop eventLoopOf(Context context) {
+    return ((ContextInternal) context).nettyEventLoop();
+  }
+
+  /** Treats {@code failure} as an exception that a handler of {@code context} has thrown. */
+  public static void reportException(Context context, Throwable failure) {
+    ((ContextInternal) context).reportException(failure);
   }
 }

@@ -1,4 +1,4 @@
-package dev.vertxmesh.runtime;
+package dev.vertxmesh.platform;
 
 import io.vertx.core.Context;
 import io.vertx.core.Future;

@@ -1,0 +1,61 @@
+package dev.vertxmesh.platform;
+
+import io.vertx.core.eventbus.EventBus;
+import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.MessageCodec;
+import io.vertx.core.eventbus.impl.CodecManager;
+import io.vertx.core.eventbus.impl.EventBusImpl;
+import io.vertx.core.eventbus.impl.MessageImpl;
+import java.lang.invoke.VarHandle;
+
+/** The codecs of an event bus, and the private state of its messages. Thread-safe. */
+public final class Codecs {
+
+  public static final byte BUFFER = CodecManager.BUFFER_MESSAGE_CODEC.systemCodecID();
+  public static final byte JSON_OBJECT = CodecManager.JSON_OBJECT_MESSAGE_CODEC.systemCodecID();
+
+  private static final VarHandle MANAGER =
+      PrivateMembers.handle(EventBusImpl.class, "codecManager");
+  private static final VarHandle SENT_BODY = PrivateMembers.handle(MessageImpl.class, "sentBody");
+
+  private final CodecManager manager;
+
+  public Codecs(EventBus bus) {
+    manager = (CodecManager) MANAGER.get((EventBusImpl) bus);
+  }
+
+  public void registerIfAbsent(MessageCodec<?, ?> codec) {
+    synchronized (manager) {
+      if (named(codec.name()) == null) {
+        manager.registerCodec(codec);
+      }
+    }
+  }
+
+  /** Returns null if no codec has that name. */
+  public MessageCodec<?, ?> named(String name) {
+    return manager.getCodec(name);
+  }
+
+  public MessageCodec<?, ?> system(byte id) {
+    return manager.systemCodecs()[id];
+  }
+
+  /** The codec that sends {@code body} to another node; throws if there is none. */
+  public MessageCodec<?, ?> defaultFor(Object body) {
+    return manager.lookupCodec(body, null, false);
+  }
+
+  public static MessageCodec<?, ?> of(Message<?> message) {
+    return ((MessageImpl<?, ?>) message).codec();
+  }
+
+  /** The body of a local message before its codec has transformed it. */
+  public static Object sentBody(Message<?> message) {
+    return SENT_BODY.get((MessageImpl<?, ?>) message);
+  }
+
+  public static void setReplyAddress(Message<?> message, String address) {
+    ((MessageImpl<?, ?>) message).setReplyAddress(address);
+  }
+}
