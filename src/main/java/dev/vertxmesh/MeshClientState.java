@@ -27,8 +27,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * What all handles of one mesh share on this node: where its ranks run, and the messenger that
- * sends to them. Thread-safe.
+ * The state that all handles of one mesh share on this node: where its ranks run, and the messenger
+ * that sends to them. Thread-safe.
  */
 final class MeshClientState implements Destination {
 

@@ -39,7 +39,9 @@ record ServiceClient(MeshClient client) {
         host, new Request<>(what, Action.DEPLOY, service, Deployed.class, DeployService.TIMEOUT));
   }
 
-  /** Only a host of the latest release can say what the others do not support. */
+  /**
+   * Prefers a host of the latest release, because only it knows what older hosts do not support.
+   */
   private static String host(String what, List<HostRecord> hosts) {
     return hosts.stream()
         .filter(host -> !host.version().isEmpty())

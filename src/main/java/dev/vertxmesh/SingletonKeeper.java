@@ -46,7 +46,7 @@ final class SingletonKeeper {
   private Future<?> checking = Future.succeededFuture();
   private long retryTimer = Scheduler.NO_TIMER;
 
-  /** The hosts that knew the singleton: as long as one of them runs, it cannot be forgotten. */
+  /** The hosts that knew the singleton. While one of them runs, the cluster has not lost it. */
   private List<String> witnesses;
 
   /** The last record of the singleton, unless the last host has stopped it. */

@@ -61,9 +61,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The cluster manager of a proc: its host, a member of the cluster, speaks for it. So a proc starts
- * sooner, needs less memory and fewer threads than a member, and its end disturbs no other. Its
- * event bus is that of Vert.x, and talks with those of all other nodes directly.
+ * The cluster manager of a proc, which delegates to its host, a cluster member. A proc therefore
+ * starts faster and needs less memory and fewer threads than a member, and its exit disturbs no
+ * other node. It uses the ordinary Vert.x event bus, which connects directly to all other nodes.
  *
  * <p>The host also serves clustered maps, counters and locks. The proc becomes a lite member only
  * for what its host cannot serve.
@@ -97,7 +97,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
   /** Vert.x references close hooks only weakly. */
   private final Set<HeldLock> locks = ConcurrentHashMap.newKeySet();
 
-  /** Clustered data, as vertx-hazelcast has it, of a member that this proc has started. */
+  /** The lite member that this proc has started, with its vertx-hazelcast data provider. */
   private record Data(HazelcastInstance member, HazelcastObjectProvider provider) {}
 
   /** How a proc configures and starts a member of its own. Both methods block. */
@@ -114,7 +114,10 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
     this.liteMembers = liteMembers;
   }
 
-  /** Sets what sends messages to the host, from any thread; called before Vert.x starts. */
+  /**
+   * Sets the function that sends messages to the host, from any thread; called before Vert.x
+   * starts.
+   */
   public void connect(Consumer<String> tellHost) {
     host = tellHost;
   }
@@ -145,7 +148,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
   private Void onJoined(JsonObject answer) {
     joined = Json.readNews(Joined.class, answer);
     sharedData = new SharedDataClient(vertx, Addresses.registry(hostNode()));
-    // A change may have been told before.
+    // A newer view may already have arrived.
     view.compareAndSet(null, joined.view());
     active = true;
     return null;
@@ -240,7 +243,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
     }
   }
 
-  /** Who looks up an address counts the consumers of each node, and does not tell them apart. */
+  /** Vert.x only counts the consumers on each node, so they need not be distinguishable. */
   @Override
   public void getRegistrations(String address, Completable<List<RegistrationInfo>> promise) {
     if (address.equals(Addresses.registry(hostNode()))) {
@@ -272,7 +275,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
 
   /**
    * Completes on the agents' event loop: others may wait for the same answer, and must not wait for
-   * an actor that asked first and blocks its own.
+   * an actor that asked first and blocks its own loop.
    */
   private Future<JsonObject> ask(Want want, String name, long sequence) {
     return ask(new Request(calls.incrementAndGet(), want, name, sequence, Optional.empty()));
@@ -310,9 +313,9 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
       return;
     }
     MembershipChange.Kind kind = MembershipChange.Kind.valueOf(change.kind());
-    MembershipChange told =
+    MembershipChange event =
         new MembershipChange(kind, change.node(), change.data(), change.dataMembersLeft());
-    listeners.forEach(listener -> listener.accept(told));
+    listeners.forEach(listener -> listener.accept(event));
     nodes.ifPresent(
         listener -> {
           switch (kind) {

@@ -35,9 +35,9 @@ public final class NodeLookups {
   }
 
   /**
-   * Tells Vert.x who consumes an address. For nobody this node is named, where Vert.x finds nobody
-   * either, and the address is forgotten again: without a node, messages would wait for ever if
-   * Vert.x has heard of a change since it began to look.
+   * Passes the consumers of an address to Vert.x. If there are none, it names this node, where
+   * delivery fails too, and then invalidates the address. With an empty list, messages would wait
+   * for ever if the registrations had changed during the lookup.
    */
   public static Completable<List<RegistrationInfo>> consumersOf(
       String address,

@@ -62,7 +62,7 @@ final class ProcLocks {
             .compose(held -> held ? unlock(claim) : Future.succeededFuture());
   }
 
-  /** Hazelcast drops the locks of the side that is merged, and a lock cannot tell its holder. */
+  /** Hazelcast drops the locks of the side that is merged, and a lock cannot notify its holder. */
   void onMerged(String proc) {
     List<String> held =
         claims.values().stream()

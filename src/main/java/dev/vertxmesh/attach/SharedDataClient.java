@@ -55,7 +55,7 @@ final class SharedDataClient {
     this.context = Contexts.eventBus(vertx);
   }
 
-  /** Safe from any thread; completes on the caller's context. */
+  /** Thread-safe; completes on the caller's context. */
   Future<Payload> call(Operation operation, String name, Payload arguments) {
     Call call = new Call(operation, name, arguments.encode(), Contexts.promise(vertx));
     context.runOnContext(

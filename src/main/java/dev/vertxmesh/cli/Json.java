@@ -72,7 +72,7 @@ final class Json {
   /** The JSON object of {@code --conf}: inline, or in a file, with or without an {@code @}. */
   static JsonObject configuration(String given) {
     boolean isJson = given.stripLeading().startsWith("{");
-    String text = isJson ? given : file("--conf is JSON that begins with {, or a file", given);
+    String text = isJson ? given : file("--conf takes JSON that begins with {, or a file", given);
     try {
       if (!text.isBlank() && decode(text) instanceof JsonObject object) {
         return object;

@@ -224,8 +224,9 @@ final class Failover {
   }
 
   /**
-   * Hosts with later records may run instances that ours lack, until they return or those have
-   * stopped. The records of a persistent mesh are read from a majority of the disks.
+   * Hosts with newer records may run instances that our records lack, so the failover waits until
+   * those hosts return or the instances have stopped. The records of a persistent mesh are read
+   * from a majority of the disks.
    */
   private boolean isWaitingFor(List<String> unsynced, SpawnMesh spec) {
     Duration wait =

@@ -152,7 +152,7 @@ public final class MeshSpawnService extends VerticleBase {
         .compose(open -> controllers.start());
   }
 
-  /** The cluster may have forgotten the address. */
+  /** Registers the address again, because a membership change may have lost it. */
   private void onMembership(MembershipChange change) {
     if (change.addressesForgotten()) {
       consumers.forEach(this::reopen);

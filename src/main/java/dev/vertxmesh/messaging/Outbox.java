@@ -62,7 +62,7 @@ public final class Outbox implements Shareable {
     return true;
   }
 
-  /** A queue that leaves room for the calls to other procs. */
+  /** Creates a queue whose limit leaves memory for the calls to other procs. */
   Backlog newBacklog() {
     return new Backlog(limit / 2);
   }

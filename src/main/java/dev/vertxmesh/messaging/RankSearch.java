@@ -84,7 +84,9 @@ final class RankSearch {
     ask();
   }
 
-  /** Asks nothing before the next tick: the controller does not know yet what a proc said. */
+  /**
+   * Delays queries until the next tick, because the controller does not have the proc's report yet.
+   */
   void pause() {
     paused = true;
   }

@@ -11,7 +11,7 @@ import java.util.function.UnaryOperator;
  */
 public final class RankTable {
 
-  /** What is kept of one rank. */
+  /** The stored state of one rank. */
   public record Cell(Status status, long incarnation, long generation) {}
 
   /** How many ranks a chunk has. */

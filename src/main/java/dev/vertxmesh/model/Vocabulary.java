@@ -41,7 +41,7 @@ public enum Vocabulary {
     return named(ranks) + verb + end.cause().message() + seeLog(proc);
   }
 
-  /** What the cause of a stop says if requests outlasted its timeout. */
+  /** The text that the cause of a stop gets if requests outlasted its timeout. */
   public static String interrupted(int requests) {
     return requests == 1 ? "1 request was interrupted" : requests + " requests were interrupted";
   }

@@ -127,7 +127,7 @@ final class HazelcastFiles {
     }
   }
 
-  /** The system properties; but users without a name must not share a cluster. */
+  /** The system properties, adjusted so that users without a name do not share a cluster. */
   private static Properties variables() {
     Properties variables = new Properties();
     variables.putAll(System.getProperties());

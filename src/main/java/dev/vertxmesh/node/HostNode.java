@@ -198,7 +198,7 @@ public final class HostNode {
               Config config = HazelcastConfigs.load(options);
               requireTakeover(settings, config);
               UserDirectory.keepTemporaryFiles(settings);
-              // Before it joins, because frozen members delay every join.
+              // Terminate orphans before joining, because frozen members delay every join.
               return HostAgent.endLeftovers(settings, config.getClusterName());
             })
         .compose(

@@ -55,7 +55,7 @@ final class NodeApi {
   private Optional<ApiServer> server = Optional.empty();
 
   /**
-   * The API according to the settings; created before its node, and installed before anything
+   * Creates the API from the settings. It is created before its node, and installed before anything
    * starts.
    */
   NodeApi(Settings settings) {

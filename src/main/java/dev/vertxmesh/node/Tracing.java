@@ -125,7 +125,7 @@ final class Tracing implements VertxTracerFactory {
 
   private record Named<I, O>(VertxTracer<I, O> tracer) implements VertxTracer<I, O> {
 
-    /** "ask scores" on the way to a proc, and "scores" for the actor itself. */
+    /** Names a span: "ask scores" for the message to a proc, and "scores" for the actor itself. */
     private static String name(Object request, String operation) {
       if (!(request instanceof Message<?> message) || message.address() == null) {
         return operation;

@@ -231,7 +231,7 @@ final class Draft {
     }
   }
 
-  /** The times may differ, because each proc of a lost host is reported by itself. */
+  /** Ignores the times, because each proc of a lost host is reported separately. */
   private static boolean isSameEnd(MeshEvent one, MeshEvent other) {
     return one.next().equals(other.next())
         && one.status() == other.status()

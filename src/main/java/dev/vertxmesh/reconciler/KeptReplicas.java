@@ -14,9 +14,9 @@ import java.util.Optional;
 
 /**
  * The rules for start-first replicas of a service that have kept serving while their host was lost.
- * When the host returns, such a replica gets its rank back if that is down, or runs on a host with
- * more replicas. Otherwise it is drained once its replacement is ready. The actor of a clustered
- * replica shares the fate of its proc.
+ * When the host returns, such a replica gets its rank back if the rank is down, or runs on a host
+ * with more replicas. Otherwise it is drained once its replacement is ready. The actor of a
+ * clustered replica shares the fate of its proc.
  */
 final class KeptReplicas {
 
@@ -70,7 +70,7 @@ final class KeptReplicas {
     }
   }
 
-  /** The ranks of {@code leftover} that it gets back if it runs. */
+  /** The ranks that {@code leftover} gets back if it is still running. */
   Ranks wantedBack(Placed leftover) {
     Instance replica = leftover.instance();
     if (replica.status().isTerminating()) {

@@ -247,7 +247,9 @@ public final class Placer {
         .min(usage.preference(home));
   }
 
-  /** A move home may also even out the load of other meshes. It never oscillates. */
+  /**
+   * A migration to the home host may also balance the load of other meshes. It never oscillates.
+   */
   private static boolean improves(Host from, Host to, boolean isHome, Usage usage) {
     int surplus = usage.ranks(from) - usage.ranks(to);
     return surplus > 1 || (isHome && surplus == 1 && usage.load(from) - usage.load(to) > 1);

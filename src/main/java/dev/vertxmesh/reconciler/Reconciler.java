@@ -173,7 +173,7 @@ public final class Reconciler {
 
   private boolean isDisplaced(Slot slot, Target target) {
     Member member = slot.current().member();
-    // A service gives an actor up only for the lack of a proc.
+    // A service gives up an actor only when it has no proc.
     if (slot.current().isServing() || (draft.policy.service() && slot.hasFailed())) {
       return !member.name().equals(target.member().name());
     }

@@ -137,7 +137,10 @@ public record Rollout(
 
   // The watch
 
-  /** Whether a regression can roll the latest update back. A control always gets its verdict. */
+  /**
+   * Whether a regression can roll the latest update back. A control replica always gets its
+   * verdict.
+   */
   public boolean isWatched(long now) {
     return watch.filter(one -> now < one.until()).isPresent() || hasControl();
   }
@@ -146,7 +149,7 @@ public record Rollout(
     return watch.filter(Watch::controlled).isPresent();
   }
 
-  /** Whether a change to that version is the control. */
+  /** Whether a change to that version starts the control replica. */
   boolean isControl(int version) {
     return hasControl() && version == previous;
   }

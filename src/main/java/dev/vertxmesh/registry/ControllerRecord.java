@@ -35,7 +35,9 @@ public record ControllerRecord(
     generation = Objects.requireNonNullElse(generation, 0L);
   }
 
-  /** The list is a part of the state, because hosts of every release pass that on whole. */
+  /**
+   * Stores the list inside the state, because hosts of every release pass the state on unchanged.
+   */
   public static JsonObject listing(List<String> jars) {
     return JsonObject.of(
         JARS, JsonObject.of("version", JARS_VERSION, "names", new JsonArray(jars)));
@@ -55,7 +57,7 @@ public record ControllerRecord(
     return JsonObject.of(LINEAGE, Json.toJson(lineage).put("version", LINEAGE_VERSION));
   }
 
-  /** Controllers of earlier releases write none. */
+  /** The lineage of this record. Controllers of earlier releases do not write one. */
   public Lineage lineage() {
     return state.getValue(LINEAGE) instanceof JsonObject lineage
             && LINEAGE_VERSION.equals(lineage.getValue("version"))

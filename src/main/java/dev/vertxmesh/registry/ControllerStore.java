@@ -15,7 +15,7 @@ public interface ControllerStore {
     DISK
   }
 
-  /** The last record of a mesh, and the number of takeovers with which the caller continues it. */
+  /** The last record of a mesh, and the takeover count that the caller must use. */
   record Fenced(long takeovers, ControllerRecord record) {}
 
   /**

@@ -31,8 +31,8 @@ public record HostRecord(
     List<Integer> java) {
 
   /**
-   * Rises with each release that needs more of all hosts. 1 has standalone services, and 2 the
-   * options whose row in the table has that number.
+   * Increases with each release that needs a new capability on all hosts. Version 1 adds standalone
+   * services, and 2 the options that have that number in the option table.
    */
   public static final int PROTOCOL = 2;
 

@@ -116,7 +116,9 @@ public final class Membership implements Members {
         .toList();
   }
 
-  /** Where the members that hold data listen, as {@code host:port}: new members join them. */
+  /**
+   * Where the members that hold data listen, as {@code host:port}: new members join through them.
+   */
   public List<String> dataAddresses() {
     return source.view().members().stream().filter(Member::data).map(Member::address).toList();
   }
@@ -165,7 +167,7 @@ public final class Membership implements Members {
 
   /**
    * Calls the handler at each change from now on, on the context of the caller (a new one when
-   * called from outside of Vert.x), in order. A closed Vertx calls it no more.
+   * called from outside of Vert.x), in order. The calls stop when the Vertx is closed.
    */
   @Override
   public Registration watch(Handler<MembershipChange> handler) {

@@ -28,7 +28,9 @@ public final class Deadlines {
     return Scheduler.of(vertx).within(limit, what, future);
   }
 
-  /** How much of its deadline an actor may spend on earlier asks; the rest is for its own stop. */
+  /**
+   * The part of its deadline in which an actor may answer pending asks; the rest is for its stop().
+   */
   public static Duration forAnswers(Duration deadline) {
     return allButOne(PARTS_FOR_ANSWERS, deadline);
   }

@@ -58,7 +58,7 @@ public interface Scheduler extends Ticker {
    */
   Runnable every(Duration interval, Runnable task);
 
-  /** A random number between -1 and 1. */
+  /** Returns a random number between -1 and 1. */
   double jitter();
 
   /** The result of {@code future}, or a {@link TimeoutException} that names {@code what}. */

@@ -375,7 +375,7 @@ final class Replica {
   private void onMissing(String jar, Throwable failure) {
     if (missingJars.put(jar, failure) == null) {
       LOG.warn(
-          "host {} lacks {}, so the voters that have it cannot all leave: {}",
+          "host {} has no copy of {}, so at least one voter that has it must stay: {}",
           host,
           jar,
           failure.getMessage());

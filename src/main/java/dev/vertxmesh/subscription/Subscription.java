@@ -46,7 +46,7 @@ public final class Subscription {
   private volatile boolean active = true;
   private volatile boolean cancelled;
 
-  /** A subscription that the controller does not know yet. */
+  /** Creates a subscription that the controller does not know yet. */
   Subscription(
       String mesh,
       Ranks ranks,

@@ -172,7 +172,7 @@ public final class SubscriptionHub implements Shareable {
     return opening.get();
   }
 
-  /** The reply goes out as this returns; handlers are called later. */
+  /** The reply is sent when this returns; handlers are called later. */
   private Future<Void> onNotice(Notice notice) {
     MeshSubscription mesh = meshes.get(notice.mesh());
     if (mesh == null) {
@@ -231,7 +231,9 @@ public final class SubscriptionHub implements Shareable {
     all().forEach(MeshSubscription::onClusterLost);
   }
 
-  /** The cluster may have lost this node's address, and this node those of the others. */
+  /**
+   * Called when hosts return: the cluster may have lost this node's address, and this node theirs.
+   */
   private void onReturn() {
     Promise<Void> awaited = usable;
     int before = losses;

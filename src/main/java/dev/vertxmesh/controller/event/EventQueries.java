@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Answers the owner and the subscribers of a mesh, and those who read its events. */
+/** Serves the requests of a mesh's owner and subscribers, and queries of its events. */
 public record EventQueries(
     MeshView mesh, EventPublisher publisher, RankEvents events, OwnerNotifier owner) {
 

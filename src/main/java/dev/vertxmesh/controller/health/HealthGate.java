@@ -30,8 +30,8 @@ import java.util.function.Predicate;
 
 /**
  * Judges the instances that a rolling update has started by the traffic of their procs. One is
- * unhealthy if its health path fails, or if clearly more of its requests fail than of the old
- * version's. A service is only judged so while no replica of its old version serves.
+ * unhealthy if its health path fails, or if clearly more of its requests fail than in the old
+ * version. A service uses this gate only while no replica of its old version serves.
  */
 public final class HealthGate {
 

@@ -181,7 +181,9 @@ record MonitoredService(MeshView mesh, PlanLoop loop, EventPublisher publisher, 
             });
   }
 
-  /** A command may have overtaken the decision. One that is not stored is made again. */
+  /**
+   * Stores a decision unless a command has made it obsolete. If the write fails, it is made again.
+   */
   private Future<Void> edit(Predicate<Desired> applies, UnaryOperator<Intent> change) {
     return loop.edit(
         intent ->

@@ -209,7 +209,7 @@ public final class BeforeUpdateRunner {
   }
 
   /**
-   * The host read its clock before this one is read, so its deadline is not after the stored one.
+   * The host read its clock before this node does, so its deadline is never after the stored one.
    */
   private Future<Void> start(Deployment waiting, BeforeUpdate run, RunState state) {
     if (!mayAct()) {

@@ -58,7 +58,7 @@ public final class CurrentMesh implements MeshView {
   long reserved;
   long terminations;
 
-  /** How many things must complete before steps are sent and callers answered. */
+  /** The number of pending preconditions that delay steps and replies. */
   int holds;
 
   /** How many requests are being stored. */

@@ -113,7 +113,9 @@ public final class PlanInput implements PlanLoop {
     run();
   }
 
-  /** Stops the mesh, whether or not that can be stored. A request has stored it before. */
+  /**
+   * Stops the mesh, whether or not that can be stored. A requested stop has already been stored.
+   */
   public void terminate(Stop stop, boolean byOwner) {
     mesh.desired = mesh.desired.terminate(stop, byOwner);
     succession.onTerminating();

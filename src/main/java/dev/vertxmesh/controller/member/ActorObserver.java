@@ -196,7 +196,9 @@ final class ActorObserver implements MemberObserver {
     return polls;
   }
 
-  /** An actor that no record names would make its proc refuse every restart. */
+  /**
+   * Also polls the procs of restarting ranks: an unrecorded actor there would block every restart.
+   */
   private void addProcsOfRestarts(Map<Member, Ranks> members) {
     for (Assignment one : mesh.assignments().slots()) {
       Member proc = one.slot().current().member();

@@ -7,7 +7,7 @@ import dev.vertxmesh.reconciler.Slot;
 import io.vertx.core.Future;
 import java.util.List;
 
-/** Which members a mesh has, and which ranks each of them has. */
+/** The members of a mesh, and the ranks of each. */
 public interface MemberShape {
 
   /** What a successor needs beside the state of the reconciler. */

@@ -18,7 +18,7 @@ import java.util.List;
 /** Moves the procs of a mesh away from a host that asks for it. */
 record ProcDrains(MeshView mesh, PlanLoop loop, HostSurvey survey) {
 
-  /** Answered once the procs have left the host; refused if some could, and did not. */
+  /** Replies once the procs have left the host. Fails if some could have migrated, but did not. */
   Future<Ack> onLeaveHost(LeaveHost request) {
     if (!mesh.policy().relocates() || !request.mesh().equals(mesh.scope().mesh())) {
       return Future.succeededFuture(Ack.YES);

@@ -72,7 +72,7 @@ record ProcShape(
             .formatted(needed, available, MeshSettings.HOST_MAX_PROCS));
   }
 
-  /** Actors would stop with their procs. */
+  /** Refuses to remove procs that run actors, because the actors would stop with them. */
   private Future<Void> requireUnused(Ranks surplus) {
     List<String> ids = surplus.stream().mapToObj(rank -> mesh.scope().procId(rank, 1)).toList();
     Predicate<String> isSurplus =

@@ -65,7 +65,10 @@ public record ReportReader(MeshView mesh, PlanLoop loop, RankEvents events) {
     loop.verify(member::equals, reports);
   }
 
-  /** A predecessor may have started it, and a proc that has forgotten that would start it again. */
+  /**
+   * A predecessor may have started the instance, and a proc that has forgotten it would start it
+   * again.
+   */
   private boolean mayBeForgotten(Placed unsent, StateReport report) {
     return mesh.scope().kind() == Policy.Kind.ACTORS
         && !report.known()

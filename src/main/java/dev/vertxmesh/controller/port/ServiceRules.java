@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the versions of a service ask of its controller. During an update two versions run, and the
- * more cautious of their options holds.
+ * The rules that the versions of a service impose on its controller. During an update two versions
+ * run, and the more conservative of their options applies.
  */
 public record ServiceRules(Versions versions, Rollout rollout) {
 
@@ -37,7 +37,7 @@ public record ServiceRules(Versions versions, Rollout rollout) {
     return longest(OptionTable.START_TIMEOUT::of);
   }
 
-  /** The deadline of a stop that leaves the requests their stop timeout. */
+  /** The stop deadline that gives requests their full stop timeout. */
   public Optional<Duration> stopDeadline() {
     return longest(OptionTable.STOP_TIMEOUT::of).map(Deadlines::toAnswerFor);
   }

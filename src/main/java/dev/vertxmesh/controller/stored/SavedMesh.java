@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What a controller leaves to its successor, beside what their agents know.
+ * The state that a controller saves for its successor, which learns the rest from the agents.
  *
  * <p>It is stored in {@link Format2}. Format 1 is written beside that, so that a host of an earlier
  * release can still take over.

@@ -245,7 +245,7 @@ public final class LostNodes {
     boolean answered = restarted.hasAnswered(member);
     boolean mayOutlive =
         mesh.serviceRules().isStandalone(instance) && !answered && !quorum.isForgotten(node);
-    // Only a host that has the state directory of its predecessor can speak for a stop-first rank.
+    // Only a host that has the state directory of its predecessor can vouch for a stop-first rank.
     if (observer.isGone(member) || (quorum.isDead(node) && !mayOutlive) || (kept && answered)) {
       return true;
     }
