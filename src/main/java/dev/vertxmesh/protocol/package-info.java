@@ -13,8 +13,8 @@
  * message means what it meant before.
  *
  * <ul>
- *   <b>Replies, reports, notices and registry records</b> may gain fields at any time: every
- *   version ignores those that it does not know.
+ *   <li><b>Replies, reports, notices and registry records</b> may gain fields at any time: every
+ *       version ignores those that it does not know.
  *   <li><b>Requests and commands</b> carry a new field only if they need it: {@code null} or an
  *       empty {@code Optional} is left out. The first release refuses an unknown field, and names
  *       it. <b>Commands from controllers</b> (listed in {@link

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.vertxmesh.FreePorts;
 import dev.vertxmesh.cli.Callers.Caller;
 import dev.vertxmesh.process.Jdks;
 import dev.vertxmesh.real.Lan;
@@ -19,83 +20,92 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Deploys each application of {@code src/it/applications} with two replicas, and updates it under
- * load. The host has a network namespace of its own, with the documented sysctl. Each application
- * runs on one JDK; {@code -Dapplications.matrix=true} runs each on 17 and 25.
+ * load. All share one host, which has a network namespace with the documented sysctl.
  *
  * <p>The applications answer with their version and their process id.
  */
 final class ApplicationsIT {
 
   private static final Path BUILT = Path.of("target/it-standalone/applications").toAbsolutePath();
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int REPLICAS = 2;
   private static final short GOING_AWAY = 1001;
 
-  @AutoClose private final LocalCluster cluster = new LocalCluster();
-  private final Path folder = cluster.folder();
+  private static LocalCluster cluster;
+  private static Lan lan;
 
-  /** Ports are booked across namespaces: these are below the range that other tests draw from. */
-  private final int port = ThreadLocalRandom.current().nextInt(20_000, 30_000);
-
-  private final int tlsPort = port + 1;
-  private final int tcpPort = port + 2;
-
-  private Lan lan;
-  private Callers callers;
+  @TempDir private Path folder;
+  private final int port = FreePorts.one();
+  private final int tlsPort = FreePorts.one();
+  private final int tcpPort = FreePorts.one();
+  private final Callers callers = new Callers(lan.machine(0).address());
   private Path java;
 
-  static IntStream jdk17() {
-    return Boolean.getBoolean("applications.matrix") ? IntStream.of(17, 25) : IntStream.of(17);
-  }
-
-  static IntStream jdk25() {
-    return Boolean.getBoolean("applications.matrix") ? IntStream.of(17, 25) : IntStream.of(25);
-  }
-
-  @BeforeEach
-  void createNetwork() {
+  @BeforeAll
+  static void startHost() throws IOException {
     assumeTrue(Lan.isPermitted(), "a network namespace needs root and the command ip");
+    String jdk17 = "mesh.host.java=" + Jdks.java(17);
+    String jdk25 = "mesh.host.jdks=" + Jdks.java(25).getParent().getParent();
+    cluster = new LocalCluster();
     lan = Lan.of(1);
     lan.machine(0).setNetworkParameter("ipv4/tcp_migrate_req", 1);
-    callers = new Callers(lan.machine(0).address());
+    List<String> launcher = lan.machine(0).command(List.of(LocalCluster.LAUNCHER));
+    cluster.start(launcher, "alpha", jdk17, jdk25).awaitUp();
   }
 
   @AfterEach
-  void killAll() {
-    cluster.killAll();
+  void stopService() {
+    callers.close();
+    cluster.stopServices();
+  }
+
+  @AfterAll
+  static void killAll() {
     if (lan != null) {
-      callers.close();
+      cluster.close();
       lan.close();
     }
   }
 
   @ParameterizedTest(name = "Vert.x 4.5 on JDK {0}")
-  @MethodSource("jdk17")
+  @ValueSource(ints = {17, 25})
+  @Tag("full")
   void vertx4(int jdk) throws IOException {
     updateAllProtocols(jdk, BUILT.resolve("vertx4/target/vertx4-fat.jar"));
   }
 
-  @ParameterizedTest(name = "Vert.x 5.0 with epoll and Micrometer on JDK {0}")
-  @MethodSource("jdk25")
-  void vertx5(int jdk) throws IOException {
+  @Test
+  void vertx5OnJdk25() throws IOException {
+    vertx5(25);
+  }
+
+  @Test
+  @Tag("full")
+  void vertx5OnJdk17() throws IOException {
+    vertx5(17);
+  }
+
+  /** Vert.x 5.0 with epoll and Micrometer. */
+  private void vertx5(int jdk) throws IOException {
     updateAllProtocols(jdk, BUILT.resolve("vertx5/target/vertx5-fat.jar"));
 
     assertThat(await(callers.once(port, "/transport"))).isEqualTo("native");
     await(callers.once(port, "/throw-later"));
     Awaitility.await("the application's own metrics and exception handler")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(await(callers.once(port, "/metrics")))
@@ -103,7 +113,8 @@ final class ApplicationsIT {
   }
 
   @ParameterizedTest(name = "a generated Vert.x 5 project with a local codec on JDK {0}")
-  @MethodSource("jdk17")
+  @ValueSource(ints = {17, 25})
+  @Tag("full")
   void generated(int jdk) throws IOException {
     Path jar = BUILT.resolve("generated/target/generated-fat.jar");
     deploy(jdk, jar, "--standalone", "--conf={\"port\":\"" + port + "\"}");
@@ -114,7 +125,8 @@ final class ApplicationsIT {
   }
 
   @ParameterizedTest(name = "Quarkus on JDK {0}")
-  @MethodSource("jdk25")
+  @ValueSource(ints = {17, 25})
+  @Tag("full")
   void quarkus(int jdk) throws IOException {
     Path directory = BUILT.resolve("quarkus/target/quarkus-app");
     deploy(jdk, directory, "--main=quarkus-run.jar", "--env=PORT=" + port);
@@ -125,7 +137,8 @@ final class ApplicationsIT {
   }
 
   @ParameterizedTest(name = "Spring Boot on JDK {0}")
-  @MethodSource("jdk17")
+  @ValueSource(ints = {17, 25})
+  @Tag("full")
   void springBoot(int jdk) throws IOException {
     Path jar = BUILT.resolve("spring-boot/target/spring-boot.jar");
     deploy(jdk, jar, "--health=/health", "--", "--server.port=" + port);
@@ -187,11 +200,13 @@ final class ApplicationsIT {
   private void deploy(int jdk, Path application, String... options) throws IOException {
     assertThat(application).as("built by mvn verify").exists();
     java = Jdks.java(jdk);
-    List<String> launcher = lan.machine(0).command(List.of(LocalCluster.LAUNCHER));
-    cluster.start(launcher, "alpha", "mesh.host.java=" + java).awaitUp();
     List<String> all =
         new ArrayList<>(
-            List.of("--replicas=" + REPLICAS, "--min-healthy=1s", "--start-timeout=100s"));
+            List.of(
+                "--java=" + jdk,
+                "--replicas=" + REPLICAS,
+                "--min-healthy=1s",
+                "--start-timeout=100s"));
     all.addAll(List.of(options));
     meshDeploy(application, all);
   }
@@ -206,7 +221,7 @@ final class ApplicationsIT {
     awaitAllCallersAt("2");
     awaitReplicas("2");
     Awaitility.await("the exit of the old replicas")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> old.stream().noneMatch(ProcessHandle::isAlive));
     await(callers.stop());
     System.out.println(application.getFileName() + " on " + java + ": " + callers.all());
@@ -217,7 +232,7 @@ final class ApplicationsIT {
   private void awaitAllCallersAt(String version) {
     for (Caller caller : callers.all()) {
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .untilAsserted(
               () ->
                   assertThat(caller.answers)
@@ -230,7 +245,7 @@ final class ApplicationsIT {
   private List<ProcessHandle> awaitReplicas(String version) {
     List<ProcessHandle> replicas =
         Awaitility.await("answers of all replicas of version " + version)
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .until(() -> answering(version), found -> found.size() == REPLICAS);
     assertThat(replicas)
         .allSatisfy(replica -> assertThat(replica.info().command()).contains(java.toString()));
@@ -248,7 +263,8 @@ final class ApplicationsIT {
   }
 
   private void meshDeploy(Path application, List<String> options) {
-    List<String> all = new ArrayList<>(List.of("deploy", application.toString(), "--name=shop"));
+    List<String> all =
+        new ArrayList<>(List.of("deploy", application.toString(), "--name=shop" + port));
     all.addAll(options);
     cluster.mesh(0, all.toArray(String[]::new));
   }

@@ -2,6 +2,7 @@ package dev.vertxmesh.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.real.RealCluster;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -14,12 +15,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The command as users run it, beside one host; each case goes on where the one before ended. */
+/** The command as users run it, beside one host; each test continues from the previous one. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class MeshCommandIT {
@@ -62,7 +64,7 @@ final class MeshCommandIT {
 
   @Test
   @Order(1)
-  @DisplayName("spawn, and look at it through the host's socket, although HTTP over TCP is off")
+  @DisplayName("meshes are spawned and described through the host's socket, with the HTTP port off")
   void spawn() {
     assertThat(mesh("spawn", "procs", "pool", "--procs=2").succeeds().stdout())
         .contains("Mesh pool is up: 2 procs, hosts=1,procs=2.");
@@ -79,7 +81,7 @@ final class MeshCommandIT {
 
   @Test
   @Order(2)
-  @DisplayName("ask and cast, all ranks and some")
+  @DisplayName("ask and cast reach all ranks, or the selected ones")
   void messages() {
     String asked = mesh("ask", "pi/1,3", "tally", "--json").succeeds().stdout();
     assertThat(new JsonArray(asked))
@@ -110,7 +112,7 @@ final class MeshCommandIT {
 
   @Test
   @Order(3)
-  @DisplayName("top draws anew until it is told to end")
+  @DisplayName("top shows the running actors until it is terminated")
   void top() {
     try (MeshProcess top =
         MeshProcess.startInTerminal(folder, "top", "--cluster=" + cluster.name())) {
@@ -120,18 +122,28 @@ final class MeshCommandIT {
 
   @Test
   @Order(4)
-  @DisplayName("drill kills a proc, and measures until the event comes")
+  @DisplayName("drill kills a proc, and its exit code says whether the event came in time")
   void drill() {
-    JsonObject drill = new JsonObject(mesh("drill", "kill", "pi/3", "--json").succeeds().stdout());
-    assertThat(drill.getJsonObject("event").getString("ranks")).isEqualTo("2-3");
-    assertThat(drill.getInteger("measured-ms")).isLessThan(drill.getInteger("within-ms"));
-    assertThat(mesh("events", "pi").succeeds().stdout()).contains("killed by signal 9 (KILL)");
+    Result result = mesh("drill", "kill", "pi/3", "--json");
+
+    assertThat(result.stdout()).as(result.stderr()).contains("measured-ms");
+    JsonObject drill = new JsonObject(result.stdout());
+    // The outcome depends on the machine's load. DetectionTimeIT asserts the bound.
+    if (result.code() == ExitCode.OK.number()) {
+      assertThat(drill.getJsonObject("event").getString("ranks")).isEqualTo("2-3");
+      assertThat(drill.getLong("measured-ms")).isLessThanOrEqualTo(drill.getLong("within-ms"));
+    } else {
+      assertThat(result.code()).isIn(ExitCode.NOTICED_LATE.number(), ExitCode.UNNOTICED.number());
+      assertThat(drill.getLong("measured-ms")).isGreaterThanOrEqualTo(drill.getLong("within-ms"));
+    }
+    RealCluster.eventually(
+        () -> assertThat(cluster.mesh(0, "events", "pi")).contains("killed by signal 9 (KILL)"));
   }
 
   @Test
   @Order(5)
-  @DisplayName("kill, drain and stop say what they ended; events --follow ends with the mesh")
-  void ends() {
+  @DisplayName("kill and drain report what they stopped; events --follow exits with the mesh")
+  void killAndDrain() {
     try (MeshProcess events = cluster.launch("events", "pi", "--follow")) {
       events.awaitAnswer("KILL");
       assertThat(mesh("kill", "pi/0").succeeds().stdout()).contains("Killed rank 0 of mesh pi.");
@@ -144,7 +156,8 @@ final class MeshCommandIT {
 
   @Test
   @Order(6)
-  @DisplayName("run: TERM ends all that it started; a verticle that fails makes the exit code 1")
+  @DisplayName(
+      "run: SIGTERM stops all that it started; a verticle that fails makes the exit code 1")
   void run() throws IOException {
     String jar = UserJar.in(folder).toString();
     try (MeshProcess run = MeshProcess.start(folder, "run", "-cp", jar, UserJar.TYPE);
@@ -161,6 +174,7 @@ final class MeshCommandIT {
   @Test
   @Order(7)
   @DisplayName("the second start of a host, and of a client, uses the class archive of the first")
+  @Tag("full")
   void classArchives(@TempDir Path own) throws IOException {
     Path link =
         Files.createSymbolicLink(own.resolve("mesh"), Path.of("launcher/mesh").toRealPath());

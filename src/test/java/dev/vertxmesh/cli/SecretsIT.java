@@ -9,14 +9,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Neither the values of a service nor the paths of its clients appear in reports about it. */
 final class SecretsIT {
 
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String[] SECRETS = {"abc12345", "tiger", "0pen5esame"};
   private static final String FEED = "/feeds/FqLxTzbRkVwHs/calendar.ics";
   private static final String SOURCE =
@@ -56,25 +60,35 @@ final class SecretsIT {
       }
       """;
 
-  @AutoClose private final LocalCluster cluster = new LocalCluster();
-  private final Path folder = cluster.folder();
-  @AutoClose private final MockEndpoint endpoint = new MockEndpoint();
+  @AutoClose private static LocalCluster cluster;
+  @AutoClose private static MockEndpoint endpoint;
+  private static MeshProcess host;
 
-  private MeshProcess host;
+  @TempDir private Path folder;
+  private final int port = FreePorts.one();
+  private final String service = "shop" + port;
   private Path jar;
-  private int port;
+
+  @BeforeAll
+  static void startHost() {
+    cluster = new LocalCluster();
+    endpoint = new MockEndpoint();
+    host = cluster.up("alpha", "mesh.host.webhook=" + endpoint.url());
+  }
+
+  @AfterEach
+  void stopService() {
+    cluster.stopServices();
+  }
 
   @BeforeEach
-  void start() throws IOException {
-    port = FreePorts.one();
-    host = cluster.start("alpha", "mesh.host.webhook=" + endpoint.url());
+  void build() throws IOException {
     Path classes = UserJar.compile(folder.resolve("Shop.java"), SOURCE, folder.resolve("classes"));
     jar = UserJar.pack(classes, Files.createDirectory(folder.resolve("app")).resolve("shop.jar"));
-    host.awaitUp();
   }
 
   @Test
-  void standalone() throws IOException {
+  void areMaskedForAStandaloneService() throws IOException {
     for (String library : System.getProperty("java.class.path").split(":", -1)) {
       if (library.matches(".*/(vertx-(core|web|auth)|netty-|jackson-core)[^/]*\\.jar")) {
         Files.copy(Path.of(library), jar.resolveSibling(Path.of(library).getFileName()));
@@ -83,12 +97,13 @@ final class SecretsIT {
     deploy(jar.getParent(), "--standalone", "--main=Shop");
     assertMasked(
         cluster.transcript(
-            1, "deploy", "--name=shop", "--env=MODE=next", "--before-update=migrate"));
+            1, "deploy", "--name=" + service, "--env=MODE=next", "--before-update=migrate"));
     assertNothingLeaks();
   }
 
   @Test
-  void clustered() {
+  @Tag("full")
+  void areMaskedForAClusteredService() {
     deploy(jar, "--clustered", "--verticle=Shop");
     assertNothingLeaks();
   }
@@ -100,7 +115,7 @@ final class SecretsIT {
         upload.toString(),
         runtime,
         entryPoint,
-        "--name=shop",
+        "--name=" + service,
         "--env=PORT=" + port,
         "--env=PROFILE=prod",
         "--env=DB_URL=jdbc:x://db?password=abc12345",
@@ -111,24 +126,24 @@ final class SecretsIT {
   private void assertNothingLeaks() {
     HttpLoad.once(port, "/handled");
     await()
-        .atMost(PATIENCE)
-        .until(() -> cluster.transcript(0, "describe", "shop").contains("/handled"));
-    assertThat(cluster.transcript(0, "describe", "shop", "--json")).doesNotContain(SECRETS);
+        .atMost(TIMEOUT)
+        .until(() -> cluster.transcript(0, "describe", service).contains("/handled"));
+    assertThat(cluster.transcript(0, "describe", service, "--json")).doesNotContain(SECRETS);
     HttpLoad.once(port, "/uncaught");
 
-    assertMasked(cluster.transcript(1, "deploy", "--name=shop", "--env=MODE=broken"));
-    await().atMost(PATIENCE).until(() -> notifications().contains("no driver"));
+    assertMasked(cluster.transcript(1, "deploy", "--name=" + service, "--env=MODE=broken"));
+    await().atMost(TIMEOUT).until(() -> notifications().contains("no driver"));
 
     try (HttpLoad load = new HttpLoad(port, FEED)) {
-      cluster.transcript(1, "deploy", "--name=shop", "--env=MODE=worse");
+      cluster.transcript(1, "deploy", "--name=" + service, "--env=MODE=worse");
       assertThat(load.answers()).isNotEmpty();
     }
-    await().atMost(PATIENCE).until(() -> notifications().contains("is worse"));
+    await().atMost(TIMEOUT).until(() -> notifications().contains("is worse"));
 
     assertMasked(notifications());
     assertThat(notifications()).contains("GET /feeds/＊").doesNotContain("FqLxTzbRkVwHs");
-    assertMasked(cluster.transcript(0, "events", "shop", "--full"));
-    assertMasked(cluster.transcript(0, "describe", "shop", "--json"));
+    assertMasked(cluster.transcript(0, "events", service, "--full"));
+    assertMasked(cluster.transcript(0, "describe", service, "--json"));
     assertThat(host.answers() + host.remarks()).doesNotContain(SECRETS);
   }
 
@@ -141,6 +156,7 @@ final class SecretsIT {
 
   private String notifications() {
     return endpoint.messages().stream()
+        .filter(message -> service.equals(message.getString("service", service)))
         .map(message -> message.getString("text"))
         .toList()
         .toString();

@@ -55,6 +55,7 @@ class PartitionIT {
 
   @Test
   @DisplayName("split and heal: cut-off ranks stop by themselves, are reported once, run once")
+  @Tag("full")
   void splitAndHeal() {
     try (LanCluster cluster = LanCluster.start(2, directory)) {
       Mesh mesh = cluster.mesh();
@@ -163,6 +164,7 @@ class PartitionIT {
 
   @Test
   @DisplayName("the only host dies and returns: calls fail at once, then a client spawns again")
+  @Tag("full")
   void onlyHostDiesAndReturns() {
     try (LanCluster cluster = LanCluster.start(1, directory)) {
       Mesh mesh = cluster.mesh();
@@ -198,6 +200,7 @@ class PartitionIT {
 
   @Test
   @DisplayName("all hosts restart: a singleton is created again, unless it was stopped")
+  @Tag("full")
   void singletonOutlivesAllHosts() {
     try (LanCluster cluster = LanCluster.start(1, directory)) {
       Mesh mesh = cluster.mesh();
@@ -227,6 +230,7 @@ class PartitionIT {
 
   @Test
   @DisplayName("after a restart of all hosts, two regain quorum while the third drops all packets")
+  @Tag("full")
   void restartBesideASilentMachine() {
     assumeTrue(Lan.hasFirewall(), "needs the command nft");
     try (LanCluster cluster = LanCluster.start(3, directory)) {
@@ -246,6 +250,7 @@ class PartitionIT {
 
   @Test
   @DisplayName("behind a firewall that rejects packets, a singleton ends before it is replaced")
+  @Tag("full")
   void rejectingFirewall() {
     assumeTrue(Lan.hasFirewall(), "needs the command nft");
     try (LanCluster cluster = LanCluster.start(3, directory)) {
@@ -273,6 +278,7 @@ class PartitionIT {
 
   @Test
   @DisplayName("two hosts lose each other, and both see the third: one stays out, all ranks run")
+  @Tag("full")
   void halfConnectedHost() {
     assumeTrue(Lan.hasFirewall(), "needs the command nft");
     try (LanCluster cluster = LanCluster.start(3, directory)) {

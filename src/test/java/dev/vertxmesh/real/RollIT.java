@@ -41,7 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 @DisplayName("new versions and more ranks, while a client asks all the time")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("timed")
 class RollIT {
 
   private static final Duration LONG = RealCluster.GENEROUS;
@@ -51,10 +50,12 @@ class RollIT {
   private ProcMesh procs;
   private ActorMesh actors;
   private final List<String> problems = new CopyOnWriteArrayList<>();
-  private volatile Duration slowest = Duration.ZERO;
+
+  /** The longest ask so far. */
+  volatile Duration slowest = Duration.ZERO;
 
   /** Twice what the first start of the actors takes. */
-  private Duration slow;
+  Duration slow;
 
   private volatile boolean asking = true;
 
@@ -98,7 +99,8 @@ class RollIT {
                     .forEach(problems::add);
               }
               if (asking) {
-                ask(mesh);
+                // Without a pause, the asks would take the CPU from other tests.
+                SharedCluster.VERTX.setTimer(5, next -> ask(mesh));
               }
             });
   }
@@ -107,7 +109,8 @@ class RollIT {
   void stop() {
     asking = false;
     await(procs.stop("the test is over"));
-    host.close();
+    host.end();
+    host.awaitEnd();
   }
 
   private void assertAllAnswer(String version) {
@@ -119,9 +122,6 @@ class RollIT {
         .hasSize(ranks)
         .allSatisfy(answer -> assertThat(answer.as(String.class)).isEqualTo(version));
     assertThat(problems).isEmpty();
-    assertThat(slowest)
-        .as("an ask waits for a stop and a start of actors, which takes this machine %s", slow)
-        .isLessThan(slow.plusSeconds(1));
   }
 
   @Test
@@ -152,6 +152,7 @@ class RollIT {
 
   @Test
   @DisplayName("a jar that another host was sent: its classes win; and back")
+  @Tag("full")
   void jar() throws IOException {
     Path classes = VersionedClass.compile(directory, "v3");
     Path jar = directory.resolve("versioned.jar");

@@ -1,5 +1,6 @@
 package dev.vertxmesh.real;
 
+import dev.vertxmesh.FreePorts;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.metrics.Exposition;
@@ -37,6 +38,9 @@ final class WatchedHost implements AutoCloseable {
   WatchedHost(Path directory, Map<String, String> more) {
     Map<String, String> settings = new HashMap<>(RealCluster.SLOW_STARTS);
     settings.put("mesh.cluster.name", "watched-" + UUID.randomUUID());
+    int port = FreePorts.one();
+    settings.put("mesh.cluster.port", Integer.toString(port));
+    settings.put("mesh.cluster.members", "127.0.0.1:" + port);
     settings.put("mesh.host.name", "alpha");
     settings.put("mesh.host.directory", directory.toString());
     settings.put("mesh.admin.port", "0");

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -301,6 +302,7 @@ class SettingsSourcesTest {
   @Test
   @Timeout(5)
   @DisplayName("a file of nonsense is refused at once")
+  @Tag("slow")
   void nonsense() throws IOException {
     String many = IntStream.range(0, 10_000).mapToObj(i -> "k" + i + "=1\n").collect(joining());
     SettingsLayer unknown = SettingsLayer.file("f", new StringReader(many));
