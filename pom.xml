@@ -519,7 +519,21 @@
           <!-- The API, as PublicApiTest defines it: the entry points, and the types in their signatures. -->
           <sourceFileIncludes>
             <include>dev/vertxmesh/*.java</include>
-            <include>dev/vertxmesh/model/*.java</include>
+            <include>dev/vertxmesh/model/Cause.java</include>
+            <include>dev/vertxmesh/model/Exit.java</include>
+            <include>dev/vertxmesh/model/Extent.java</include>
+            <include>dev/vertxmesh/model/FailureKind.java</include>
+            <include>dev/vertxmesh/model/KeyMapping.java</include>
+            <include>dev/vertxmesh/model/MeshEvent.java</include>
+            <include>dev/vertxmesh/model/MeshKind.java</include>
+            <include>dev/vertxmesh/model/Ranks.java</include>
+            <include>dev/vertxmesh/model/Region.java</include>
+            <include>dev/vertxmesh/model/Restart.java</include>
+            <include>dev/vertxmesh/model/Secrets.java</include>
+            <include>dev/vertxmesh/model/Status.java</include>
+            <include>dev/vertxmesh/model/UpdateOrder.java</include>
+            <include>dev/vertxmesh/model/ValueMesh.java</include>
+            <include>dev/vertxmesh/model/package-info.java</include>
             <include>dev/vertxmesh/testing/*.java</include>
             <include>dev/vertxmesh/metrics/MeshMetrics.java</include>
             <include>dev/vertxmesh/node/ClientNode.java</include>
@@ -543,18 +557,17 @@
             <include>dev/vertxmesh/subscription/Subscription.java</include>
             <include>dev/vertxmesh/verdict/Verdict.java</include>
           </sourceFileIncludes>
-          <sourceFileExcludes>
-            <exclude>dev/vertxmesh/model/GuardedThrowables.java</exclude>
-            <exclude>dev/vertxmesh/model/LogText.java</exclude>
-            <exclude>dev/vertxmesh/model/NameRules.java</exclude>
-            <exclude>dev/vertxmesh/model/Notice.java</exclude>
-            <exclude>dev/vertxmesh/model/Phase.java</exclude>
-            <exclude>dev/vertxmesh/model/ProbeUrl.java</exclude>
-            <exclude>dev/vertxmesh/model/RankHistory.java</exclude>
-            <exclude>dev/vertxmesh/model/RankReport.java</exclude>
-            <exclude>dev/vertxmesh/model/RankTable.java</exclude>
-            <exclude>dev/vertxmesh/model/Vocabulary.java</exclude>
-          </sourceFileExcludes>
+          <!-- Internal types are read from the jar. If Javadoc 17 finds their sources, it crashes at a type that is nested in a record. -->
+          <additionalOptions>
+            <option>-sourcepath ''</option>
+          </additionalOptions>
+          <additionalDependencies>
+            <additionalDependency>
+              <groupId>${project.groupId}</groupId>
+              <artifactId>${project.artifactId}</artifactId>
+              <version>${project.version}</version>
+            </additionalDependency>
+          </additionalDependencies>
         </configuration>
         <executions>
           <execution>
