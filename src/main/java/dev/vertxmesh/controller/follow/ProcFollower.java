@@ -17,6 +17,7 @@ import dev.vertxmesh.reconciler.Assignments;
 import dev.vertxmesh.reconciler.Assignments.Assignment;
 import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Change.Stage;
+import dev.vertxmesh.reconciler.Instance;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed.Drain;
 import dev.vertxmesh.reconciler.Observed.Fault;
@@ -26,6 +27,7 @@ import dev.vertxmesh.reconciler.Shape;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,12 @@ public final class ProcFollower {
   private static final Duration LONG_POLL_WAIT = Duration.ofMillis(500);
   private static final Duration WARM_UP = Duration.ofSeconds(1);
 
+  /**
+   * How long the proc of a replica is kept for a stop that it does not begin. A replica has no
+   * lease that would expire, and its host can still stop the whole proc.
+   */
+  private static final Duration MAX_IGNORED_STOP = Duration.ofSeconds(30);
+
   private final MeshView mesh;
   private final PlanLoop loop;
   private final EventPublisher publisher;
@@ -47,6 +55,9 @@ public final class ProcFollower {
 
   /** By proc rank, the latest failure of an actor on a restarted or updated proc. */
   private final Map<Integer, Fault> failures = new LinkedHashMap<>();
+
+  /** The replicas that have not begun their stop, and since when. */
+  private final Map<Instance, Long> pendingStops = new HashMap<>();
 
   public ProcFollower(MeshView mesh, PlanLoop loop, EventPublisher publisher, ProcWatcher procs) {
     this.mesh = mesh;
@@ -116,6 +127,24 @@ public final class ProcFollower {
       }
     }
     loop.endDrains((host, drain) -> !runsOn(host));
+    if (mesh.policy().keepsReplicas()) {
+      trackPendingStops(plan.assignments());
+    }
+  }
+
+  private void trackPendingStops(Assignments assignments) {
+    List<Instance> pending =
+        assignments.leftovers().stream()
+            .map(Placed::instance)
+            .filter(actor -> actor.stop().isPresent() && !actor.status().isTerminating())
+            .toList();
+    pendingStops.keySet().retainAll(pending);
+    pending.forEach(actor -> pendingStops.putIfAbsent(actor, mesh.now()));
+  }
+
+  private boolean ignoresStop(Instance actor) {
+    long now = mesh.now();
+    return now - pendingStops.getOrDefault(actor, now) >= MAX_IGNORED_STOP.toMillis();
   }
 
   private Fault fault(Member proc, String cause) {
@@ -155,6 +184,7 @@ public final class ProcFollower {
               && assignments.leftovers().contains(placed);
       if (!mesh.isLost(proc)
           && !kept
+          && !ignoresStop(placed.instance())
           && !held.containsAll(placed.ranks())
           && procs.targets().stream().noneMatch(target -> target.member().equals(proc))) {
         busy.add(proc.rank());

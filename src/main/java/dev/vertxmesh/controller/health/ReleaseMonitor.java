@@ -2,11 +2,13 @@ package dev.vertxmesh.controller.health;
 
 import dev.vertxmesh.controller.health.MonitoredService.Replica;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Vocabulary;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.service.OptionTable;
 import dev.vertxmesh.reconciler.Observed.Check;
 import dev.vertxmesh.reconciler.Observed.Fault;
 import dev.vertxmesh.reconciler.Rollout;
+import dev.vertxmesh.settings.DurationText;
 import dev.vertxmesh.verdict.Accepted;
 import dev.vertxmesh.verdict.Evidence;
 import dev.vertxmesh.verdict.Regression;
@@ -48,6 +50,9 @@ final class ReleaseMonitor implements Sampler.Monitor {
   private static final long CONTROL_MILLIS = 15_000;
 
   private static final long BETWEEN_CONTROLS = 30_000;
+
+  /** A replica has no lease, so nothing else would end the trial of one that never answers. */
+  private static final Duration MAX_UNANSWERED = Duration.ofMinutes(1);
 
   private final MonitoredService service;
   private final Sampler sampler;
@@ -148,6 +153,29 @@ final class ReleaseMonitor implements Sampler.Monitor {
     Ranks sampled =
         Ranks.of(replicas.stream().filter(Replica::onTrial).mapToInt(Replica::rank).toArray());
     return new Check(check.at(), settled.minus(verifying.minus(sampled)), faults, true);
+  }
+
+  /** Amends a check: a new replica fails if it has not answered for too long. */
+  Check failUnresponsive(Check check, Ranks verifying) {
+    if (verifying.isEmpty()) {
+      return check;
+    }
+    List<Fault> faults = new ArrayList<>(check.faults());
+    for (Replica replica : service.replicas()) {
+      Duration limit =
+          service
+              .option(OptionTable.HANG_TIMEOUT, replica.version())
+              .filter(allowed -> allowed.compareTo(MAX_UNANSWERED) > 0)
+              .orElse(MAX_UNANSWERED);
+      if (replica.onTrial() && sampler.unansweredFor(replica.proc()).compareTo(limit) >= 0) {
+        String cause =
+            "replica %s has not answered for %s%s"
+                .formatted(
+                    replica.rank(), DurationText.spoken(limit), Vocabulary.seeLog(replica.proc()));
+        faults.add(new Fault(Ranks.of(replica.rank()), replica.incarnation(), cause));
+      }
+    }
+    return new Check(check.at(), check.settled(), faults, check.proven());
   }
 
   private boolean isTrying() {

@@ -5,6 +5,7 @@ import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.Examination;
@@ -33,6 +34,10 @@ final class Sampler {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration EXAMINATION = Duration.ofSeconds(15);
+
+  /** After a longer gap between two requests, the replica is gone or this node was stalled. */
+  private static final Duration MAX_GAP = Duration.ofSeconds(10);
+
   private static final long SECOND = 1000;
   private static final long NEVER = Long.MAX_VALUE;
 
@@ -48,6 +53,9 @@ final class Sampler {
 
   private record Request(long sentAt, boolean evidence, Future<ProcState> answer) {}
 
+  /** When the first and the latest of an unbroken series of requests failed without an answer. */
+  private record Unanswered(long first, long latest) {}
+
   private final MeshView mesh;
   private final ControllerContext scope;
   private final List<Monitor> monitors = new ArrayList<>();
@@ -56,6 +64,7 @@ final class Sampler {
   private final Map<Monitor, Long> due = new HashMap<>();
 
   private final Map<String, Request> latest = new HashMap<>();
+  private final Map<String, Unanswered> unanswered = new HashMap<>();
   private long timer = Scheduler.NO_TIMER;
   private long timerDue = NEVER;
   private boolean closed;
@@ -101,6 +110,7 @@ final class Sampler {
     timerDue = NEVER;
     long now = mesh.now();
     latest.values().removeIf(request -> now - request.sentAt() >= TICK.toMillis());
+    unanswered.values().removeIf(series -> now - series.latest() > MAX_GAP.toMillis());
     for (Monitor monitor : monitors) {
       if (!closed && due.getOrDefault(monitor, NEVER) <= now) {
         due.put(monitor, NEVER);
@@ -144,8 +154,26 @@ final class Sampler {
         || (question.evidence() && !request.evidence())) {
       request = new Request(mesh.now(), question.evidence(), ask(scope.client(), proc, question));
       latest.put(proc, request);
+      request.answer().onComplete((state, failure) -> onResult(proc, failure));
     }
     return request.answer();
+  }
+
+  private void onResult(String proc, Throwable failure) {
+    if (failure == null || ErrorCode.of(failure).isPresent()) {
+      unanswered.remove(proc);
+    } else {
+      long now = mesh.now();
+      Unanswered before = unanswered.get(proc);
+      boolean continues = before != null && now - before.latest() <= MAX_GAP.toMillis();
+      unanswered.put(proc, new Unanswered(continues ? before.first() : now, now));
+    }
+  }
+
+  /** For how long a replica has left every request unanswered. */
+  Duration unansweredFor(String proc) {
+    Unanswered series = unanswered.get(proc);
+    return Duration.ofMillis(series == null ? 0 : series.latest() - series.first());
   }
 
   /** The samples of the replicas that answer and run the application. Never fails. */

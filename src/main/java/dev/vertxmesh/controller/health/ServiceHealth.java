@@ -5,6 +5,7 @@ import dev.vertxmesh.controller.event.RankEvents;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.PlanLoop;
+import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.MeshState;
@@ -57,7 +58,8 @@ public final class ServiceHealth {
   }
 
   public Check judge(Check check) {
-    return release.judge(check, mesh.ranks(slot -> slot.is(Stage.VERIFYING)));
+    Ranks verifying = mesh.ranks(slot -> slot.is(Stage.VERIFYING));
+    return release.failUnresponsive(release.judge(check, verifying), verifying);
   }
 
   boolean compares() {
