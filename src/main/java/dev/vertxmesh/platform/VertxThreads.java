@@ -1,5 +1,7 @@
 package dev.vertxmesh.platform;
 
+import io.netty.channel.EventLoopGroup;
+import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.impl.TaskQueue;
@@ -10,6 +12,7 @@ import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.threadchecker.BlockedThreadChecker;
 import java.lang.reflect.Field;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,11 +59,38 @@ public final class VertxThreads {
 
   /** The threads of all worker pools. */
   public static List<Thread> workers(Vertx vertx) {
+    return threads(vertx, true);
+  }
+
+  /** The event-loop threads whose current task has run for longer than {@code limit}. */
+  public static List<Thread> blockedEventLoops(Vertx vertx, Duration limit) {
+    return threads(vertx, false).stream()
+        .filter(thread -> taskTime(thread).orElse(Duration.ZERO).compareTo(limit) > 0)
+        .toList();
+  }
+
+  /**
+   * Advances Vert.x's round robin until the next context gets neither one of {@code threads} nor
+   * the first event loop, if there is another. A concurrent caller may take that turn.
+   */
+  public static void skipEventLoops(Vertx vertx, List<Thread> threads) {
+    EventLoopGroup group = ((VertxInternal) vertx).nettyEventLoopGroup();
+    List<EventExecutor> loops = new ArrayList<>();
+    group.forEach(loops::add);
+    for (int turn = 0; turn < loops.size(); turn++) {
+      int next = (loops.indexOf(group.next()) + 1) % loops.size();
+      if (next > 0 && threads.stream().noneMatch(loops.get(next)::inEventLoop)) {
+        return;
+      }
+    }
+  }
+
+  private static List<Thread> threads(Vertx vertx, boolean workers) {
     BlockedThreadChecker checker = ((VertxInternal) vertx).blockedThreadChecker();
     synchronized (checker) {
       Map<?, ?> threads = (Map<?, ?>) PrivateMembers.read(THREADS, checker);
       return threads.keySet().stream()
-          .filter(thread -> thread instanceof VertxThread pooled && pooled.isWorker())
+          .filter(thread -> thread instanceof VertxThread pooled && pooled.isWorker() == workers)
           .map(Thread.class::cast)
           .toList();
     }

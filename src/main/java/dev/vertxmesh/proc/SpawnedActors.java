@@ -200,6 +200,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   }
 
   private Future<String> deploy(int rank) {
+    agent.loops().avoidBlockedLoops();
     return agent
         .vertx()
         .deployVerticle(new SupervisedActor(agent, spawn, rank, this), spawn.options(rank));

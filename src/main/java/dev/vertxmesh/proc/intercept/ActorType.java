@@ -65,32 +65,32 @@ public record ActorType(
     try {
       Class<?> type = Class.forName(className, true, loader);
       if (!Deployable.class.isAssignableFrom(type)) {
-        throw unfit(name, "is neither an io.vertx.core.Deployable nor an io.vertx.core.Verticle");
+        throw invalid(name, "is neither an io.vertx.core.Deployable nor an io.vertx.core.Verticle");
       }
       if (Modifier.isAbstract(type.getModifiers())) {
-        throw unfit(name, "is abstract");
+        throw invalid(name, "is abstract");
       }
       Constructor<? extends Deployable> constructor =
           type.asSubclass(Deployable.class).getConstructor();
       if (!Modifier.isPublic(type.getModifiers())) {
-        throw unfit(name, "is not public");
+        throw invalid(name, "is not public");
       }
       return new ActorType(
           type.getName(), type.getClassLoader(), constructor::newInstance, Optional.empty());
     } catch (ClassNotFoundException missing) {
-      throw unfit(
+      throw invalid(
           name,
           "is not on the class path of this proc: a proc has the class path of the host that"
               + " started it, and the entries mesh.host.classpath.* that its spawn names");
     } catch (NoSuchMethodException missing) {
-      throw unfit(name, "has no public constructor without parameters");
+      throw invalid(name, "has no public constructor without parameters");
     } catch (LinkageError error) {
       Throwable cause = error.getCause() == null ? error : error.getCause();
       throw new IllegalArgumentException("class " + name + " fails to load: " + cause, error);
     }
   }
 
-  private static IllegalArgumentException unfit(String name, String reason) {
+  private static IllegalArgumentException invalid(String name, String reason) {
     return new IllegalArgumentException("class " + name + " " + reason);
   }
 

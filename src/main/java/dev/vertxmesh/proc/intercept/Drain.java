@@ -24,7 +24,9 @@ public final class Drain {
   private static final Logger LOG = StderrLogging.logger(Drain.class);
   private static final long POLL_MS = 25;
 
-  /** Senders do not confirm that they have seen a withdrawal, so only silence shows it. */
+  /**
+   * Senders do not confirm a withdrawal, so a drain waits until no message has come for a while.
+   */
   private static final Duration QUIET = Duration.ofMillis(250);
 
   /** With a successor in service, a wider margin costs no availability. */
@@ -45,7 +47,9 @@ public final class Drain {
     private final Future<?> withdrawn;
     private final Future<?> closed;
 
-    /** Polls are counted instead of time, so that a stall of this JVM is not taken for silence. */
+    /**
+     * Counts polls instead of time, so that a stall of this JVM does not look like a quiet period.
+     */
     private final long quietPolls;
 
     private long silentPolls;
@@ -91,7 +95,7 @@ public final class Drain {
     timer = vertx.setTimer(1, fired -> poll());
   }
 
-  /** Makes the actors take no more traffic. */
+  /** Stops routing traffic to the actors. */
   public void withdraw(Ranks ranks, Duration limit) {
     withdraw(spawn.existing(ranks).values(), limit);
   }

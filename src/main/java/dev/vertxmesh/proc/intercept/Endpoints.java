@@ -108,7 +108,7 @@ public final class Endpoints {
     return listenFailure.filter(failure -> servers().isEmpty());
   }
 
-  /** Completes when everything that start() began has; fails with {@link #listenFailure}. */
+  /** Completes once all that start() began has completed; fails with {@link #listenFailure}. */
   synchronized Future<Void> ready() {
     starting.removeIf(Future::isComplete);
     if (!starting.isEmpty()) {

@@ -90,7 +90,7 @@ final class HealthProbe {
             });
   }
 
-  /** A server that has passed before must go on answering, whatever the others say. */
+  /** A server that has passed before must keep passing, even if another one does. */
   private Optional<String> silence(Map<TrackedServer, Future<Integer>> statuses) {
     passedBefore.retainAll(statuses.keySet());
     statuses.forEach(

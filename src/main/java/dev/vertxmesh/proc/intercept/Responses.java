@@ -137,7 +137,7 @@ final class Responses extends ChannelDuplexHandler {
     check();
   }
 
-  /** Makes the responses that have not begun the last of this connection. */
+  /** Disables keep-alive for the responses whose headers are not written yet. */
   void endKeepAlive() {
     open.forEach(one -> endKeepAlive(one.request()));
   }

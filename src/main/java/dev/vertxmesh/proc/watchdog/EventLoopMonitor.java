@@ -64,6 +64,8 @@ public final class EventLoopMonitor implements AutoCloseable {
   private final WatchThreads threads = new WatchThreads();
   private final LoopWatch holds;
 
+  private volatile List<Thread> blockedEventLoops = List.of();
+
   // Guarded by this.
   private final Map<Executor, Loop> loops = new HashMap<>();
   private final Map<Executor, Integer> verticleCounts = new HashMap<>();
@@ -144,6 +146,14 @@ public final class EventLoopMonitor implements AutoCloseable {
     return new Assignments(spawn, subjects, onHang);
   }
 
+  /** Keeps the next deployment off the blocked event loops, where it could not start. */
+  public void avoidBlockedLoops() {
+    List<Thread> blocked = blockedEventLoops;
+    if (!blocked.isEmpty()) {
+      VertxThreads.skipEventLoops(vertx, blocked);
+    }
+  }
+
   /** Watches a child verticle until it is undeployed. Must be called on the child's thread. */
   public void watchChild(Context child, Context actor) {
     if (!isOff()) {
@@ -196,6 +206,7 @@ public final class EventLoopMonitor implements AutoCloseable {
             LocalHealthMonitor.log(
                 LOG, "event loop monitor of " + proc, self, self.timer(now.minus(time), now)));
     boolean excused = !self.mayJudge(now);
+    blockedEventLoops = VertxThreads.blockedEventLoops(vertx, Pings.interval(timeout));
     watched().forEach(loop -> check(loop, now, excused));
     if (!excused) {
       checkBlockingTasks();
@@ -211,7 +222,7 @@ public final class EventLoopMonitor implements AutoCloseable {
   private void check(Loop loop, Duration now, boolean excused) {
     try {
       Verdict verdict = loop.check(now, excused);
-      long delay = verdict.silence().toMillis();
+      long delay = verdict.delay().toMillis();
       switch (verdict.finding()) {
         case NOTHING -> {}
         case LATE -> {
@@ -219,7 +230,7 @@ public final class EventLoopMonitor implements AutoCloseable {
             LOG.warn("{}: {} was blocked for {} ms", proc, loop.name(), delay);
           }
         }
-        case BACK ->
+        case RECOVERED ->
             onRecovered(
                 "%s answers again, after %s ms".formatted(loop.name(), delay), ranksOn(loop));
         case HANGS ->

@@ -92,7 +92,7 @@ final class Loop {
       sampled = running;
       sampledSince = now;
     }
-    Verdict verdict = answered == null ? pings.look(now) : pings.answered(answered);
+    Verdict verdict = answered == null ? pings.check(now) : pings.answered(answered);
     if (pings.isPingDue()) {
       ping(now);
     }

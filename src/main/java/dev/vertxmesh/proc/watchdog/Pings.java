@@ -17,11 +17,11 @@ final class Pings {
     LATE,
     /** It hangs: returned once for each hang. */
     HANGS,
-    BACK
+    RECOVERED
   }
 
   /** A finding, and how long the ping had waited by then. */
-  record Verdict(LoopChange finding, Duration silence) {}
+  record Verdict(LoopChange finding, Duration delay) {}
 
   private static final Verdict NOTHING = new Verdict(LoopChange.NOTHING, Duration.ZERO);
 
@@ -51,15 +51,15 @@ final class Pings {
     if (waitingSince.isEmpty()) {
       return NOTHING;
     }
-    Duration silence = at.minus(waitingSince.get());
+    Duration delay = at.minus(waitingSince.get());
     boolean hung = hangs;
     waitingSince = Optional.empty();
     hangs = false;
     if (hung) {
-      return new Verdict(LoopChange.BACK, silence);
+      return new Verdict(LoopChange.RECOVERED, delay);
     }
-    boolean late = silence.compareTo(interval(timeout)) > 0;
-    return late ? new Verdict(LoopChange.LATE, silence) : NOTHING;
+    boolean late = delay.compareTo(interval(timeout)) > 0;
+    return late ? new Verdict(LoopChange.LATE, delay) : NOTHING;
   }
 
   /** The whole process may have been frozen: the time of an unanswered ping starts again. */
@@ -73,12 +73,12 @@ final class Pings {
     waitingSince = Optional.of(since);
   }
 
-  Verdict look(Duration now) {
+  Verdict check(Duration now) {
     if (waitingSince.isEmpty() || hangs) {
       return NOTHING;
     }
-    Duration silence = now.minus(waitingSince.get());
-    hangs = silence.compareTo(timeout) > 0;
-    return hangs ? new Verdict(LoopChange.HANGS, silence) : NOTHING;
+    Duration delay = now.minus(waitingSince.get());
+    hangs = delay.compareTo(timeout) > 0;
+    return hangs ? new Verdict(LoopChange.HANGS, delay) : NOTHING;
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Internal: watches that run on threads of their own, so that they work while every event loop is
- * blocked: of the event loops, and of the host's quorum lease.
+ * Internal: the watchdogs of blocked threads and of the host's quorum lease. They have threads of
+ * their own, so they work while every event loop is blocked.
  */
 package dev.vertxmesh.proc.watchdog;

@@ -13,8 +13,10 @@ import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.VertxThreads;
 import dev.vertxmesh.proc.Blocking;
 import dev.vertxmesh.proc.ProcBench;
+import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
+import dev.vertxmesh.protocol.AgentMessages.WaitStatus;
 import dev.vertxmesh.protocol.HostMessages.HangReport;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
@@ -323,6 +325,27 @@ class EventLoopMonitorTest {
     assertThat(event(warning).cause().message()).contains("the actor that blocks it is unknown");
     assertThat(told(Status.TIMEOUT)).isEmpty();
     gate.countDown();
+  }
+
+  @Test
+  @DisplayName("New actors start while another verticle blocks an event loop")
+  void startBesideBlockedLoop() {
+    bench.close();
+    bench =
+        ProcBench.on(
+            Vertx.vertx(new VertxOptions().setEventLoopPoolSize(4)),
+            Map.of("mesh.hang-timeout", "2s"));
+    SpawnActors blocking = ProcBench.spawn(Blocking.class, 1);
+    blocking.config().put("at-start", true);
+    bench.spawned(blocking);
+    bench.awaitStatus(1, Status.TIMEOUT);
+
+    bench.spawned(ProcBench.named(spawn(Threading.EVENT_LOOP), "others"));
+
+    WaitStatus running = new WaitStatus("others", Status.RUNNING, ProcBench.PATIENCE);
+    assertThat(ProcBench.get(bench.ask(Action.WAIT_STATUS, running, StateReport.class)).states())
+        .extracting(report -> report.state().status())
+        .containsOnly(Status.RUNNING);
   }
 
   private static void hold(CountDownLatch gate) {

@@ -21,9 +21,9 @@ class PingsTest {
   /** Looks each quarter until {@code end}, which is a look as well. */
   private Verdict lookUntil(long end) {
     for (long at = 250; at < end; at += 250) {
-      pings.look(ms(at));
+      pings.check(ms(at));
     }
-    return pings.look(ms(end));
+    return pings.check(ms(end));
   }
 
   @ParameterizedTest
@@ -44,7 +44,7 @@ class PingsTest {
     Verdict verdict = pings.answered(ms(at));
 
     assertThat(verdict.finding()).isEqualTo(finding);
-    assertThat(verdict.silence()).isEqualTo(finding == LoopChange.NOTHING ? ms(0) : ms(at));
+    assertThat(verdict.delay()).isEqualTo(finding == LoopChange.NOTHING ? ms(0) : ms(at));
     assertThat(pings.isPingDue()).isTrue();
   }
 
@@ -63,30 +63,30 @@ class PingsTest {
   void onceForEachHang() {
     pings.pinged(ms(0));
     assertThat(lookUntil(1100)).isEqualTo(new Verdict(LoopChange.HANGS, ms(1100)));
-    assertThat(pings.look(ms(1350)).finding()).isEqualTo(LoopChange.NOTHING);
+    assertThat(pings.check(ms(1350)).finding()).isEqualTo(LoopChange.NOTHING);
 
-    assertThat(pings.answered(ms(1500))).isEqualTo(new Verdict(LoopChange.BACK, ms(1500)));
+    assertThat(pings.answered(ms(1500))).isEqualTo(new Verdict(LoopChange.RECOVERED, ms(1500)));
 
     pings.pinged(ms(1600));
-    assertThat(pings.look(ms(1600)).finding()).isEqualTo(LoopChange.NOTHING);
+    assertThat(pings.check(ms(1600)).finding()).isEqualTo(LoopChange.NOTHING);
     for (long at = 1850; at <= 2600; at += 250) {
-      assertThat(pings.look(ms(at)).finding()).isEqualTo(LoopChange.NOTHING);
+      assertThat(pings.check(ms(at)).finding()).isEqualTo(LoopChange.NOTHING);
     }
-    assertThat(pings.look(ms(2610)).finding()).isEqualTo(LoopChange.HANGS);
+    assertThat(pings.check(ms(2610)).finding()).isEqualTo(LoopChange.HANGS);
   }
 
   @Test
   @DisplayName("Who may have stood still itself excuses the silence: the ping waits anew")
   void excused() {
     pings.pinged(ms(0));
-    pings.look(ms(250));
+    pings.check(ms(250));
     pings.excuse(ms(9000));
 
-    assertThat(pings.look(ms(9000)).finding()).isEqualTo(LoopChange.NOTHING);
+    assertThat(pings.check(ms(9000)).finding()).isEqualTo(LoopChange.NOTHING);
     for (long at = 9250; at <= 10_000; at += 250) {
-      assertThat(pings.look(ms(at)).finding()).isEqualTo(LoopChange.NOTHING);
+      assertThat(pings.check(ms(at)).finding()).isEqualTo(LoopChange.NOTHING);
     }
-    assertThat(pings.look(ms(10_001))).isEqualTo(new Verdict(LoopChange.HANGS, ms(1001)));
+    assertThat(pings.check(ms(10_001))).isEqualTo(new Verdict(LoopChange.HANGS, ms(1001)));
   }
 
   @Test
@@ -99,7 +99,7 @@ class PingsTest {
 
     pings.excuse(ms(1200));
 
-    assertThat(pings.answered(ms(1500))).isEqualTo(new Verdict(LoopChange.BACK, ms(1500)));
+    assertThat(pings.answered(ms(1500))).isEqualTo(new Verdict(LoopChange.RECOVERED, ms(1500)));
   }
 
   @Test
