@@ -4,10 +4,10 @@ import dev.vertxmesh.MeshClient.Request;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages;
 import dev.vertxmesh.protocol.HostMessages.LogPart;
 import dev.vertxmesh.protocol.HostMessages.ReadLog;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.registry.HostRecord;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -268,7 +268,7 @@ public final class LogReader {
 
     /** Retries after a timeout: the host may have been frozen, or waiting for a frozen one. */
     private void readAgain(Throwable failure, UnaryOperator<List<String>> wanted) {
-      if (!EventBusClient.isTimeout(failure.getCause())) {
+      if (!ReplyFailures.isTimeout(failure.getCause())) {
         ended.tryFail(failure);
       } else if (!ended.future().isComplete()) {
         read(wanted);

@@ -12,10 +12,10 @@ import dev.vertxmesh.protocol.AgentMessages.LeaveHost;
 import dev.vertxmesh.protocol.AgentMessages.StopAll;
 import dev.vertxmesh.protocol.AgentMessages.ThreadDump;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.Drill;
 import dev.vertxmesh.protocol.HostMessages.HostStopped;
 import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.Deployed;
 import dev.vertxmesh.registry.HostRecord;
@@ -311,7 +311,7 @@ public final class Mesh implements Shareable {
         .recover(
             failure ->
                 Future.failedFuture(
-                    new MeshException(what + EventBusClient.describe(failure), failure)));
+                    new MeshException(what + ReplyFailures.describe(failure), failure)));
   }
 
   /**

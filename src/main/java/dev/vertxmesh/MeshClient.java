@@ -17,6 +17,7 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.registry.ControllerClient;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.HostRecord;
@@ -86,7 +87,7 @@ final class MeshClient {
    */
   record Request<T>(String what, Action action, Object message, Class<T> reply, Duration timeout) {
     MeshException failed(Throwable cause) {
-      return new MeshException(what + ": " + EventBusClient.describe(cause), cause);
+      return new MeshException(what + ": " + ReplyFailures.describe(cause), cause);
     }
   }
 
@@ -221,7 +222,7 @@ final class MeshClient {
         mesh,
         request.timeout(),
         failure ->
-            EventBusClient.isNobodyThere(failure.getCause())
+            ReplyFailures.isNobodyThere(failure.getCause())
                 || (isRepeatable(request.message()) && hasLeft(failure)),
         now -> ask(address, Future.succeededFuture(now.node()), request));
   }
@@ -344,9 +345,9 @@ final class MeshClient {
       return new MeshException(cause.getMessage(), cause);
     }
     String reason = cause.getMessage();
-    if (EventBusClient.isNobodyThere(cause)) {
+    if (ReplyFailures.isNobodyThere(cause)) {
       reason = "no host of the cluster accepts spawn requests; start one";
-    } else if (EventBusClient.isTimeout(cause)) {
+    } else if (ReplyFailures.isTimeout(cause)) {
       reason =
           "no answer within %s s; it may still start".formatted(RESIDENT_SPAWN_TIMEOUT.toSeconds());
     }

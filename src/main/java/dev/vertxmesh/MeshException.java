@@ -4,8 +4,8 @@ import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
-import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.Outcome;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.RequestOutcome;
 import java.util.List;
 import java.util.Optional;
@@ -61,13 +61,13 @@ public final class MeshException extends RuntimeException {
     if (cause instanceof MeshException known) {
       return known.kind;
     }
-    if (cause instanceof TimeoutException || EventBusClient.isTimeout(cause)) {
+    if (cause instanceof TimeoutException || ReplyFailures.isTimeout(cause)) {
       return FailureKind.TIMEOUT;
     }
-    if (EventBusClient.isNobodyThere(cause)) {
+    if (ReplyFailures.isNobodyThere(cause)) {
       return FailureKind.UNREACHABLE;
     }
-    if (RequestOutcome.of(cause).equals(Optional.of(RequestOutcome.NO_QUORUM))) {
+    if (ErrorCode.outcomeOf(cause).equals(Optional.of(RequestOutcome.NO_QUORUM))) {
       return FailureKind.NO_QUORUM;
     }
     return ErrorCode.of(cause).filter(code -> code != ErrorCode.FAILED).isPresent()

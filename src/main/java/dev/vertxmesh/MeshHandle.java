@@ -14,8 +14,8 @@ import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.RestartRanks;
 import dev.vertxmesh.protocol.ControllerMessages.ScaleMesh;
 import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
-import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.service.Services;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Setting;
@@ -394,7 +394,7 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
   }
 
   private Throwable explained(Throwable failure) {
-    return EventBusClient.isNobodyThere(failure.getCause())
+    return ReplyFailures.isNobodyThere(failure.getCause())
         ? new MeshException(
             "mesh '"
                 + name()

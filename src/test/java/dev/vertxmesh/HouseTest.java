@@ -291,6 +291,14 @@ class HouseTest {
   }
 
   @ArchTest
+  static void protocolAndWatchdogHaveNoCycles(JavaClasses classes) {
+    Graph uses = new Graph();
+    dependencies(classes.that(resideInAnyPackage(ROOT + ".protocol..", ROOT + ".proc.watchdog")))
+        .forEach(use -> uses.add(topLevel(use.getOriginClass()), topLevel(target(use))));
+    assertThat(uses.cyclesAbove(1)).as("files that depend on each other").isEmpty();
+  }
+
+  @ArchTest
   static void packagesAreAsTheDiagramShows(JavaClasses classes) {
     Graph uses = new Graph();
     classes.forEach(one -> uses.add(packageOf(one), packageOf(one)));

@@ -2,6 +2,7 @@ package dev.vertxmesh.compat;
 
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.FailureKind;
+import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.RequestOutcome;
 import java.util.Optional;
@@ -20,7 +21,7 @@ public final class OlderWording {
 
   /** The outcome of a request that has failed. */
   public static Optional<RequestOutcome> outcome(Throwable failure) {
-    return RequestOutcome.of(failure).or(() -> outcome(String.valueOf(failure.getMessage())));
+    return ErrorCode.outcomeOf(failure).or(() -> outcome(String.valueOf(failure.getMessage())));
   }
 
   /** Infers the outcome from the message of a refusal that has no outcome field. */

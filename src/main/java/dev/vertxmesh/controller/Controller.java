@@ -17,9 +17,8 @@ import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.InternalNames;
-import dev.vertxmesh.protocol.RequestOutcome;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.reconciler.Slot;
 import dev.vertxmesh.registry.ControllerStore.Fenced;
@@ -159,7 +158,7 @@ final class Controller {
     }
     if (timeout.isNegative()) {
       return Future.failedFuture(
-          RequestOutcome.noQuorum(
+          ErrorCode.noQuorum(
               "cannot spawn '%s': no quorum, %s".formatted(order.spec().mesh(), quorum.reason())));
     }
     return node.scheduler()
@@ -400,6 +399,6 @@ final class Controller {
                     "mesh {}: node {} has not taken over its controller yet: {}",
                     name,
                     successor,
-                    EventBusClient.describe(failure)));
+                    ReplyFailures.describe(failure)));
   }
 }

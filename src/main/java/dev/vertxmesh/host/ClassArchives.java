@@ -355,7 +355,8 @@ final class ClassArchives {
     words.removeIf(word -> word.matches(AGENT) || word.matches(OWN_LOGGING));
     words.set(words.indexOf("-cp") + 1, String.join(File.pathSeparator, jars(plan)));
     words.add(words.indexOf("-cp"), UNTOUCHED_HEAP);
-    ProcBootstrap proc = ProcBootstrap.from(plan.environment());
+    ProcBootstrap proc =
+        Json.readNews(ProcBootstrap.class, plan.environment().get(ProcBootstrap.VARIABLE));
     Map<String, String> settings = new HashMap<>(proc.settings());
     settings.put(MeshSettings.PROCESS_TERMINATE_TIMEOUT.name(), LIMIT.toSeconds() + "s");
     settings.put(MeshSettings.SPAWN_ALLOW.name(), Echo.class.getName());

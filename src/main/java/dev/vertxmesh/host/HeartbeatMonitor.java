@@ -18,6 +18,8 @@ import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.HangReport;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.service.OptionTable;
 import dev.vertxmesh.runtime.LocalHealth;
 import dev.vertxmesh.runtime.LocalHealthMonitor;
@@ -101,7 +103,7 @@ final class HeartbeatMonitor implements StandaloneReplica.Monitor {
   void hear(LaunchedProc proc, String text) {
     HangReport hang;
     try {
-      hang = HangReport.decode(text);
+      hang = Json.readNews(HangReport.class, text);
     } catch (RequestRejectedException unreadable) {
       LOG.warn(
           "{} sent an unreadable report of a blocked loop: {}", proc.id(), unreadable.getMessage());
@@ -131,11 +133,10 @@ final class HeartbeatMonitor implements StandaloneReplica.Monitor {
         .tell(receiver, Action.REPORT, report, reportTimeout)
         .onFailure(
             failure -> {
-              if (attempts > 1 && EventBusClient.isTimeout(failure)) {
+              if (attempts > 1 && ReplyFailures.isTimeout(failure)) {
                 forward(receiver, report, attempts - 1);
               } else {
-                LOG.warn(
-                    "{} did not get a warning: {}", receiver, EventBusClient.describe(failure));
+                LOG.warn("{} did not get a warning: {}", receiver, ReplyFailures.describe(failure));
               }
             });
   }

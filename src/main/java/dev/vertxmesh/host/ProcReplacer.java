@@ -10,7 +10,7 @@ import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.LeaveHost;
 import dev.vertxmesh.protocol.AgentMessages.LeaveHost.Successor;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
@@ -152,7 +152,7 @@ final class ProcReplacer {
             failure -> {
               Optional<String> mesh = Addresses.meshOf(controller);
               boolean moved =
-                  EventBusClient.isNobodyThere(failure) || ErrorCode.STALE_EPOCH.matches(failure);
+                  ReplyFailures.isNobodyThere(failure) || ErrorCode.STALE_EPOCH.matches(failure);
               return moved && mesh.isPresent()
                   ? notifyCurrentController(mesh.get(), leave)
                   : Future.failedFuture(failure);
@@ -173,7 +173,7 @@ final class ProcReplacer {
    */
   private static Future<Void> ignoreIfUnsupported(Throwable failure) {
     boolean cannot =
-        EventBusClient.isNobodyThere(failure)
+        ReplyFailures.isNobodyThere(failure)
             || ErrorCode.BAD_REQUEST.matches(failure)
             || ErrorCode.NOT_FOUND.matches(failure);
     return cannot ? Future.succeededFuture() : Future.failedFuture(failure);
@@ -242,7 +242,7 @@ final class ProcReplacer {
                 LOG.info(
                     "{}: its ranks do not migrate: {}",
                     controller,
-                    EventBusClient.describe(failure)));
+                    ReplyFailures.describe(failure)));
   }
 
   /** Retries, because drains often coincide with registry failures and controller failovers. */

@@ -18,6 +18,7 @@ import dev.vertxmesh.protocol.ControlMessage;
 import dev.vertxmesh.protocol.ControlMessage.Verb;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.QuorumLease;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.runtime.Deadlines;
@@ -337,7 +338,7 @@ final class ProcRunner implements ProcLauncher {
         .tell(Addresses.proc(proc.id()), Action.STOP_ALL, request, grace)
         .recover(
             failure ->
-                EventBusClient.isNobodyThere(failure)
+                ReplyFailures.isNobodyThere(failure)
                     ? process.send(ControlMessage.fitting(Verb.STOP, reason))
                     : Future.failedFuture(failure))
         .onFailure(

@@ -3,7 +3,7 @@ package dev.vertxmesh.http;
 import dev.vertxmesh.MeshException;
 import dev.vertxmesh.compat.OlderWording;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.settings.UserText;
 import io.vertx.core.json.JsonObject;
 import java.util.Arrays;
@@ -80,10 +80,10 @@ final class HttpProblem extends RuntimeException {
     if (failure instanceof IllegalArgumentException) {
       return Kind.BAD_REQUEST;
     }
-    if (failure instanceof TimeoutException || EventBusClient.isTimeout(failure)) {
+    if (failure instanceof TimeoutException || ReplyFailures.isTimeout(failure)) {
       return Kind.GATEWAY_TIMEOUT;
     }
-    if (failure instanceof MeshException || EventBusClient.isNobodyThere(failure)) {
+    if (failure instanceof MeshException || ReplyFailures.isNobodyThere(failure)) {
       return Kind.SERVICE_UNAVAILABLE;
     }
     return ErrorCode.of(failure).map(HttpProblem::kind).orElse(Kind.INTERNAL_ERROR);

@@ -11,10 +11,10 @@ import dev.vertxmesh.protocol.Batches.Request;
 import dev.vertxmesh.protocol.Batches.Requests;
 import dev.vertxmesh.protocol.Batches.Result;
 import dev.vertxmesh.protocol.Batches.Results;
-import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.InternalMessages;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.Payload;
+import dev.vertxmesh.protocol.ReplyFailures;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -144,11 +144,11 @@ final class ProcLink {
   }
 
   private void onOpened(AsyncResult<Message<Object>> reply) {
-    if (state != State.OPENING || EventBusClient.isTimeout(reply.cause())) {
+    if (state != State.OPENING || ReplyFailures.isTimeout(reply.cause())) {
       return;
     }
     activeAt = System.nanoTime();
-    if (EventBusClient.isNobodyThere(reply.cause())) {
+    if (ReplyFailures.isNobodyThere(reply.cause())) {
       closeAfter(0, this::onAbsent);
     } else if (reply.failed()) {
       state = State.JSON;
@@ -300,15 +300,15 @@ final class ProcLink {
     if (reply.succeeded()) {
       reply.result().forEach(outcome -> onOutcome(part, outcome));
       part.settleAll(problem(FailureKind.OTHER, "sent no answer for this rank"));
-    } else if (EventBusClient.isNobodyThere(reply.cause())) {
+    } else if (ReplyFailures.isNobodyThere(reply.cause())) {
       part.onUndelivered();
       onAbsent(part);
-    } else if (EventBusClient.isTimeout(reply.cause())) {
+    } else if (ReplyFailures.isTimeout(reply.cause())) {
       part.settleAll(timedOut());
     } else {
       part.settleAll(
           Outcome.failed(
-              FailureKind.OTHER, "proc " + proc + ": " + EventBusClient.describe(reply.cause())));
+              FailureKind.OTHER, "proc " + proc + ": " + ReplyFailures.describe(reply.cause())));
     }
   }
 
@@ -325,12 +325,12 @@ final class ProcLink {
   }
 
   private void onNotWritten(Part part, Throwable failure) {
-    if (EventBusClient.isNobodyThere(failure)) {
+    if (ReplyFailures.isNobodyThere(failure)) {
       onAbsent(part);
     } else {
       listener.onReturned(
           part,
-          problem(FailureKind.UNREACHABLE, "is unreachable: " + EventBusClient.describe(failure)),
+          problem(FailureKind.UNREACHABLE, "is unreachable: " + ReplyFailures.describe(failure)),
           "");
     }
   }

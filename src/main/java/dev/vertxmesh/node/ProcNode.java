@@ -9,6 +9,7 @@ import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.metrics.ProcMetrics;
 import dev.vertxmesh.platform.Platform;
 import dev.vertxmesh.proc.ProcMain;
+import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ProcMessages.ProcBootstrap;
 import dev.vertxmesh.protocol.service.ServiceSecrets;
 import dev.vertxmesh.security.KeyFile;
@@ -43,7 +44,8 @@ public final class ProcNode implements ProcMain.Node, LiteMembers {
     // parallel.
     CompletableFuture<ProcBootstrap> read =
         CompletableFuture.supplyAsync(
-            () -> ProcBootstrap.from(System.getenv()), task -> new Thread(task).start());
+            () -> Json.readNews(ProcBootstrap.class, System.getenv().get(ProcBootstrap.VARIABLE)),
+            task -> new Thread(task).start());
     StderrLogging.findProvider();
     // The first check reads a jar, which the event loop of the agent must not do.
     Platform.requireVertx();

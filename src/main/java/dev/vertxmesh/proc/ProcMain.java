@@ -9,6 +9,7 @@ import dev.vertxmesh.process.ProcessGroup;
 import dev.vertxmesh.protocol.ControlMessage;
 import dev.vertxmesh.protocol.ControlMessage.ThreadDumpPart;
 import dev.vertxmesh.protocol.ControlMessage.Verb;
+import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ProcMessages.ProcBootstrap;
 import dev.vertxmesh.protocol.QuorumLease;
 import dev.vertxmesh.runtime.PeriodicTask.Ticker;
@@ -149,7 +150,7 @@ public final class ProcMain {
             any -> new ProcAgent.Options(bootstrap.id(), settings, Optional.of(bootstrap)),
             directories,
             Ticker.system(),
-            Optional.of(report -> say(Verb.HANG, report.encode())));
+            Optional.of(report -> say(Verb.HANG, Json.toBuffer(report).toString())));
     deployed
         .ended()
         .onSuccess(code -> onEnded(deployed.endReason(), deployed.wasAskedToEnd(), code));

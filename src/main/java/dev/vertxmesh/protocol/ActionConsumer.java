@@ -277,7 +277,7 @@ public final class ActionConsumer implements Endpoint {
       String sentence =
           failure instanceof ReplyException ? "a downstream request failed: " + text : text;
       Refusal refused = new Refusal(code, LogText.cut(sentence, MAX_CHARACTERS));
-      Optional<RequestOutcome> outcome = RequestOutcome.of(failure);
+      Optional<RequestOutcome> outcome = ErrorCode.outcomeOf(failure);
       if (outcome.isPresent() && message.headers().contains(Headers.OUTCOME)) {
         InternalMessages.reply(
             message,

@@ -27,7 +27,7 @@ public final class Audit {
   }
 
   private static String describe(Throwable failure) {
-    return failure == null ? "done" : "failed: " + line(EventBusClient.describe(failure));
+    return failure == null ? "done" : "failed: " + line(ReplyFailures.describe(failure));
   }
 
   private static String line(String text) {

@@ -1,13 +1,9 @@
 package dev.vertxmesh.protocol;
 
 import dev.vertxmesh.model.Ranks;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.eventbus.MessageCodec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
 
 /**
  * The messages of a link, over which one sender casts to and asks the actors of one mesh on one
@@ -33,12 +29,6 @@ public final class Batches {
 
   /** Hands a freshly decoded body to a local consumer without copying it. */
   public static final String DECODED_CODEC = "mesh.decoded";
-
-  static final List<MessageCodec<?, ?>> CODECS =
-      List.of(
-          new Codec<>(REQUESTS_CODEC, BatchWriter::requests, BatchReader::requests),
-          new Codec<>(RESULTS_CODEC, BatchWriter::results, BatchReader::results),
-          new Codec<Object>(DECODED_CODEC, (out, body) -> localOnly(), in -> localOnly()));
 
   private Batches() {}
 
@@ -68,33 +58,4 @@ public final class Batches {
    * @param closed whether it ignores all later requests; results of earlier ones may still follow
    */
   public record Results(long link, long received, boolean closed, List<Result> results) {}
-
-  private static Object localOnly() {
-    throw new UnsupportedOperationException(DECODED_CODEC + " is for local delivery only");
-  }
-
-  private record Codec<T>(
-      String name, BiConsumer<BatchWriter, T> writer, Function<BatchReader, T> reader)
-      implements MessageCodec<T, T> {
-
-    @Override
-    public void encodeToWire(Buffer buffer, T batch) {
-      writer.accept(new BatchWriter(buffer), batch);
-    }
-
-    @Override
-    public T decodeFromWire(int position, Buffer buffer) {
-      return reader.apply(new BatchReader(buffer, position));
-    }
-
-    @Override
-    public T transform(T batch) {
-      return batch;
-    }
-
-    @Override
-    public byte systemCodecID() {
-      return Payload.USER_CODEC;
-    }
-  }
 }

@@ -557,6 +557,33 @@ public final class ControllerMessages {
       return service.flatMap(ServiceDefinition::standalone).isPresent();
     }
 
+    /** Creates the request that starts {@code ranks} of this actor mesh. */
+    public SpawnActors spawnActors(
+        long epoch,
+        String controller,
+        Duration agentLease,
+        Extent wholeMesh,
+        Ranks ranks,
+        long incarnation,
+        Optional<Duration> stopDeadline) {
+      return new SpawnActors(
+          mesh,
+          epoch,
+          controller,
+          agentLease,
+          wholeMesh,
+          ranks,
+          incarnation,
+          type,
+          config,
+          threading,
+          onEscape,
+          inbox,
+          updateOrder,
+          stopDeadline,
+          maxWorkerExecuteTime);
+    }
+
     /** The same mesh with another update order. */
     public SpawnMesh with(UpdateOrder order) {
       return edit(copy -> copy.updateOrder = Optional.of(order));

@@ -2,25 +2,28 @@ package dev.vertxmesh.protocol;
 
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.json.jackson.JacksonCodec;
 import java.util.AbstractMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Map.Entry;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The fields of {@link Json#deferred}. Thread-safe as long as nobody changes them. */
 final class DeferredFields extends AbstractMap<String, Object> {
 
   private final JsonObject known;
-  private final Supplier<List<?>> parts;
+  private final Supplier<Stream<String>> parts;
   private String text;
 
   /** Once set, the map may have been modified, so the text is obsolete. */
   private volatile Map<String, Object> parsed;
 
-  DeferredFields(JsonObject known, Supplier<List<?>> parts) {
+  /** Each of the {@code parts} is the text of a JSON object. */
+  DeferredFields(JsonObject known, Supplier<Stream<String>> parts) {
     this.known = known;
     this.parts = parts;
   }
@@ -32,11 +35,16 @@ final class DeferredFields extends AbstractMap<String, Object> {
         : Optional.empty();
   }
 
+  /** Parses an object without Vert.x's mapper, which the application may have configured. */
+  static JsonObject parse(Buffer text) {
+    return (JsonObject) new JacksonCodec().fromBuffer(text, Object.class);
+  }
+
   private synchronized String text() {
     if (text == null) {
       text =
-          parts.get().stream()
-              .map(Json::toText)
+          parts
+              .get()
               .map(object -> object.substring(1, object.length() - 1))
               .filter(fields -> !fields.isEmpty())
               .collect(Collectors.joining(",", "{", "}"));
@@ -46,7 +54,7 @@ final class DeferredFields extends AbstractMap<String, Object> {
 
   private synchronized Map<String, Object> parsed() {
     if (parsed == null) {
-      parsed = Json.parse(Buffer.buffer(text())).getMap();
+      parsed = parse(Buffer.buffer(text())).getMap();
     }
     return parsed;
   }

@@ -63,6 +63,21 @@ public enum ErrorCode {
     return Optional.empty();
   }
 
+  /** The outcome that {@code failure} or one of its causes carries. */
+  public static Optional<RequestOutcome> outcomeOf(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof RequestRejectedException refused && refused.outcome().isPresent()) {
+        return refused.outcome();
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Rejects a request for lack of quorum. */
+  public static RequestRejectedException noQuorum(String message) {
+    return UNAVAILABLE.because(message, Optional.of(RequestOutcome.NO_QUORUM));
+  }
+
   static Optional<ErrorCode> of(int code) {
     return Arrays.stream(values()).filter(one -> one.code == code).findFirst();
   }

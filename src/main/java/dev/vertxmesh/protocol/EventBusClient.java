@@ -12,8 +12,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.ReplyException;
-import io.vertx.core.eventbus.ReplyFailure;
-import io.vertx.core.json.JsonObject;
 import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import java.time.Duration;
@@ -186,69 +184,5 @@ public class EventBusClient implements Transport {
     return ErrorCode.of(failure)
         .<Throwable>map(refusal -> refusal.because(failure.getMessage()))
         .orElse(failure);
-  }
-
-  /** Whether the address has no handler. */
-  public static boolean isNobodyThere(Throwable failure) {
-    return failure instanceof ReplyException reply
-        && reply.failureType() == ReplyFailure.NO_HANDLERS;
-  }
-
-  public static boolean isTimeout(Throwable failure) {
-    return failure instanceof ReplyException reply && reply.failureType() == ReplyFailure.TIMEOUT;
-  }
-
-  /** The message of {@code failure} for people, without reply addresses. */
-  public static String describe(Throwable failure) {
-    if (isNobodyThere(failure)) {
-      return "nothing is registered at its address";
-    }
-    if (isTimeout(failure)) {
-      return "it did not answer in time";
-    }
-    return failure.getMessage() == null ? failure.toString() : failure.getMessage();
-  }
-
-  /** A message that is encoded once, however many receivers it has, and not without any. */
-  public static final class EncodedMessage {
-
-    private final Record message;
-    private Buffer bytes;
-
-    public EncodedMessage(Record message) {
-      this.message = message;
-    }
-
-    public Record message() {
-      return message;
-    }
-
-    public synchronized Buffer bytes() {
-      if (bytes == null) {
-        bytes = Json.toBuffer(message);
-      }
-      return bytes;
-    }
-
-    /**
-     * For plain consumers, any number of them. Each gets a copy, which it parses if it reads it.
-     */
-    public JsonObject json() {
-      return new JsonObject(fields()) {
-        @Override
-        public Buffer toBuffer() {
-          return bytes();
-        }
-
-        @Override
-        public JsonObject copy() {
-          return new JsonObject(fields());
-        }
-      };
-    }
-
-    private DeferredFields fields() {
-      return new DeferredFields(new JsonObject(), () -> List.of(message));
-    }
   }
 }

@@ -38,14 +38,6 @@ public final class HostMessages {
       message = Checks.require("message", message);
       report = Checks.require("report", report);
     }
-
-    public static HangReport decode(String text) {
-      return Json.readNews(HangReport.class, text);
-    }
-
-    public String encode() {
-      return Json.toBuffer(this).toString();
-    }
   }
 
   /**

@@ -38,7 +38,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.EncodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import io.vertx.core.json.jackson.JacksonCodec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -131,23 +130,18 @@ public final class Json {
 
   /** {@code message} as the object that plain consumers get. */
   public static JsonObject toJson(Object message) {
-    return parse(toBuffer(message));
+    return DeferredFields.parse(toBuffer(message));
   }
 
   /** As {@link #toJson}, for a body that goes on the wire unchanged by the application's mapper. */
   static JsonObject toBody(Object message) {
     Buffer encoded = toBuffer(message);
-    return new JsonObject(parse(encoded).getMap()) {
+    return new JsonObject(DeferredFields.parse(encoded).getMap()) {
       @Override
       public Buffer toBuffer() {
         return encoded;
       }
     };
-  }
-
-  /** Parses an object without Vert.x's mapper, which the application may have configured. */
-  static JsonObject parse(Buffer text) {
-    return (JsonObject) new JacksonCodec().fromBuffer(text, Object.class);
   }
 
   /**
@@ -156,7 +150,7 @@ public final class Json {
    * parsed only to read a field that {@code known} does not repeat.
    */
   public static JsonObject deferred(JsonObject known, Supplier<List<?>> parts) {
-    return new JsonObject(new DeferredFields(known, parts));
+    return new JsonObject(new DeferredFields(known, () -> parts.get().stream().map(Json::toText)));
   }
 
   /**

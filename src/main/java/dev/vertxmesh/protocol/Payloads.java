@@ -41,7 +41,7 @@ public final class Payloads {
   /** Uses the codecs of {@code vertx}, and registers those of {@link Batches} there. */
   public Payloads(Vertx vertx) {
     codecs = new Codecs(vertx.eventBus());
-    Batches.CODECS.forEach(codecs::registerIfAbsent);
+    BatchCodec.ALL.forEach(codecs::registerIfAbsent);
   }
 
   /** Makes further replies to {@code message} go to {@code address} on the node that sent it. */

@@ -12,7 +12,6 @@ import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Secrets;
 import dev.vertxmesh.model.UpdateOrder;
-import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.settings.EscapeAction;
 import dev.vertxmesh.verdict.Evidence;
@@ -367,10 +366,6 @@ public final class ProcMessages {
           Optional.empty(),
           Optional.empty());
     }
-
-    public static ProcBootstrap from(Map<String, String> environment) {
-      return Json.readNews(ProcBootstrap.class, environment.get(VARIABLE));
-    }
   }
 
   /**
@@ -422,34 +417,6 @@ public final class ProcMessages {
       type = Checks.line("type", type);
       config = Checks.orElse(config, new JsonObject());
       threading = Checks.orElse(threading, Threading.EVENT_LOOP);
-    }
-
-    /** Creates the request that starts {@code ranks} as {@code spec} describes them. */
-    public static SpawnActors of(
-        SpawnMesh spec,
-        long epoch,
-        String controller,
-        Duration lease,
-        Extent extent,
-        Ranks ranks,
-        long incarnation,
-        Optional<Duration> stopDeadline) {
-      return new SpawnActors(
-          spec.mesh(),
-          epoch,
-          controller,
-          lease,
-          extent,
-          ranks,
-          incarnation,
-          spec.type(),
-          spec.config(),
-          spec.threading(),
-          spec.onEscape(),
-          spec.inbox(),
-          spec.updateOrder(),
-          stopDeadline,
-          spec.maxWorkerExecuteTime());
     }
 
     /**

@@ -1,6 +1,5 @@
 package dev.vertxmesh.protocol;
 
-import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
 import dev.vertxmesh.settings.UserText;
 import java.util.Arrays;
 import java.util.Optional;
@@ -13,21 +12,6 @@ public enum RequestOutcome {
   PROC_CLOSED,
   /** The request needs a majority of the hosts, which does not answer. */
   NO_QUORUM;
-
-  /** Rejects a request for lack of quorum. */
-  public static RequestRejectedException noQuorum(String message) {
-    return ErrorCode.UNAVAILABLE.because(message, Optional.of(NO_QUORUM));
-  }
-
-  /** The outcome that {@code failure} or one of its causes carries. */
-  public static Optional<RequestOutcome> of(Throwable failure) {
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof RequestRejectedException refused && refused.outcome().isPresent()) {
-        return refused.outcome();
-      }
-    }
-    return Optional.empty();
-  }
 
   /** The outcome of that name; empty for null, and for one of a later release. */
   public static Optional<RequestOutcome> named(String text) {

@@ -1,6 +1,5 @@
 package dev.vertxmesh.protocol;
 
-import dev.vertxmesh.protocol.EventBusClient.EncodedMessage;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.function.Consumer;

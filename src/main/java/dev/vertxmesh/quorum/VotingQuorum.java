@@ -4,8 +4,8 @@ import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.QuorumLease;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.quorum.Roster.Liveness;
 import dev.vertxmesh.quorum.VoterStore.Stored;
@@ -333,7 +333,7 @@ public final class VotingQuorum implements Quorum {
   }
 
   private synchronized void onFailure(String node, Throwable failure) {
-    if (EventBusClient.isNobodyThere(failure)) {
+    if (ReplyFailures.isNobodyThere(failure)) {
       state().onNoHandler(node);
       advance();
     }

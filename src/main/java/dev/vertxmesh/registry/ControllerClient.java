@@ -11,6 +11,7 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.MeshState.DesiredState;
+import dev.vertxmesh.protocol.ReplyFailures;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
@@ -63,7 +64,7 @@ public final class ControllerClient {
         .whilePresent(node, request.mesh(), ask.apply(Addresses.spawn(node)))
         .recover(
             failure ->
-                EventBusClient.isNobodyThere(failure) || Releases.isTooNew(failure)
+                ReplyFailures.isNobodyThere(failure) || Releases.isTooNew(failure)
                     ? ask.apply(Addresses.spawn())
                     : Future.failedFuture(failure));
   }

@@ -7,9 +7,9 @@ import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.vertxmesh.platform.ClusterManagers;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.InternalMessages;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.ReplyFailures;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -247,7 +247,7 @@ public final class Registry implements MeshRegistry, Shareable {
     return meshes
         .get(mesh)
         .map(found -> found.orElseThrow(() -> ErrorCode.NOT_FOUND.because(ended)))
-        .compose(known -> askController(known, timeout, EventBusClient::isNobodyThere, askNode));
+        .compose(known -> askController(known, timeout, ReplyFailures::isNobodyThere, askNode));
   }
 
   /** Fails as soon as {@code node}, which controls {@code mesh}, leaves the cluster. */

@@ -3,9 +3,9 @@ package dev.vertxmesh.runtime;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
+import dev.vertxmesh.protocol.EncodedMessage;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
-import dev.vertxmesh.protocol.EventBusClient.EncodedMessage;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.Transport;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -158,7 +158,7 @@ public final class StateReporter {
     }
     stream.misses++;
     stream.unreported = stream.unreported.union(reported);
-    if (EventBusClient.isNobodyThere(failure) && isOpen(stream)) {
+    if (ReplyFailures.isNobodyThere(failure) && isOpen(stream)) {
       LOG.info(
           "no longer reporting the states of {} to {}: {}",
           stream.mesh,

@@ -11,11 +11,11 @@ import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.RequestOutcome;
 import dev.vertxmesh.protocol.ServiceControl;
 import dev.vertxmesh.protocol.ServiceControl.ApplyService;
@@ -182,7 +182,7 @@ public final class Deployer {
             stopped -> again(),
             failure ->
                 Future.failedFuture(
-                    EventBusClient.isNobodyThere(failure)
+                    ReplyFailures.isNobodyThere(failure)
                         ? ErrorCode.UNAVAILABLE.because(
                             "mesh '%s' exists, but its controller is unreachable. Nothing has changed: see `mesh hosts`, and deploy again"
                                 .formatted(mesh.name()))

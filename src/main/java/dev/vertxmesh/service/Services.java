@@ -14,9 +14,9 @@ import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.ScaleMesh;
 import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.ServiceControl.ServiceQuery;
 import dev.vertxmesh.protocol.ServiceControl.ServiceState;
 import dev.vertxmesh.protocol.ServiceMessages;
@@ -306,8 +306,8 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
 
   /** Whether a controller did not answer, or has referred to a successor. */
   static boolean isUnanswered(Throwable failure) {
-    return EventBusClient.isNobodyThere(failure)
-        || EventBusClient.isTimeout(failure)
+    return ReplyFailures.isNobodyThere(failure)
+        || ReplyFailures.isTimeout(failure)
         || ErrorCode.UNAVAILABLE.matches(failure)
         || ErrorCode.STALE_EPOCH.matches(failure);
   }

@@ -1,8 +1,7 @@
 package dev.vertxmesh.storage;
 
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
-import dev.vertxmesh.protocol.RequestOutcome;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.AsyncResult;
@@ -190,7 +189,7 @@ final class Round {
   }
 
   private boolean hasNoStore(String node) {
-    return failure(node).filter(EventBusClient::isNobodyThere).isPresent();
+    return failure(node).filter(ReplyFailures::isNobodyThere).isPresent();
   }
 
   private boolean hasLaterState(String node) {
@@ -208,7 +207,7 @@ final class Round {
 
   private RuntimeException noMajority(Set<String> agreed) {
     if (!quorum.holds()) {
-      return RequestOutcome.noQuorum(request.failure() + ": no quorum, " + quorum.reason());
+      return ErrorCode.noQuorum(request.failure() + ": no quorum, " + quorum.reason());
     }
     boolean refused = answers.keySet().stream().anyMatch(node -> refusal(node).isPresent());
     String causes =
@@ -232,7 +231,7 @@ final class Round {
       return "a host is starting, or runs a version without persistence and needs an upgrade";
     }
     if (refusal(node).isPresent()) {
-      return EventBusClient.describe(answers.get(node).cause());
+      return ReplyFailures.describe(answers.get(node).cause());
     }
     return answers.containsKey(node) && failure(node).isEmpty()
         ? "the voter list is changing"

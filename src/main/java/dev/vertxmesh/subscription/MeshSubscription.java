@@ -18,6 +18,7 @@ import dev.vertxmesh.protocol.ControllerMessages.Subscribe;
 import dev.vertxmesh.protocol.ControllerMessages.Unsubscribe;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.runtime.LocalHealth;
 import dev.vertxmesh.runtime.LocalHealth.Limits;
 import dev.vertxmesh.runtime.LocalHealthMonitor;
@@ -169,7 +170,7 @@ final class MeshSubscription {
       return;
     }
     Throwable reason =
-        EventBusClient.isNobodyThere(cause)
+        ReplyFailures.isNobodyThere(cause)
             ? ErrorCode.NOT_FOUND.because(
                 "mesh '"
                     + mesh

@@ -18,6 +18,7 @@ import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.ControllerStore.Fenced;
 import dev.vertxmesh.registry.HostRecord;
@@ -427,7 +428,7 @@ public final class ControllerTestSupport implements BeforeEachCallback, AfterEac
                         .transform(
                             answer ->
                                 Future.succeededFuture(
-                                    EventBusClient.isNobodyThere(answer.cause())))));
+                                    ReplyFailures.isNobodyThere(answer.cause())))));
   }
 
   /** How often nodes have asked the cluster so far who listens at some address. */

@@ -24,6 +24,7 @@ import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.AgentMessages.StopAll;
 import dev.vertxmesh.protocol.AgentMessages.WaitStatus;
 import dev.vertxmesh.protocol.HostMessages.HangReport;
+import dev.vertxmesh.protocol.Json;
 import io.vertx.core.Future;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -268,7 +269,7 @@ class ExitReporterTest {
     host.up(FIRST);
 
     host.hang("procs.0.e1", "{\"message\": 7}");
-    host.hang("procs.0.e1", hang(false).encode());
+    host.hang("procs.0.e1", Json.toBuffer(hang(false)).toString());
 
     await().atMost(HostFixture.LIMIT).until(() -> host.reports.contains(hang(false).report()));
     assertThat(host.states(HostFixture.MESH).states().get(0).state().status())
@@ -282,7 +283,7 @@ class ExitReporterTest {
     host.up(FIRST);
     long pid = host.pid(0);
 
-    host.hang("procs.0.e1", hang(true).encode());
+    host.hang("procs.0.e1", Json.toBuffer(hang(true)).toString());
 
     Cause cause = cause(host.awaitStatus(0, Status.TIMEOUT));
     assertThat(cause.learned()).isEqualTo(Cause.DetectedBy.PING);

@@ -15,9 +15,9 @@ import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.StopAll;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.InternalNames;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
@@ -163,7 +163,7 @@ final class SimulatedLauncher implements ProcLauncher {
           .tell(Addresses.proc(proc.id()), Action.STOP_ALL, request, grace)
           .onFailure(
               failure -> {
-                if (EventBusClient.isNobodyThere(failure)) {
+                if (ReplyFailures.isNobodyThere(failure)) {
                   signal(proc, child -> child.stop(reason));
                 }
               });

@@ -13,7 +13,6 @@ import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
 import dev.vertxmesh.protocol.ControllerMessages.SubscriberCount;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
-import dev.vertxmesh.protocol.EventBusClient.EncodedMessage;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
@@ -196,7 +195,7 @@ class ActionConsumerTest {
 
     assertThat(failure).hasMessage("any words");
     assertThat(ErrorCode.of(failure)).contains(ErrorCode.FAILED);
-    assertThat(RequestOutcome.of(failure)).contains(RequestOutcome.ROLLED_BACK);
+    assertThat(ErrorCode.outcomeOf(failure)).contains(RequestOutcome.ROLLED_BACK);
     assertRefused(send(Json.toJson(QUERY), "roll"), ErrorCode.FAILED, "any words");
   }
 
@@ -363,10 +362,10 @@ class ActionConsumerTest {
     Duration soon = Duration.ofMillis(50);
     Throwable late = failureOf(caller.tell(ADDRESS, Action.GET_STATE, QUERY, soon));
     assertThat(((ReplyException) late).failureType()).isEqualTo(ReplyFailure.TIMEOUT);
-    assertThat(EventBusClient.isNobodyThere(late)).isFalse();
+    assertThat(ReplyFailures.isNobodyThere(late)).isFalse();
     await(door.close());
     Throwable nobody = failureOf(caller.tell(ADDRESS, Action.GET_STATE, QUERY, TIMEOUT));
-    assertThat(EventBusClient.isNobodyThere(nobody)).isTrue();
+    assertThat(ReplyFailures.isNobodyThere(nobody)).isTrue();
   }
 
   @Test
@@ -408,7 +407,7 @@ class ActionConsumerTest {
     await(door.close());
     await(door.reopen());
     Throwable nobody = failureOf(caller.tell(ADDRESS, Action.GET_STATE, QUERY, TIMEOUT));
-    assertThat(EventBusClient.isNobodyThere(nobody)).isTrue();
+    assertThat(ReplyFailures.isNobodyThere(nobody)).isTrue();
   }
 
   @Test

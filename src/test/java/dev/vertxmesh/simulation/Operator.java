@@ -6,9 +6,9 @@ import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.StopAll;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
-import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.HostStopped;
 import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.simulation.Command.Request;
 import io.vertx.core.AsyncResult;
@@ -206,7 +206,7 @@ final class Operator {
         .ask(Addresses.controller(mesh), action, body, MeshState.class, timeout)
         .recover(
             failure -> {
-              if (retries == 0 || !EventBusClient.isNobodyThere(failure)) {
+              if (retries == 0 || !ReplyFailures.isNobodyThere(failure)) {
                 return Future.failedFuture(failure);
               }
               Promise<Void> later = Promise.promise();

@@ -1,7 +1,7 @@
 package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.ControllerStore;
 import dev.vertxmesh.registry.HostRecord;
@@ -152,7 +152,7 @@ final class RegistryClient implements MeshRegistry {
   }
 
   private static boolean hasMoved(Throwable failure) {
-    return EventBusClient.isNobodyThere(failure)
+    return ReplyFailures.isNobodyThere(failure)
         || ErrorCode.of(failure).equals(Optional.of(ErrorCode.STALE_EPOCH));
   }
 

@@ -2,8 +2,8 @@ package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
+import dev.vertxmesh.protocol.EncodedMessage;
 import dev.vertxmesh.protocol.Endpoint;
-import dev.vertxmesh.protocol.EventBusClient.EncodedMessage;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.Transport;
 import io.vertx.core.AsyncResult;

@@ -134,8 +134,7 @@ class WorldTest extends Scenario {
   private void startActor(int rank, Proc proc, long incarnation) {
     Intent shop = world.intent(SHOP);
     SpawnActors request =
-        SpawnActors.of(
-            shop.spec,
+        shop.spec.spawnActors(
             state(SHOP).epoch(),
             Addresses.controller(SHOP),
             ofMinutes(1),

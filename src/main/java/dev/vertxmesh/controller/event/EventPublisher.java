@@ -15,10 +15,10 @@ import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.Form;
 import dev.vertxmesh.protocol.ControllerMessages.Subscribe;
+import dev.vertxmesh.protocol.EncodedMessage;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
-import dev.vertxmesh.protocol.EventBusClient.EncodedMessage;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.runtime.LocalHealthMonitor;
 import dev.vertxmesh.runtime.LocalHub;
 import dev.vertxmesh.settings.MeshSettings;
@@ -300,9 +300,9 @@ public final class EventPublisher {
   }
 
   private void onNotAcknowledged(String address, Duration sentAt, Throwable failure) {
-    if (EventBusClient.isNobodyThere(failure)) {
+    if (ReplyFailures.isNobodyThere(failure)) {
       subscribers.remove(address).ifPresent(gone -> removed(gone, "it has no handler"));
-    } else if (!EventBusClient.isTimeout(failure)) {
+    } else if (!ReplyFailures.isTimeout(failure)) {
       subscribers.acknowledged(address);
     } else if (health.mayJudge()) {
       subscribers

@@ -5,7 +5,7 @@ import dev.vertxmesh.model.Notice;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh.Owner;
-import dev.vertxmesh.protocol.EventBusClient.EncodedMessage;
+import dev.vertxmesh.protocol.EncodedMessage;
 import dev.vertxmesh.runtime.LocalHealthMonitor;
 import dev.vertxmesh.runtime.PeriodicTask;
 import dev.vertxmesh.settings.MeshSettings;

@@ -12,7 +12,7 @@ import dev.vertxmesh.model.Notice;
 import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
-import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.reconciler.Assignments;
 import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Change.Reason;
@@ -281,7 +281,7 @@ public final class RankEvents {
    * it.
    */
   public void onUnreachable(String agent, Ranks polled, Ranks served, Throwable failure) {
-    String message = "cannot reach " + agent + ": " + EventBusClient.describe(failure);
+    String message = "cannot reach " + agent + ": " + ReplyFailures.describe(failure);
     publisher.logLater(Level.WARN, polled.named() + ": " + message);
     Ranks lost = served.intersect(alive()).minus(unreachable);
     if (!lost.isEmpty() && mesh.phase() != Phase.ENDED) {

@@ -12,8 +12,8 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
-import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.ProcListing;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.reconciler.Change.Stage;
 import dev.vertxmesh.reconciler.Observed.Check;
 import dev.vertxmesh.reconciler.Observed.Fault;
@@ -193,7 +193,7 @@ public final class ActorCheck {
               }
               boolean returns = actors.takeovers().isPresent() && actors.isRunning();
               boolean starts = Phase.STARTING.is(actors.status());
-              return EventBusClient.isNobodyThere(failure) && !returns && !starts
+              return ReplyFailures.isNobodyThere(failure) && !returns && !starts
                   ? Future.succeededFuture(ProcListing.Progress.of(Ranks.none(), List.of()))
                   : Future.failedFuture(failure);
             });

@@ -11,10 +11,10 @@ import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.MeshState.Place;
 import dev.vertxmesh.protocol.ProcListing;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed.Target;
 import dev.vertxmesh.reconciler.Plan;
@@ -391,7 +391,7 @@ public final class ProcWatcher {
       return Future.succeededFuture(false);
     }
     return Future.succeededFuture(
-        record.takeovers().isEmpty() && EventBusClient.isNobodyThere(failure));
+        record.takeovers().isEmpty() && ReplyFailures.isNobodyThere(failure));
   }
 
   /** The registry lacks the procs. Only a majority of the hosts knows that they will not return. */

@@ -16,7 +16,7 @@ import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
-import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.ServiceControl.FollowService;
 import dev.vertxmesh.protocol.ServiceControl.Followed;
 import dev.vertxmesh.reconciler.Assignments.Placed;
@@ -261,7 +261,7 @@ public final class ServiceActors {
   private static String explain(Throwable failure) {
     List<MeshEvent> causes =
         failure instanceof RequestRejectedException rejected ? rejected.failures() : List.of();
-    return Advice.explain(EventBusClient.describe(failure), causes, false);
+    return Advice.explain(ReplyFailures.describe(failure), causes, false);
   }
 
   /** Takes one step towards {@code goal}, and completes with whether that is reached. */
@@ -332,7 +332,7 @@ public final class ServiceActors {
         .tell(Addresses.controller(name), Action.RETIRE, new MeshQuery(name), TIMEOUT)
         .recover(
             failure ->
-                EventBusClient.isNobodyThere(failure)
+                ReplyFailures.isNobodyThere(failure)
                     ? Future.succeededFuture()
                     : Future.failedFuture(failure));
   }

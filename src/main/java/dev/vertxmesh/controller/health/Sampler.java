@@ -6,12 +6,12 @@ import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.Examination;
 import dev.vertxmesh.protocol.ProcMessages.ExamineProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.verdict.Sample;
@@ -219,6 +219,6 @@ final class Sampler {
                 Stream.of("Threads:", found.threads(), "Heap by class:", found.histogram())
                     .flatMap(String::lines)
                     .toList())
-        .otherwise(failure -> List.of("No thread dump: " + EventBusClient.describe(failure)));
+        .otherwise(failure -> List.of("No thread dump: " + ReplyFailures.describe(failure)));
   }
 }

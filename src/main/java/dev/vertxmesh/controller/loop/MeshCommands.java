@@ -81,7 +81,7 @@ public record MeshCommands(
   private void requireQuorum() {
     Optional<String> reason = mesh.noQuorum();
     if (reason.isPresent()) {
-      throw RequestOutcome.noQuorum("'" + scope().knownAs() + "' cannot change: " + reason.get());
+      throw ErrorCode.noQuorum("'" + scope().knownAs() + "' cannot change: " + reason.get());
     }
   }
 

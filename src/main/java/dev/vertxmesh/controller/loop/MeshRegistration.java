@@ -8,7 +8,7 @@ import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.reconciler.Policy;
 import dev.vertxmesh.reconciler.Shape;
@@ -160,7 +160,7 @@ public final class MeshRegistration {
             RETIRE_TIMEOUT)
         .recover(
             failure ->
-                EventBusClient.isNobodyThere(failure)
+                ReplyFailures.isNobodyThere(failure)
                     ? meshes.remove(mesh).mapEmpty()
                     : Future.failedFuture(failure));
   }

@@ -11,7 +11,7 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.model.Vocabulary;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Change.Reason;
 import dev.vertxmesh.reconciler.Policy;
@@ -90,7 +90,7 @@ public final class StartupBarrier {
   /** A member did not accept the request to start its ranks. */
   void refused(Placed placed, Throwable failure) {
     Subject subject = scope.subjectOf(placed.instance().member());
-    Cause cause = Cause.of(DetectedBy.START, EventBusClient.describe(failure));
+    Cause cause = Cause.of(DetectedBy.START, ReplyFailures.describe(failure));
     MeshEvent event = MeshEvent.ended(subject, Status.FAILED, cause, Instant.now());
     refusals.add(new MeshEvent(scope.mesh(), placed.ranks(), event));
     fail(Reports.refusal(subject, failure));

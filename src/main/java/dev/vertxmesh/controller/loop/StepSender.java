@@ -16,7 +16,7 @@ import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Instance;
 import dev.vertxmesh.reconciler.Observed.Evidence;
@@ -168,7 +168,7 @@ public final class StepSender {
       return;
     }
     boolean answered = ErrorCode.of(failure).isPresent();
-    boolean absent = EventBusClient.isNobodyThere(failure);
+    boolean absent = ReplyFailures.isNobodyThere(failure);
     if (ErrorCode.STALE_EPOCH.matches(failure)) {
       lifecycle.onSuperseded(
           placed.instance().member().name() + " has accepted a newer controller");
@@ -186,7 +186,7 @@ public final class StepSender {
       barrier.refused(placed, failure);
     }
     Subject subject = absent ? scope.subjectOf(placed.instance().member()) : mesh.subjectOf(placed);
-    Cause cause = Cause.of(DetectedBy.START, EventBusClient.describe(failure));
+    Cause cause = Cause.of(DetectedBy.START, ReplyFailures.describe(failure));
     loop.observe(List.of(Reports.failed(placed, subject, cause, evidence)));
   }
 
@@ -213,7 +213,7 @@ public final class StepSender {
         scope.mesh(),
         placed.ranks().named(),
         placed.instance().member().name(),
-        EventBusClient.describe(failure));
+        ReplyFailures.describe(failure));
     if (step.wanted.isEmpty() || closed) {
       return;
     }
@@ -294,7 +294,7 @@ public final class StepSender {
                     .map(RankReport::state)
                     .filter(state -> state.incarnation() == actor.instance().incarnation())
                     .noneMatch(state -> state.status() == Status.RUNNING))
-        .otherwise(EventBusClient::isNobodyThere);
+        .otherwise(ReplyFailures::isNobodyThere);
   }
 
   private Report timedOut(Placed actor) {

@@ -4,7 +4,7 @@ import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshLifecycle;
 import dev.vertxmesh.controller.stored.SavedMesh;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.reconciler.Stop;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.ControllerStore.Durability;
@@ -177,7 +177,7 @@ public final class Succession {
               return put(state.get(), Durability.MEMORY)
                   .onSuccess(
                       written -> {
-                        mesh.diskFailure = Optional.of(EventBusClient.describe(failure));
+                        mesh.diskFailure = Optional.of(ReplyFailures.describe(failure));
                         settleLater();
                       });
             });
@@ -246,7 +246,7 @@ public final class Succession {
             .orElse(ErrorCode.UNAVAILABLE)
             .because(
                 "%s cannot be stored: %s%s"
-                    .formatted(scope.title(), EventBusClient.describe(failure), outcome)));
+                    .formatted(scope.title(), ReplyFailures.describe(failure), outcome)));
   }
 
   /** Whether this controller can never write again: it was superseded, or its mesh was deleted. */

@@ -8,8 +8,8 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.RequestOutcome;
 import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Instance;
@@ -55,15 +55,15 @@ final class ActorSteps extends AgentSteps {
             .map(slot -> slot.change().orElseThrow().stopDeadline())
             .map(millis -> millis > 0 ? Duration.ofMillis(millis) : mesh.stopDeadline());
     SpawnActors request =
-        SpawnActors.of(
-            specOf(actor),
-            scope.epoch(),
-            scope.address(),
-            scope.lease(),
-            mesh.assignments().extent(),
-            placed.ranks(),
-            actor.incarnation(),
-            stopDeadline);
+        specOf(actor)
+            .spawnActors(
+                scope.epoch(),
+                scope.address(),
+                scope.lease(),
+                mesh.assignments().extent(),
+                placed.ranks(),
+                actor.incarnation(),
+                stopDeadline);
     if (stopDeadline.isPresent()) {
       return send(Action.REPLACE_ACTORS, request, placed);
     }
@@ -105,7 +105,7 @@ final class ActorSteps extends AgentSteps {
   @Override
   public Evidence refusal(Member proc, Throwable failure) {
     boolean leaves =
-        EventBusClient.isNobodyThere(failure)
+        ReplyFailures.isNobodyThere(failure)
             || OlderWording.outcome(failure).equals(Optional.of(RequestOutcome.PROC_CLOSED));
     return leaves && (!proc.host().isEmpty() || procs.awaitsReturns())
         ? Evidence.UNAVAILABLE

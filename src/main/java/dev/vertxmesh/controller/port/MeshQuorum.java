@@ -1,6 +1,6 @@
 package dev.vertxmesh.controller.port;
 
-import dev.vertxmesh.protocol.RequestOutcome;
+import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.registry.Quorum;
 import io.vertx.core.Future;
 import java.util.List;
@@ -45,7 +45,7 @@ public final class MeshQuorum {
   public Future<Void> require() {
     return holds()
         ? Future.succeededFuture()
-        : Future.failedFuture(RequestOutcome.noQuorum("no quorum, " + reason()));
+        : Future.failedFuture(ErrorCode.noQuorum("no quorum, " + reason()));
   }
 
   /** Fails unless a majority confirms this node: what a minority has written is lost in a merge. */

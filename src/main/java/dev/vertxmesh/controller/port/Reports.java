@@ -7,7 +7,7 @@ import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Instance;
 import dev.vertxmesh.reconciler.Observed.Evidence;
@@ -83,6 +83,6 @@ public final class Reports {
   public static RuntimeException refusal(Subject agent, Throwable failure) {
     return ErrorCode.of(failure)
         .orElse(ErrorCode.UNAVAILABLE)
-        .because(agent + " cannot take part: " + EventBusClient.describe(failure));
+        .because(agent + " cannot take part: " + ReplyFailures.describe(failure));
   }
 }

@@ -8,8 +8,8 @@ import dev.vertxmesh.protocol.AgentMessages.GetStates;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.AgentMessages.StreamStates;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.MeshState.LeaseStatus;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.runtime.LocalHealthMonitor;
 import dev.vertxmesh.runtime.PeriodicTask;
 import java.time.Duration;
@@ -237,11 +237,11 @@ public final class Poller {
       listener.onSuperseded(request.agent() + " has accepted a newer controller");
       return;
     }
-    if (EventBusClient.isTimeout(failure) && !health.isInTime()) {
+    if (ReplyFailures.isTimeout(failure) && !health.isInTime()) {
       agents.excuse(request.agent());
       return;
     }
-    boolean gone = EventBusClient.isNobodyThere(failure);
+    boolean gone = ReplyFailures.isNobodyThere(failure);
     Duration now = scope.now();
     if (agents.missed(request.agent(), askedAt, gone, now) && askedIn == generation) {
       listener.onUnreachable(request, failure);
@@ -250,7 +250,7 @@ public final class Poller {
           "{}: {} does not answer: {}",
           scope.mesh(),
           request.agent(),
-          EventBusClient.describe(failure));
+          ReplyFailures.describe(failure));
     }
   }
 }

@@ -5,7 +5,7 @@ import dev.vertxmesh.protocol.BeforeUpdateMessages.RunQuery;
 import dev.vertxmesh.protocol.BeforeUpdateMessages.RunState;
 import dev.vertxmesh.protocol.BeforeUpdateMessages.RunStatus;
 import dev.vertxmesh.protocol.BeforeUpdateMessages.Start;
-import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.service.OptionTable;
 import dev.vertxmesh.protocol.service.ServiceSecrets;
 import dev.vertxmesh.runtime.Scheduler;
@@ -152,7 +152,7 @@ public final class BeforeUpdateRuns {
                                   .filter(any -> scheduler.now().toMillis() >= start.deadline()));
               return end.failure().map(exit -> aborted.orElse(exit) + quote(end.lastLines()));
             })
-        .otherwise(failure -> Optional.of(EventBusClient.describe(failure)))
+        .otherwise(failure -> Optional.of(ReplyFailures.describe(failure)))
         .onSuccess(
             failure -> {
               scheduler.cancel(timer);

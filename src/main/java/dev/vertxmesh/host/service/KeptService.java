@@ -5,10 +5,10 @@ import dev.vertxmesh.host.state.LaunchedProc;
 import dev.vertxmesh.host.state.ProcPlan;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
-import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.ReplicaReview;
 import dev.vertxmesh.protocol.ReplicaReview.Replica;
 import dev.vertxmesh.protocol.ReplicaReview.Verdict;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
@@ -134,7 +134,7 @@ final class KeptService {
       return Future.succeededFuture();
     }
     onUnsupervised();
-    if (!EventBusClient.isNobodyThere(failure) || !hasLasted(unsupervisedSince, GRACE_PERIOD)) {
+    if (!ReplyFailures.isNobodyThere(failure) || !hasLasted(unsupervisedSince, GRACE_PERIOD)) {
       return Future.succeededFuture();
     }
     return host.scheduler()

@@ -241,15 +241,15 @@ final class StandIns {
   private void spawnActor(LaunchedProc proc) {
     ProcPlan plan = proc.plan();
     SpawnActors spawn =
-        SpawnActors.of(
-            Service.actorSpec(service),
-            plan.epoch(),
-            Addresses.controller(service),
-            Duration.ZERO,
-            plan.request().extent(),
-            Ranks.of(plan.rank()),
-            plan.incarnation(),
-            Optional.empty());
+        Service.actorSpec(service)
+            .spawnActors(
+                plan.epoch(),
+                Addresses.controller(service),
+                Duration.ZERO,
+                plan.request().extent(),
+                Ranks.of(plan.rank()),
+                plan.incarnation(),
+                Optional.empty());
     host.client()
         .tell(Addresses.proc(proc.id()), Action.SPAWN_ACTORS, spawn, TIMEOUT)
         .onFailure(

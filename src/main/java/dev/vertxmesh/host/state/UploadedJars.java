@@ -10,6 +10,7 @@ import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.JarPart;
 import dev.vertxmesh.protocol.HostMessages.ReadJar;
 import dev.vertxmesh.protocol.InternalNames;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.ServiceMessages.JarOffset;
 import dev.vertxmesh.protocol.ServiceMessages.UploadJar;
 import dev.vertxmesh.protocol.ServiceMessages.Uploaded;
@@ -153,7 +154,7 @@ public final class UploadedJars implements JarCache {
                     "host {} has no copy of {}: {}",
                     host.name(),
                     name,
-                    EventBusClient.describe(failure)));
+                    ReplyFailures.describe(failure)));
   }
 
   public Future<Ack> onFetchJar(ReadJar request) {

@@ -11,10 +11,10 @@ import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ActorFailures;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.Outcome.Kind;
 import dev.vertxmesh.protocol.ProcMessages.AskReply;
+import dev.vertxmesh.protocol.ReplyFailures;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.Message;
@@ -219,19 +219,19 @@ public final class ActorRouter {
     try {
       return Outcome.replied(actor.rank(), ask.bodyOf(reply));
     } catch (RuntimeException unfit) {
-      return Outcome.failed(FailureKind.CODEC, EventBusClient.describe(unfit)).at(actor.rank());
+      return Outcome.failed(FailureKind.CODEC, ReplyFailures.describe(unfit)).at(actor.rank());
     }
   }
 
   private static Outcome refusal(Actor actor, Delivery ask, Throwable failure) {
     String text = Objects.requireNonNullElse(failure.getMessage(), "");
     // An actor may reply with the failure of a request of its own, which names another address.
-    if (EventBusClient.isNobodyThere(failure) && text.endsWith(actor.address())) {
+    if (ReplyFailures.isNobodyThere(failure) && text.endsWith(actor.address())) {
       return actor.starting()
           ? starting(actor)
           : Outcome.failed(FailureKind.NO_CONSUMER, NO_CONSUMER).at(actor.rank()).notDelivered();
     }
-    if (EventBusClient.isTimeout(failure)) {
+    if (ReplyFailures.isTimeout(failure)) {
       return Outcome.failed(
               FailureKind.TIMEOUT, "did not reply within " + ask.options().getSendTimeout() + " ms")
           .at(actor.rank());

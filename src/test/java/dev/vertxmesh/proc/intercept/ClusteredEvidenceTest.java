@@ -8,13 +8,13 @@ import dev.vertxmesh.model.Status;
 import dev.vertxmesh.node.TestCluster;
 import dev.vertxmesh.proc.ProcBench;
 import dev.vertxmesh.protocol.Action;
-import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.Examination;
 import dev.vertxmesh.protocol.ProcMessages.ExamineProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.serving.EvidenceContract;
 import io.vertx.core.Future;
@@ -98,7 +98,7 @@ class ClusteredEvidenceTest extends EvidenceContract {
                         .transform(
                             sent ->
                                 Future.succeededFuture(
-                                    EventBusClient.isNobodyThere(sent.cause())))));
+                                    ReplyFailures.isNobodyThere(sent.cause())))));
     assertThat(bench.state(0).status()).isEqualTo(Status.RUNNING);
     bench.stop(Ranks.of(0), ProcBench.PATIENCE);
     assertThat(bench.awaitStatus(0, Status.STOPPED).event().orElseThrow().cause().message())

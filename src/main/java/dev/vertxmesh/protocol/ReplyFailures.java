@@ -1,0 +1,31 @@
+package dev.vertxmesh.protocol;
+
+import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.eventbus.ReplyFailure;
+
+/** Classifies and describes the failure of a request on the event bus. */
+public final class ReplyFailures {
+
+  private ReplyFailures() {}
+
+  /** Whether the address has no handler. */
+  public static boolean isNobodyThere(Throwable failure) {
+    return failure instanceof ReplyException reply
+        && reply.failureType() == ReplyFailure.NO_HANDLERS;
+  }
+
+  public static boolean isTimeout(Throwable failure) {
+    return failure instanceof ReplyException reply && reply.failureType() == ReplyFailure.TIMEOUT;
+  }
+
+  /** The message of {@code failure} for people, without reply addresses. */
+  public static String describe(Throwable failure) {
+    if (isNobodyThere(failure)) {
+      return "nothing is registered at its address";
+    }
+    if (isTimeout(failure)) {
+      return "it did not answer in time";
+    }
+    return failure.getMessage() == null ? failure.toString() : failure.getMessage();
+  }
+}
