@@ -56,7 +56,7 @@ public final class Deployments {
   /** Sets the listener of {@code vertx}, unless it has one. */
   public static synchronized void listen(Vertx vertx, Listener listener) {
     try {
-      Object manager = MANAGER.get(vertx);
+      DeploymentManager manager = (DeploymentManager) MANAGER.get(vertx);
       if (!Proxy.isProxyClass(manager.getClass())) {
         Object observed =
             Proxy.newProxyInstance(
@@ -81,10 +81,15 @@ public final class Deployments {
   }
 
   /** A proxy, because the first parameter of {@code deploy} differs between versions. */
-  private record ObservedManager(Object manager, Listener listener) implements InvocationHandler {
+  private record ObservedManager(DeploymentManager manager, Listener listener)
+      implements InvocationHandler {
 
     @Override
     public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+      // Vert.x calls this for every request and timer, so it does without reflection.
+      if (method.getName().equals("deployment")) {
+        return manager.deployment((String) arguments[0]);
+      }
       try {
         if (method.getName().equals("deploy")
             && arguments[1] instanceof Context parent
