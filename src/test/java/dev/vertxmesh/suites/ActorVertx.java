@@ -5,7 +5,9 @@ import dev.vertxmesh.proc.ScriptedActor;
 import dev.vertxmesh.proc.intercept.Proxies;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -28,6 +30,7 @@ final class ActorVertx {
     this.actor =
         ScriptedActor.running(ProcBench.on(plain, Map.of("mesh.on-escape", "report")), idle -> {});
     this.ownDeployments = plain.deploymentIDs();
+    shareEventLoopWithTest();
     Object bus = (injected ? plain : actor.vertx()).eventBus();
     this.eventBus = Proxies.of(bus, (method, arguments) -> callAsActor(bus, method, arguments));
   }
@@ -39,6 +42,22 @@ final class ActorVertx {
   /** As {@link #on}, but the actor uses Vert.x's own event bus, as if that were injected. */
   static Vertx withInjectedEventBus(Vertx plain) {
     return new ActorVertx(plain, true).proxy();
+  }
+
+  /**
+   * Vert.x gives all calls of a plain thread one event loop, and tests rely on the resulting order.
+   * So calls that bypass this class, such as a consumer's {@code unregister}, need the actor's
+   * loop.
+   */
+  private void shareEventLoopWithTest() {
+    try {
+      Field sticky = plain.getClass().getDeclaredField("stickyEventLoop");
+      sticky.setAccessible(true);
+      Arrays.fill(
+          (Object[]) sticky.get(plain), ((ContextInternal) actor.context()).nettyEventLoop());
+    } catch (ReflectiveOperationException changed) {
+      throw new LinkageError("Vert.x has changed how it assigns event loops", changed);
+    }
   }
 
   private Vertx proxy() {
