@@ -243,7 +243,7 @@ final class MeshClient {
     return ask(Addresses.host(host), node, request);
   }
 
-  /** The request for {@code spec}; a node without hosts, as in tests, may have an adapter. */
+  /** Builds the request for {@code spec}. A test node without hosts may adapt it. */
   SpawnMesh request(MeshSpec<?> spec, Optional<MeshHandle<?>> base) {
     base.ifPresent(below -> below.extent().concat(spec.extent));
     Optional<Region> slice = base.filter(MeshHandle::isSlice).map(MeshHandle::region);

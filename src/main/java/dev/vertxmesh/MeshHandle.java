@@ -363,7 +363,7 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
     }
   }
 
-  /** The ranks that a stop names: none for the whole mesh. */
+  /** The ranks to name in a stop request; empty for the whole mesh. */
   private Ranks stopped() {
     return isSlice() ? region().baseRanks() : Ranks.none();
   }

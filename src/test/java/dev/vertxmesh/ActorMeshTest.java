@@ -195,7 +195,8 @@ class ActorMeshTest extends MeshFixture {
     spawner.ended(
         new MeshEvent("scores", Ranks.none(), FakeController.of(Kind.STOPPED, "for repairs")));
     controller.tell(
-        controller.record(Ranks.none(), FakeController.of(Kind.ENDED, "every rank has ended")));
+        controller.record(
+            Ranks.none(), FakeController.of(Kind.ENDED, "every rank has terminated")));
     ValueMesh<Answer> answers = await(asking);
     assertThat(answers.get(0).orThrow()).isEqualTo("rank 0");
     assertThat(answers.get(2).problem()).contains("the mesh stopped: for repairs");

@@ -218,7 +218,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
 
   private Future<Void> startRanks() {
     int ranks = mesh.assignments().extent().ranks();
-    publisher.logPhase("none", Phase.STARTING.text(), "it starts its ranks, " + ranks);
+    publisher.logPhase("none", Phase.STARTING.text(), "ranks to start: " + ranks);
     watch.start();
     watch.poller().start();
     mesh.holdBack(Optional.of("it is being stored").filter(any -> scope.resident()));
@@ -273,7 +273,9 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
     members
         .observer()
         .prepare()
-        .onFailure(failure -> LOG.debug("{}: a host does not report", scope.mesh(), failure));
+        .onFailure(
+            failure ->
+                LOG.debug("{}: cannot subscribe to the reports of a host", scope.mesh(), failure));
     watch.catchUp();
     runner.start();
     events.meters().measure();
@@ -396,7 +398,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
                 giveUpAfter(health.limits().hold());
                 return;
               }
-              String left = mesh.alive().named() + " did not end in time";
+              String left = mesh.alive().named() + " did not stop in time";
               publisher.logLater(Level.WARN, left + "; their lease or their host stops them");
               end(left);
             });
@@ -405,12 +407,12 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
   /** A later controller has spawned a mesh of this name. */
   void replaced(String why) {
     publisher.logLater(Level.ERROR, "epoch %s: replaced: %s".formatted(scope.epoch(), why));
-    announceStop("epoch " + scope.epoch() + " is over: " + why, false);
+    announceStop("epoch " + scope.epoch() + " is superseded: " + why, false);
     end("a newer controller holds the mesh");
   }
 
   private void onIdle() {
-    String message = scope.vocabulary().choose("every rank has ended", "no replica is left");
+    String message = scope.vocabulary().choose("every rank has terminated", "no replica is left");
     boolean revivable =
         scope.resident()
             && mesh.phase() == Phase.RUNNING

@@ -143,7 +143,7 @@ public final class ActorMessenger {
     context.runOnContext(
         turn -> {
           routes.forget(
-              Outcome.failed(FailureKind.RANK_DOWN, "its mesh has ended")
+              Outcome.failed(FailureKind.RANK_DOWN, "its mesh has terminated")
                   .at(Ranks.range(0, Integer.MAX_VALUE)));
           subscribed = false;
         });
@@ -249,7 +249,8 @@ public final class ActorMessenger {
               if (!hasWarned) {
                 hasWarned = true;
                 LOG.warn(
-                    "mesh {}: an ask may wait for ranks that have ended, until its timeout: {}",
+                    "mesh {}: an ask may wait for ranks that have terminated, until its"
+                        + " timeout: {}",
                     mesh.name(),
                     cause.getMessage());
               }

@@ -43,7 +43,9 @@ import java.util.stream.Stream;
  */
 final class ProcLink {
 
-  /** Limits the work that waits ahead of leases and reports: 4 MiB, or 1,024 deliveries. */
+  /**
+   * Limits the data that can queue ahead of lease renewals and reports: 4 MiB, or 1,024 deliveries.
+   */
   private static final long WINDOW = 4 << 20;
 
   private static final long COST_PER_RANK = WINDOW / 1024;

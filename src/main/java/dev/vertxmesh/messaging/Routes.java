@@ -208,7 +208,7 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
 
   /** Fails the messages in flight, which will never be answered, with the controller's causes. */
   private void onMeshEnded() {
-    Outcome ended = Outcome.failed(FailureKind.RANK_DOWN, "its mesh has ended");
+    Outcome ended = Outcome.failed(FailureKind.RANK_DOWN, "its mesh has terminated");
     List<Part> open = inFlight();
     Ranks all = Ranks.range(0, mesh.size());
     locate(open.stream().map(Part::ranks).reduce(Ranks.none(), Ranks::union).intersect(all))

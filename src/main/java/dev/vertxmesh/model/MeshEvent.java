@@ -209,12 +209,12 @@ public record MeshEvent(
           case GAVE_UP -> " does not restart them: ";
           case OUT_OF_REACH -> " is unreachable: ";
           case BACK_IN_REACH -> " is reachable again: ";
-          case STALLED -> " holds up others: ";
+          case STALLED -> " delays others: ";
           case ANSWERS_AGAIN -> " answers again: ";
           case THREW -> " threw: ";
           case OBSERVER_DEGRADED -> " is unreliable at present: ";
           case OBSERVER_RECOVERED -> " is reliable again: ";
-          case ENDED -> " has ended: ";
+          case ENDED -> " has terminated: ";
           case CONTROLLER_LOST, CLUSTER_LOST, OTHER -> ": ";
         };
     return where() + subject + verb + cause.message();

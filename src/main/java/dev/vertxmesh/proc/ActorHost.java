@@ -257,7 +257,7 @@ final class ActorHost implements ActorGroup.Listener {
   private void requireAllowed(SpawnActors spawn) {
     if (spawn.ranks().runs().size() != 1) {
       throw ErrorCode.BAD_REQUEST.because(
-          "ranks " + spawn.ranks() + " are not consecutive; spawn each run of them by itself");
+          "ranks " + spawn.ranks() + " are not consecutive; spawn each range separately");
     }
     int ranks = spawn.extent().ranks();
     if (spawn.ranks().runs().get(0).end() > ranks) {
@@ -267,7 +267,7 @@ final class ActorHost implements ActorGroup.Listener {
     int most = agent.settings().get(MeshSettings.SPAWN_MAX_RANKS);
     if (spawn.ranks().size() > most) {
       throw ErrorCode.BAD_REQUEST.because(
-          "%s ranks are more than proc %s takes of one mesh, which is %s (%s)"
+          "%s ranks exceed the limit of proc %s for one mesh, which is %s (%s)"
               .formatted(spawn.ranks().size(), agent.proc(), most, MeshSettings.SPAWN_MAX_RANKS));
     }
     Future<String> fatalError = agent.fatalError().future();
@@ -286,7 +286,7 @@ final class ActorHost implements ActorGroup.Listener {
     long present = find(mesh).map(ActorGroup::epoch).orElse(epoch);
     if (epoch < present) {
       throw ErrorCode.STALE_EPOCH.because(
-          "epoch " + epoch + " of " + mesh + " is over: this proc accepts epoch " + present);
+          "epoch " + epoch + " of " + mesh + " is outdated: this proc accepts epoch " + present);
     }
   }
 
@@ -349,7 +349,7 @@ final class ActorHost implements ActorGroup.Listener {
     List<Future<Void>> reports = groups.values().stream().map(ActorGroup::reported).toList();
     Duration patience = agent.settings().get(MeshSettings.NOTICE_TIMEOUT);
     Future<Void> all = Future.join(reports).mapEmpty();
-    return Deadlines.within(agent.vertx(), patience, "reporting the last ends", all)
+    return Deadlines.within(agent.vertx(), patience, "reporting the final states", all)
         .otherwiseEmpty();
   }
 

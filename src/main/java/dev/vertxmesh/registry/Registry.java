@@ -145,7 +145,9 @@ public final class Registry implements MeshRegistry, Shareable {
                 + HOW_TO);
   }
 
-  /** Hosts by name. Claim a name first; put changes what this node owns. */
+  /**
+   * Hosts by name. A name must be claimed first; {@code put} only updates this node's own entries.
+   */
   @Override
   public RecordMap<HostRecord> hosts() {
     return hosts;
@@ -156,7 +158,9 @@ public final class Registry implements MeshRegistry, Shareable {
     return procs;
   }
 
-  /** Meshes by name. Claim a name first; put by a later epoch takes it over. */
+  /**
+   * Meshes by name. A name must be claimed first; a {@code put} with a later epoch takes it over.
+   */
   @Override
   public RecordMap<MeshRecord> meshes() {
     return meshes;
@@ -190,7 +194,7 @@ public final class Registry implements MeshRegistry, Shareable {
 
   /** Registers a running proc; fails if a newer proc has its id. */
   public Future<Void> enter(ProcRecord proc) {
-    String taken = "the proc id '" + proc.id() + "' is taken by a later one";
+    String taken = "the proc id '" + proc.id() + "' is taken by a newer proc";
     return procs
         .put(proc)
         .compose(written -> written ? Future.succeededFuture() : Future.failedFuture(taken));
@@ -242,7 +246,7 @@ public final class Registry implements MeshRegistry, Shareable {
    */
   @Override
   public <T> Future<T> askController(String mesh, Duration timeout, Supplier<Future<T>> ask) {
-    String ended = "mesh '" + mesh + "' has ended";
+    String ended = "mesh '" + mesh + "' has terminated";
     Function<MeshRecord, Future<T>> askNode = now -> whilePresent(now.node(), mesh, ask.get());
     return meshes
         .get(mesh)
@@ -395,7 +399,7 @@ public final class Registry implements MeshRegistry, Shareable {
   private static RegistryException worded(String what, Throwable cause) {
     String reason = String.valueOf(cause.getMessage());
     if (cause instanceof NoDataMemberInClusterException) {
-      reason = "no host is left in the cluster. Start one, then start again what depended on it.";
+      reason = "no host is left in the cluster. Start one, then restart whatever depended on it.";
     } else if (cause instanceof HazelcastInstanceNotActiveException) {
       reason = "this node has left the cluster.";
     } else if (cause instanceof TimeoutException) {

@@ -58,7 +58,7 @@ public final class LeaseMonitor {
     Outcome outcome = leases.grant(mesh, holder, epoch, length, now);
     if (outcome == Outcome.STALE) {
       throw ErrorCode.STALE_EPOCH.because(
-          "epoch %s of %s is over on proc %s: it accepts epoch %s"
+          "epoch %s of %s is outdated on proc %s: it accepts epoch %s"
               .formatted(epoch, mesh, proc, leases.obeyed(mesh, now).orElseThrow()));
     }
     if (outcome == Outcome.GRANTED) {

@@ -149,7 +149,7 @@ final class MeshCommandIT {
       assertThat(mesh("kill", "pi/0").succeeds().stdout()).contains("Killed rank 0 of mesh pi.");
       assertThat(mesh("drain", "alpha").succeeds().stdout()).contains("procs stopped: 1");
       assertThat(events.exitCode()).as(events::remarks).isZero();
-      assertThat(events.answers()).contains("has ended");
+      assertThat(events.answers()).contains("has terminated");
     }
     assertThat(mesh("stop", "nothing").code()).isEqualTo(4);
   }

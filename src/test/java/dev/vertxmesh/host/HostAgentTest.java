@@ -238,7 +238,7 @@ class HostAgentTest {
     assertThat(host.pid(0)).isEqualTo(pid);
     assertThat(host.describe().procs()).hasSize(1);
     get(host.trySpawn(request(2, FIRST, 1)));
-    refused(request(1, FIRST, 1), ErrorCode.STALE_EPOCH, "epoch 1", "knows 2");
+    refused(request(1, FIRST, 1), ErrorCode.STALE_EPOCH, "epoch 1", "has seen epoch 2");
     assertRefused(
             ErrorCode.STALE_EPOCH,
             host.ask(
@@ -295,7 +295,7 @@ class HostAgentTest {
     assertThat(host.pid(0)).isNotEqualTo(first);
     assertThat(host.toldStatuses(0))
         .containsExactly(Status.INITIALIZING, Status.RUNNING, Status.INITIALIZING, Status.RUNNING);
-    refused(request(1, FIRST, 1), ErrorCode.CONFLICT, "in its incarnation 2");
+    refused(request(1, FIRST, 1), ErrorCode.CONFLICT, "already has incarnation 2");
   }
 
   @Test

@@ -57,7 +57,7 @@ class ClusterTest {
   /** The first controller that is asked refers to another, which answers. */
   private <T> T second(T answer) {
     if (asked.getAndIncrement() == 0) {
-      throw ErrorCode.STALE_EPOCH.because("another host goes on with it");
+      throw ErrorCode.STALE_EPOCH.because("its controller fails over to another host");
     }
     return answer;
   }
@@ -97,7 +97,7 @@ class ClusterTest {
       assertThat(await(cluster.roll(order)).status()).isEqualTo(Status.RUNNING);
       assertThat(asked).hasValue(2);
       assertThatThrownBy(() -> await(cluster.events("other", Optional.empty(), 1)))
-          .hasMessageContaining("mesh 'other' has ended");
+          .hasMessageContaining("mesh 'other' has terminated");
     }
   }
 

@@ -53,12 +53,12 @@ class MeshEventTest {
     "STOPPED,         STOPPED, ' stopped: why',          false, true",
     "OUT_OF_REACH,    UNKNOWN, ' is unreachable: why',  false, false",
     "BACK_IN_REACH,   RUNNING, ' is reachable again: why', false, false",
-    "STALLED,         RUNNING, ' holds up others: why',  false, false",
+    "STALLED,         RUNNING, ' delays others: why',    false, false",
     "ANSWERS_AGAIN,   RUNNING, ' answers again: why',    false, false",
     "THREW,           RUNNING, ' threw: why',            false, false",
     "OBSERVER_DEGRADED, UNKNOWN, ' is unreliable at present: why',  false, false",
     "OBSERVER_RECOVERED, RUNNING, ' is reliable again: why', false, false",
-    "ENDED,           STOPPED, ' has ended: why',        false, false",
+    "ENDED,           STOPPED, ' has terminated: why',   false, false",
     "CONTROLLER_LOST, UNKNOWN, ': why',                  false, false",
     "CLUSTER_LOST,    UNKNOWN, ': why',                  false, false"
   })

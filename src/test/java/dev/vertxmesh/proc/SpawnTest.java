@@ -138,7 +138,7 @@ class SpawnTest {
     assertThat(bench.state(2)).isEqualTo(ResourceState.of(Status.RUNNING, 1, 2));
     assertRefused(withEpoch(spawn, 7, spawn.ranks(), 1), ErrorCode.STALE_EPOCH, "epoch 7");
     assertThatThrownBy(() -> bench.stop(Ranks.of(2), Duration.ofSeconds(1)))
-        .hasMessageContaining("epoch 7 of scores is over");
+        .hasMessageContaining("epoch 7 of scores is outdated");
   }
 
   @Test

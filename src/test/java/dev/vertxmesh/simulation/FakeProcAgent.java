@@ -159,7 +159,7 @@ final class FakeProcAgent {
 
   private void requireEpoch(String mesh, long epoch) {
     if (find(mesh).filter(group -> epoch < group.epoch).isPresent()) {
-      throw ErrorCode.STALE_EPOCH.because("epoch " + epoch + " of " + mesh + " is over");
+      throw ErrorCode.STALE_EPOCH.because("epoch " + epoch + " of " + mesh + " is outdated");
     }
   }
 

@@ -192,7 +192,7 @@ class ReportScenariosTest extends ScriptedScenario {
     MeshEvent warning = subscriber.await(Kind.STALLED);
     assertThat(warning.ranks()).isEqualTo(STALLED);
     assertThat(warning)
-        .hasToString("shop, rank 1: shop[0] holds up others: stalled by rank 0 of shop");
+        .hasToString("shop, rank 1: shop[0] delays others: stalled by rank 0 of shop");
     assertOnlyRankZeroHasTimedOut();
     assertThat(state(SHOP).outOfReach()).isEqualTo(Ranks.none());
     assertThat(state(SHOP).stalled()).isEqualTo(STALLED);

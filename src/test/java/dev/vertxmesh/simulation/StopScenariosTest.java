@@ -190,7 +190,7 @@ class StopScenariosTest extends ScriptedScenario {
     assertThat(result(stopThatWaitsForRankOne()).left()).isEqualTo(Ranks.of(1));
 
     assertThat(subscriber.await(Kind.ENDED).cause().message())
-        .isEqualTo("rank 1 did not end in time");
+        .isEqualTo("rank 1 did not stop in time");
     int told = subscriber.notices.size();
     fail(1, "too late");
     assertThat(statuses(SHOP)).containsExactly(Status.STOPPED, Status.FAILED);

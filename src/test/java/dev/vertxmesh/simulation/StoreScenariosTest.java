@@ -345,7 +345,7 @@ class StoreScenariosTest extends Scenario {
 
     Command roll = world.await(operator.roll(POOL, V2));
 
-    assertThat(roll.toString()).doesNotContain("is over");
+    assertThat(roll.toString()).doesNotContain("is outdated", "is superseded");
   }
 
   @Test

@@ -92,7 +92,7 @@ public final class RankEvents {
     return List.copyOf(incidents.values());
   }
 
-  /** Notes the termination of a service's instance. Agents also repeat those of long ago. */
+  /** Notes the termination of a service's instance. Agents may also repeat old terminations. */
   public void onTerminated(Placed placed, MeshEvent end) {
     if (scope.service().isPresent()
         && Advice.isIncident(end)

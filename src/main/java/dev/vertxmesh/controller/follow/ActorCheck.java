@@ -128,7 +128,8 @@ public final class ActorCheck {
   }
 
   /**
-   * The meshes are listed after the procs are, so a new one is either asked or reads the listing.
+   * Lists the actor meshes after the procs are published, so a new mesh is either checked here or
+   * reads the listing itself.
    */
   private void check() {
     pending = true;

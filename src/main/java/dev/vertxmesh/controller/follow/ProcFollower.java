@@ -238,7 +238,7 @@ public final class ProcFollower {
 
   // Hosts
 
-  /** Answered once the actors have followed their procs, as far as those have moved. */
+  /** Replies once the actors have followed those of their procs that have migrated. */
   public Future<Ack> onLeaveHost(LeaveHost request) {
     if (mesh.phase() != Phase.RUNNING || !scope.spec().on().equals(Optional.of(request.mesh()))) {
       return Future.succeededFuture(Ack.YES);

@@ -75,10 +75,14 @@ public final class ProcWatcher {
   private Optional<Duration> missingSince = Optional.empty();
   private Optional<ProcListing.Service> service = Optional.empty();
 
-  /** Whether the controller of the procs has no listing; it logs each request for one. */
+  /**
+   * Whether the controller of the procs lacks listings. It would log each further request for one.
+   */
   private boolean unlisted;
 
-  /** Whether {@link #procs} were read; those that a predecessor has stored lack their nodes. */
+  /**
+   * Whether {@link #procs} were freshly read. Entries restored from a predecessor lack their nodes.
+   */
   private boolean current;
 
   private boolean watching;
@@ -275,7 +279,7 @@ public final class ProcWatcher {
     }
   }
 
-  /** Failed ranks return when their procs are restarted, and end with the mesh of their procs. */
+  /** Failed ranks return when their procs are restarted, and terminate with their proc mesh. */
   public void onRound() {
     exiting.retainAll(mesh.members(targets).toList());
     boolean needsListing =

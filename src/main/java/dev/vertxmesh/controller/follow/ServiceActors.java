@@ -141,7 +141,7 @@ public final class ServiceActors {
     }
   }
 
-  /** The cluster may have forgotten the address. */
+  /** Registers the address again, because a membership change may have lost it. */
   public void onMembership() {
     alias.ifPresent(
         endpoint ->

@@ -115,7 +115,7 @@ final class ReleaseMonitor implements Sampler.Monitor {
     return rollout.isGated() && rollout.terms().comparison().isPresent();
   }
 
-  /** Whether a regression would start a control now. */
+  /** Whether a regression would start a control replica now. */
   boolean isWatching() {
     return service.rollout().isWatched(service.now()) && service.allowsControl();
   }

@@ -66,7 +66,7 @@ public final class ServiceHealth {
     return release.compares();
   }
 
-  /** How long a regression would still start a control. */
+  /** How much longer a regression would start a control replica. */
   public Optional<Duration> watchLeft() {
     return mesh.rollout()
         .watch()

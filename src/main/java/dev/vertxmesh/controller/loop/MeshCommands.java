@@ -351,7 +351,7 @@ public record MeshCommands(
         versions);
   }
 
-  /** A failed update is reported once the ranks that it has touched are back, or blocked. */
+  /** A failed update is reported once the ranks that it has touched are restored, or blocked. */
   private boolean hasEnded(long id) {
     Rollout rollout = mesh.rollout();
     if (rollout.terms().id() != id) {

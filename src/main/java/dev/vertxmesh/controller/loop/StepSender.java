@@ -134,7 +134,7 @@ public final class StepSender {
     }
   }
 
-  /** A start of a predecessor is only repeated once the proc has shown that it remembers it. */
+  /** Repeats a predecessor's start request only once the proc has shown that it remembers it. */
   private boolean mayStart(Ranks ranks) {
     return mesh.noQuorum().isEmpty()
         && !(scope.kind() == Policy.Kind.ACTORS && mesh.unverified().intersects(ranks));

@@ -145,7 +145,7 @@ public final class Succession {
     return known.future();
   }
 
-  /** Writes the state as it is when its turn comes. */
+  /** Queues a write of the state that is current when the write begins. */
   public Future<Void> write() {
     if (!isStored()) {
       return Future.succeededFuture();

@@ -117,7 +117,14 @@ public final class Procs {
     long known = epochs.getOrDefault(mesh, epoch);
     if (epoch < known) {
       throw ErrorCode.STALE_EPOCH.because(
-          "epoch " + epoch + " of mesh '" + mesh + "' is over: host " + host + " knows " + known);
+          "epoch "
+              + epoch
+              + " of mesh '"
+              + mesh
+              + "' is outdated: host "
+              + host
+              + " has seen epoch "
+              + known);
     }
     epochs.computeIfPresent(mesh, (name, before) -> epoch);
   }
@@ -132,7 +139,7 @@ public final class Procs {
             .orElse(0L);
     if (plan.incarnation() < present) {
       throw ErrorCode.CONFLICT.because(
-          "%s is in its incarnation %s on host %s: it cannot begin incarnation %s"
+          "%s already has incarnation %s on host %s: it cannot start incarnation %s"
               .formatted(plan.place(), present, host, plan.incarnation()));
     }
     return plan.incarnation() == present;
