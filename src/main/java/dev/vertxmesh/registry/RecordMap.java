@@ -31,6 +31,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -353,7 +354,10 @@ public final class RecordMap<R> implements Records<R> {
   /** Falls back to a query, because one unreadable value fails the whole bulk read. */
   private Collection<Object> valuesOf(Collection<String> keys) {
     try {
-      return map().getAll(Set.copyOf(keys)).values();
+      // Each controller reads its own record periodically, and getAll costs more than get.
+      return keys.size() == 1
+          ? Stream.ofNullable(map().get(keys.iterator().next())).toList()
+          : map().getAll(Set.copyOf(keys)).values();
     } catch (HazelcastSerializationException foreign) {
       return map().values(Predicates.in("__key", keys.toArray(String[]::new)));
     }

@@ -103,7 +103,7 @@ final class OrphanCheck {
         .compose(
             verdict ->
                 verdict == Verdict.ORPHAN
-                    ? cleanUp(DetectedBy.LEASE, "its lease has expired").map(verdict)
+                    ? cleanUp().map(verdict)
                     : Future.succeededFuture(verdict))
         .onComplete(this::onVerdict, this::onFailure);
   }
@@ -137,17 +137,24 @@ final class OrphanCheck {
 
   private Future<Verdict> probe(MeshRecord listed) {
     mesh = listed;
+    return askController()
+        .compose(
+            answered ->
+                answered
+                    ? Future.succeededFuture(Verdict.NO_ORPHAN)
+                    : readEntry().compose(this::judge));
+  }
+
+  /** Returns whether a controller answers, even with a refusal. All releases know this request. */
+  private Future<Boolean> askController() {
     return transport
         .tell(
             Addresses.controller(mesh.name()),
             Action.GET_SUBSCRIBER_COUNT,
             new MeshQuery(mesh.name()),
             OrphanPolicy.PROBE_TIMEOUT)
-        .transform(
-            answer ->
-                answer.succeeded() || ErrorCode.of(answer.cause()).isPresent()
-                    ? Future.succeededFuture(Verdict.NO_ORPHAN)
-                    : readEntry().compose(this::judge));
+        .map(true)
+        .otherwise(failure -> ErrorCode.of(failure).isPresent());
   }
 
   /** Returns whether the entry exists. If the map fails, the agents and the clock decide. */
@@ -203,25 +210,40 @@ final class OrphanCheck {
 
   // Cleaning up
 
-  Future<Void> cleanUpDeparted() {
-    String reason = "its node " + mesh.node() + " left the cluster";
-    return readEntry().compose(read -> cleanUp(DetectedBy.MEMBER_LEFT, reason));
-  }
-
   /** Several nodes may get here. The one that removes the record does the rest. */
-  private Future<Void> cleanUp(DetectedBy detectedBy, String reason) {
+  private Future<?> cleanUp() {
     return registry
         .meshes()
         .remove(mesh)
         .onSuccess(
             removed -> {
               if (removed) {
-                LOG.info("removed the orphaned mesh {}: {}", mesh.name(), reason);
-                notifySubscribers(detectedBy, reason);
-                removeOtherRecords();
+                onRemoved(DetectedBy.LEASE, "its lease has expired");
               }
-            })
-        .mapEmpty();
+            });
+  }
+
+  /**
+   * Frees the name at once. Around a merge the node may only seem to have left; its controller then
+   * restores the record, but a subscription that was closed would stay closed.
+   */
+  Future<Void> cleanUpDeparted() {
+    Future<Boolean> answered = askController();
+    Future<Boolean> removed = registry.meshes().remove(mesh);
+    Future.all(answered, removed, readEntry())
+        .onSuccess(
+            all -> {
+              if (removed.result() && !answered.result()) {
+                onRemoved(DetectedBy.MEMBER_LEFT, "its node " + mesh.node() + " left the cluster");
+              }
+            });
+    return removed.mapEmpty();
+  }
+
+  private void onRemoved(DetectedBy detectedBy, String reason) {
+    LOG.info("removed the orphaned mesh {}: {}", mesh.name(), reason);
+    notifySubscribers(detectedBy, reason);
+    removeOtherRecords();
   }
 
   /** Without a host, nobody else removes the records of procs that have exited with the owner. */

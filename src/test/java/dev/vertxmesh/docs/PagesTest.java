@@ -28,6 +28,7 @@ class PagesTest {
   private static final Pattern SYMPTOM = Pattern.compile("^\\| (.*?) \\|", Pattern.MULTILINE);
   private static final Pattern QUOTED = Pattern.compile("`([^`]+)`");
   private static final Pattern SETTING = Pattern.compile("`(mesh(?:\\.[a-z-]+)+(?:\\.<entry>)?)`");
+  private static final String LEASE_MAP = "mesh.leases";
   private static final String SERVICE_FILE = "mesh.yaml";
   private static final Set<String> COMMANDS = Set.of("describe", "/tmp");
 
@@ -67,7 +68,7 @@ class PagesTest {
                 MeshSettings.prefixes().stream().map(PrefixSetting::toString))
             .collect(Collectors.toSet());
     assertThat(found(SETTING, read(page)))
-        .filteredOn(name -> !name.equals(SERVICE_FILE))
+        .filteredOn(name -> !name.equals(SERVICE_FILE) && !name.equals(LEASE_MAP))
         .allSatisfy(name -> assertThat(known).as(page.toString()).contains(name));
   }
 

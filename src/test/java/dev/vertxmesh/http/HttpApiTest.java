@@ -609,6 +609,13 @@ final class HttpApiTest {
   }
 
   @Test
+  void orphanIsDescribedByTheTimeUntilItExpires() {
+    api.cluster.orphanExpiry = Optional.of(Duration.ofSeconds(41));
+    assertThat(api.get("/api/v1/meshes/scores").body().toString())
+        .contains("service_unavailable", "no answer. The keepalive of the mesh expires in 41 s");
+  }
+
+  @Test
   @DisplayName("the token is shown nowhere")
   void tokenIsSecret() {
     Answer config = api.get("/api/v1/config");

@@ -76,7 +76,7 @@ class OrphanScenariosTest extends ScriptedScenario {
     world.run(ofMinutes(3));
     assertThat(entries()).map(entry -> entry.record().mesh()).containsExactly(SHOP);
     assertThat(state(SHOP).lease().orElseThrow().expiresIn().orElseThrow())
-        .isBetween(ofSeconds(39), LEASE);
+        .isBetween(ofSeconds(29), LEASE);
     assertThat(state(POOL).lease().orElseThrow().expiresIn()).isEmpty();
 
     result(stop(SHOP, "done"));
@@ -148,6 +148,7 @@ class OrphanScenariosTest extends ScriptedScenario {
     faults.crash(owner);
     world.run(ofSeconds(2));
     assertThat(record(SHOP)).isEmpty();
+    world.run(ofSeconds(3));
     assertThat(subscriber.kinds()).containsOnlyOnce(Kind.CONTROLLER_LOST);
   }
 
@@ -173,7 +174,7 @@ class OrphanScenariosTest extends ScriptedScenario {
   void healthyMeshSurvivesAClearedMapAndAStepOfTheClock() {
     ownWithoutHosts(LEASE);
     world.cluster.clearLeases();
-    world.run(ofSeconds(21));
+    world.run(ofSeconds(31));
     world.cluster.stepWallClock(ofHours(1));
     assertSurvives();
     assertThat(entries()).hasSize(1);

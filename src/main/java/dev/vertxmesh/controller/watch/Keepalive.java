@@ -18,7 +18,9 @@ import org.slf4j.LoggerFactory;
 final class Keepalive {
 
   private static final Logger LOG = LoggerFactory.getLogger(Keepalive.class);
-  private static final int RENEWALS_PER_LEASE = 3;
+
+  /** Two suffice, because an entry that expires after a failed write only causes a probe. */
+  private static final int RENEWALS_PER_LEASE = 2;
 
   private final ControllerContext scope;
   private final Subscribers subscribers;
