@@ -49,6 +49,7 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
   Optional<Duration> maxWorkerExecuteTime = Optional.empty();
   Optional<Integer> inbox = Optional.empty();
   Optional<Boolean> fastFailover = Optional.empty();
+  Optional<String> actorType = Optional.empty();
   Optional<KeyMapping> keyMapping = Optional.empty();
 
   MeshSpec(MeshKind kind, String name) {
@@ -166,6 +167,7 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
     spec.persistent = persistent ? Optional.of(true) : Optional.empty();
     spec.fastFailover = fastFailover;
     spec.keyMapping = keyMapping;
+    spec.actorType = actorType;
     return spec.build();
   }
 }

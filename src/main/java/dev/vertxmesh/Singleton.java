@@ -18,6 +18,7 @@ record Singleton(MeshClient client, ActorSpec actor, ProcSpec proc) {
               .formatted(actor.name, proc.name, proc.extent));
     }
     proc.hosts = 1;
+    proc.actorType = Optional.of(actor.type);
     proc.restart(ALWAYS).fastFailover();
     actor.restart(ALWAYS);
     if (actor.persistent || proc.persistent) {
@@ -31,18 +32,20 @@ record Singleton(MeshClient client, ActorSpec actor, ProcSpec proc) {
     return listed.compose(before -> spawnOrFindProc().compose(state -> spawnOn(state, before)));
   }
 
-  /** Falls back to the lease if a host of an earlier release refuses fast failover. */
+  /** Hosts of earlier releases refuse the actor type, and the oldest also refuse fast failover. */
   private Future<MeshClientState> spawnOrFindProc() {
     return client
         .spawnOrFind(proc, Optional.empty())
-        .recover(
-            failure -> {
-              if (!Releases.isTooNew(failure.getCause())) {
-                return Future.failedFuture(failure);
-              }
-              proc.fastFailover = Optional.empty();
-              return client.spawnOrFind(proc, Optional.empty());
-            });
+        .recover(failure -> repeatWithout(() -> proc.actorType = Optional.empty(), failure))
+        .recover(failure -> repeatWithout(() -> proc.fastFailover = Optional.empty(), failure));
+  }
+
+  private Future<MeshClientState> repeatWithout(Runnable removal, Throwable failure) {
+    if (!Releases.isTooNew(failure.getCause())) {
+      return Future.failedFuture(failure);
+    }
+    removal.run();
+    return client.spawnOrFind(proc, Optional.empty());
   }
 
   private Future<MeshClientState> spawnOn(MeshClientState state, Optional<MeshRecord> before) {

@@ -37,7 +37,7 @@ record SpecDifference(SpawnMesh wanted, SpawnMesh existing) {
   }
 
   private JsonObject comparable(SpawnMesh spec) {
-    JsonObject json = Json.toJson(spec);
+    JsonObject json = Json.toJson(spec.withoutActorType());
     // Singletons of older versions have no fast failover.
     Stream.of("hosts", "extent", "replicas", "min-healthy-ms", "fast-failover")
         .forEach(json::remove);

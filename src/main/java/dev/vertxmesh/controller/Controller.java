@@ -178,7 +178,8 @@ final class Controller {
   }
 
   private Future<?> claim(ControllerContext scope, ShapeFinder.Found found) {
-    SavedMesh.State state = CurrentMesh.first(order.spec(), found.shape(), found.members());
+    SavedMesh.State state =
+        CurrentMesh.first(order.spec().withoutActorType(), found.shape(), found.members());
     return MeshRegistration.claim(scope, found.shape(), found.listing())
         .map(entry -> begin(scope, entry, state, found.survey()));
   }

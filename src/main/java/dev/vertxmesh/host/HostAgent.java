@@ -16,6 +16,7 @@ import dev.vertxmesh.host.state.Procs;
 import dev.vertxmesh.host.state.Replica;
 import dev.vertxmesh.host.state.UploadedJars;
 import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.platform.EventBusTls;
 import dev.vertxmesh.process.LaunchPlan;
 import dev.vertxmesh.process.OrphanReaper;
 import dev.vertxmesh.process.ProcessLauncher;
@@ -30,6 +31,7 @@ import dev.vertxmesh.protocol.ApplicationMetrics.Target;
 import dev.vertxmesh.protocol.BeforeUpdateMessages.RunQuery;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.HostMessages.DescribeHost;
 import dev.vertxmesh.protocol.HostMessages.Drill;
 import dev.vertxmesh.protocol.HostMessages.ForgetHost;
 import dev.vertxmesh.protocol.HostMessages.HostState;
@@ -39,6 +41,7 @@ import dev.vertxmesh.protocol.HostMessages.ReadJar;
 import dev.vertxmesh.protocol.HostMessages.ReadLog;
 import dev.vertxmesh.protocol.HostMessages.ReloadHost;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
+import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ServiceMessages;
@@ -382,7 +385,7 @@ public final class HostAgent extends AgentVerticle {
               Action.RELOAD_HOST,
               ReloadHost.class,
               request -> reload.onRequest(request, vertx, procs, handover))
-          .onMessage(Action.DESCRIBE_HOST, anyBody -> Future.succeededFuture(describe()))
+          .onMessage(Action.DESCRIBE_HOST, message -> describe(classesIn(message.body())))
           .on(Action.WAIT_STATUS, WaitStatus.class, question -> procs.waiters().await(question))
           .on(
               Action.READ_LOG,
@@ -464,8 +467,20 @@ public final class HostAgent extends AgentVerticle {
           .map(why -> why.map(text -> "host " + record.name() + " cannot start procs: " + text));
     }
 
+    /** A proc secures its event bus only with the cluster's keys. A standalone replica has none. */
+    private void requireReachableProcs(SpawnProcs request) {
+      if (!request.isStandalone()
+          && settings.get(MeshSettings.CLUSTER_KEYS).isEmpty()
+          && EventBusTls.isEnabled(vertx)) {
+        throw ErrorCode.BAD_REQUEST.because(
+            "host %s cannot start procs: they do not inherit the EventBusOptions.setSsl of its application. Secure the cluster with keys instead (%s, or ClusterOptions.keys), or use external procs"
+                .formatted(record.name(), MeshSettings.CLUSTER_KEYS));
+      }
+    }
+
     private Future<List<ProcPlan>> plan(SpawnProcs request) {
       runner.fencer().requireQuorum(request);
+      requireReachableProcs(request);
       request.service().ifPresent(service -> jars.requirePermission());
       return obstacle()
           .compose(
@@ -543,7 +558,24 @@ public final class HostAgent extends AgentVerticle {
           .onFailure(failure -> LOG.warn("the files of old versions were not removed", failure));
     }
 
-    private HostState describe() {
+    /** The request for a description may have any body. */
+    private static List<String> classesIn(Object body) {
+      try {
+        return Json.readNews(DescribeHost.class, body).classes();
+      } catch (ErrorCode.RequestRejectedException other) {
+        return List.of();
+      }
+    }
+
+    private Future<HostState> describe(List<String> classes) {
+      return classes.isEmpty()
+          ? Future.succeededFuture(state(Optional.empty()))
+          : vertx
+              .executeBlocking(() -> classes.stream().allMatch(LaunchPlanner::isInherited), false)
+              .map(found -> state(Optional.of(found)));
+    }
+
+    private HostState state(Optional<Boolean> hasClasses) {
       return new HostState(
           record.name(),
           record.node(),
@@ -560,7 +592,8 @@ public final class HostAgent extends AgentVerticle {
           directory.unreachableHosts(),
           Optional.of(requests.isDrained()),
           Optional.of(requests.readyFor()),
-          directory.clusterIds());
+          directory.clusterIds(),
+          hasClasses);
     }
 
     /** Stops all procs, and refuses new ones. */

@@ -255,6 +255,11 @@ final class LaunchPlanner {
     }
   }
 
+  /** Whether the class path that procs inherit from this host has that class. Blocks. */
+  static boolean isInherited(String className) {
+    return ClassLoader.getSystemResource(className.replace('.', '/') + ".class") != null;
+  }
+
   private List<String> classPath(
       List<ClassPathVersion> entries,
       List<ApplicationJar> jars,

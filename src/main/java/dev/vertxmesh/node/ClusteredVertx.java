@@ -218,8 +218,12 @@ public final class ClusteredVertx {
   static Future<Void> leave(Vertx vertx, Duration limit, Duration timeout) {
     HazelcastInstance instance = Registry.hazelcast(vertx);
     Promise<Void> left = Promise.promise();
-    List<Future<Void>> ends = vertx.deploymentIDs().stream().map(vertx::undeploy).toList();
-    Deadlines.within(vertx, limit, "stopping verticles", Future.join(ends))
+    Future<?> undeployed =
+        EmbeddedHost.stopAgentOf(vertx)
+            .compose(
+                migrated ->
+                    Future.join(vertx.deploymentIDs().stream().map(vertx::undeploy).toList()));
+    Deadlines.within(vertx, limit, "stopping verticles", undeployed)
         .onFailure(cause -> LOG.warn("Not every verticle has stopped gracefully", cause))
         .onComplete(
             ended -> {

@@ -25,6 +25,7 @@ public final class Platform {
           "Consumers",
           "Contexts",
           "Deployments",
+          "EventBusTls",
           "Interceptors",
           "MessageSpans",
           "Registrations",

@@ -394,6 +394,7 @@ public final class ControllerMessages {
    *     before their lease expires
    * @param keyMapping how keys select ranks; modulo if absent
    * @param maxWorkerExecuteTime how long a handler on a worker or virtual thread may run
+   * @param actorType the class of an actor that the procs are for; they start on hosts that have it
    */
   public record SpawnMesh(
       String mesh,
@@ -422,7 +423,8 @@ public final class ControllerMessages {
       Optional<Boolean> persistent,
       Optional<Boolean> fastFailover,
       Optional<KeyMapping> keyMapping,
-      @JsonProperty("max-worker-execute-time-ms") Optional<Duration> maxWorkerExecuteTime)
+      @JsonProperty("max-worker-execute-time-ms") Optional<Duration> maxWorkerExecuteTime,
+      Optional<String> actorType)
       implements Order {
 
     /**
@@ -481,6 +483,8 @@ public final class ControllerMessages {
               replicas.isPresent(),
               "service",
               service.isPresent(),
+              "actor-type",
+              actorType.isPresent(),
               "fast-failover",
               fastFailover.isPresent(),
               "jvm-options",
@@ -621,6 +625,13 @@ public final class ControllerMessages {
       return edit(copy -> copy.replicas = Optional.of(count));
     }
 
+    /**
+     * Returns what is stored: only the first placement needs the field, and older hosts lack it.
+     */
+    public SpawnMesh withoutActorType() {
+      return edit(copy -> copy.actorType = Optional.empty());
+    }
+
     /** Refuses fields that were given, and would be ignored. */
     private static void requireUse(boolean used, String user, Map<String, Boolean> given) {
       String idle =
@@ -661,6 +672,7 @@ public final class ControllerMessages {
       copy.persistent = persistent;
       copy.fastFailover = fastFailover;
       copy.keyMapping = keyMapping;
+      copy.actorType = actorType;
       change.accept(copy);
       return copy.build();
     }
@@ -694,6 +706,7 @@ public final class ControllerMessages {
       public Optional<Boolean> persistent = Optional.empty();
       public Optional<Boolean> fastFailover = Optional.empty();
       public Optional<KeyMapping> keyMapping = Optional.empty();
+      public Optional<String> actorType = Optional.empty();
 
       public Builder(String mesh, MeshKind kind) {
         this.mesh = mesh;
@@ -728,7 +741,8 @@ public final class ControllerMessages {
             persistent,
             fastFailover,
             keyMapping,
-            maxWorkerExecuteTime);
+            maxWorkerExecuteTime,
+            actorType);
       }
     }
   }

@@ -49,6 +49,7 @@ public final class HostMessages {
    * @param drained whether it was drained since its start or the last rebalancing
    * @param readyFor how long it has been accepting procs; absent from hosts of earlier releases
    * @param clusterIds the clusters whose meshes it takes over, its own first; empty for any
+   * @param hasClasses whether its own class path has all the classes that the request has named
    */
   public record HostState(
       String name,
@@ -66,7 +67,8 @@ public final class HostMessages {
       List<String> silent,
       Optional<Boolean> drained,
       @JsonProperty("ready-for-ms") Optional<Duration> readyFor,
-      List<String> clusterIds) {
+      List<String> clusterIds,
+      Optional<Boolean> hasClasses) {
 
     /**
      * A proc that runs, or has exited recently.
@@ -525,5 +527,13 @@ public final class HostMessages {
   public enum LogStream {
     OUT,
     ERR
+  }
+
+  /** Controller → host agent: requests its {@link HostState}, and asks about these classes. */
+  public record DescribeHost(List<String> classes) {
+
+    public DescribeHost {
+      classes = List.copyOf(Checks.orElse(classes, List.of()));
+    }
   }
 }

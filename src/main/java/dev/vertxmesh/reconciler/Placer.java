@@ -239,10 +239,11 @@ public final class Placer {
     if (from.isEmpty() || hosts().stream().anyMatch(host -> host.readySince().isEmpty())) {
       return Optional.empty();
     }
+    boolean unsuitable = draft.observed.hosts().missing(present, slot.version()).isPresent();
     return hosts().stream()
         .filter(host -> host.accepting() && !host.drained() && host.equipped())
         .filter(host -> obstacle(host, slot, usage, true, 0).isEmpty())
-        .filter(host -> improves(from.get(), host, isHome(host, home), usage))
+        .filter(host -> unsuitable || improves(from.get(), host, isHome(host, home), usage))
         .filter(host -> draft.isDue(host.readySince().orElseThrow() + SETTLE_TIME))
         .min(usage.preference(home));
   }

@@ -62,6 +62,12 @@ public final class ControllerClient {
     String node = nodes.get(ThreadLocalRandom.current().nextInt(nodes.size()));
     return registry
         .whilePresent(node, request.mesh(), ask.apply(Addresses.spawn(node)))
+        // If this node is a host, it knows every field of its own request.
+        .recover(
+            failure ->
+                Releases.isTooNew(failure)
+                    ? ask.apply(Addresses.spawn(registry.membership().localNode()))
+                    : Future.failedFuture(failure))
         .recover(
             failure ->
                 ReplyFailures.isNobodyThere(failure) || Releases.isTooNew(failure)

@@ -11,6 +11,7 @@ import dev.vertxmesh.protocol.AgentMessages.StopAll;
 import dev.vertxmesh.protocol.AgentMessages.WaitStatus;
 import dev.vertxmesh.protocol.BeforeUpdateMessages.RunQuery;
 import dev.vertxmesh.protocol.Endpoint;
+import dev.vertxmesh.protocol.HostMessages.DescribeHost;
 import dev.vertxmesh.protocol.HostMessages.HostState;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.QuorumLease;
@@ -75,6 +76,8 @@ public final class SimulatedHostAgent {
 
     List<String> classPathEntries();
 
+    boolean hasClass(String name);
+
     /** Fetches the uploaded jars among these entries that this host lacks. */
     Future<Void> provideJars(List<String> classPath);
 
@@ -111,7 +114,7 @@ public final class SimulatedHostAgent {
     this.endpoint =
         transport
             .endpoint(record.address(), Long.MAX_VALUE)
-            .on(Action.DESCRIBE_HOST, Object.class, any -> Future.succeededFuture(describe()))
+            .on(Action.DESCRIBE_HOST, Object.class, body -> Future.succeededFuture(describe(body)))
             .on(Action.WAIT_STATUS, WaitStatus.class, procs.waiters()::await);
     requests.serve(endpoint);
   }
@@ -163,7 +166,8 @@ public final class SimulatedHostAgent {
     launcher.fencer().onLease(lease);
   }
 
-  private HostState describe() {
+  private HostState describe(Object body) {
+    List<String> classes = body instanceof DescribeHost request ? request.classes() : List.of();
     return new HostState(
         record.name(),
         record.node(),
@@ -180,7 +184,8 @@ public final class SimulatedHostAgent {
         host.quorum().unreachableHosts(),
         Optional.of(requests.isDrained()),
         Optional.of(requests.readyFor()),
-        host.quorum().clusterIds());
+        host.quorum().clusterIds(),
+        Optional.of(classes.stream().allMatch(host::hasClass)).filter(any -> !classes.isEmpty()));
   }
 
   /** Migrates or stops all procs, and reports that the host has stopped. */

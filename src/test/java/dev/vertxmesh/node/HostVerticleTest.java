@@ -7,13 +7,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshOptions;
+import dev.vertxmesh.ProcSpec;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.security.KeyFile;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
 import io.vertx.core.json.JsonObject;
+import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
@@ -94,6 +98,43 @@ class HostVerticleTest {
           application.loadClass(NodeApi.class.getName()).getDeclaredConstructor(settings);
       api.setAccessible(true);
       assertThatCode(() -> api.newInstance(defaults)).doesNotThrowAnyException();
+    }
+  }
+
+  @Test
+  void liteMemberIsRefusedWithTheRemedy() {
+    try (TestCluster cluster = TestCluster.of(1, 1)) {
+      assertThatThrownBy(() -> await(cluster.node(1).deployVerticle("mesh:host")))
+          .hasMessageContainingAll("lite member", "data member", "mesh:proc");
+      assertThat(cluster.node(1).deploymentIDs()).isEmpty();
+    }
+  }
+
+  @Test
+  void procsAreRefusedIfTheApplicationSecuresItsEventBusItself(@TempDir Path directory)
+      throws IOException {
+    VertxOptions options = new VertxOptions();
+    KeyFile.read(KeyFile.make(directory.resolve("own.p12")))
+        .secure(options.getEventBusOptions().setHost("127.0.0.1"));
+    try (TestCluster cluster = TestCluster.of(1)) {
+      Vertx vertx =
+          await(
+              Vertx.builder()
+                  .with(options)
+                  .withClusterManager(
+                      new HazelcastClusterManager(
+                          cluster.config(false).setProperty("hazelcast.socket.bind.any", "false")))
+                  .buildClustered());
+      try {
+        JsonObject config =
+            JsonObject.of("mesh.host.directory", directory.toString(), "mesh.admin.enabled", false);
+        await(vertx.deployVerticle("mesh:host", new DeploymentOptions().setConfig(config)));
+
+        assertThatThrownBy(() -> await(Mesh.create(vertx).spawn(1, ProcSpec.named("pool"))))
+            .hasMessageContainingAll("EventBusOptions.setSsl", "mesh.cluster.keys");
+      } finally {
+        await(vertx.close());
+      }
     }
   }
 }

@@ -373,6 +373,7 @@ public final class MessageExamples {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -394,6 +395,7 @@ public final class MessageExamples {
         Optional.empty(),
         Optional.empty(),
         Map.of(),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
@@ -435,6 +437,7 @@ public final class MessageExamples {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -464,7 +467,8 @@ public final class MessageExamples {
         List.of("gamma"),
         Optional.of(false),
         Optional.of(Duration.ofMinutes(5)),
-        List.of("0b9d7c52-83e1-4c7a-b6f4-5a0e2d91c3f8"));
+        List.of("0b9d7c52-83e1-4c7a-b6f4-5a0e2d91c3f8"),
+        Optional.empty());
   }
 
   private static ProcBootstrap procBootstrap() {

@@ -400,6 +400,11 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
   }
 
   @Override
+  public boolean hasClass(String name) {
+    return machine.classes.contains(name);
+  }
+
+  @Override
   public Future<Void> provideJars(List<String> classPath) {
     return jars.provide(classPath);
   }

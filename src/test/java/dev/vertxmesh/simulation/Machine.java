@@ -22,6 +22,9 @@ final class Machine {
   /** The uploaded jars from which its host starts procs. They are not in the state directory. */
   final Set<String> jars = new HashSet<>();
 
+  /** The actor classes on the class path of its host. */
+  List<String> classes = Version.NAMES;
+
   private List<String> classPathEntries = Version.NAMES;
 
   Machine(Timeline timeline, String name) {

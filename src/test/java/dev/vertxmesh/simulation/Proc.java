@@ -56,7 +56,8 @@ final class Proc implements SimulatedHostAgent.Child {
     this.jvm = new Jvm(world.timeline, id);
     this.transport = new SimulatedTransport(world.network, jvm, host.member, 0, true);
     this.fence = new Fence(jvm, this::onFenced);
-    Version version = Version.named(request.classPath().get(0));
+    Version version =
+        Version.named(request.classPath().stream().findFirst().orElse(Version.good(1).name()));
     this.instance = new Instance(this, request, rank, version);
     this.record = record();
     this.agent = new FakeProcAgent(this);

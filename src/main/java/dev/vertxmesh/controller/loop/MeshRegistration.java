@@ -72,7 +72,7 @@ public final class MeshRegistration {
         spec.on().orElse(""),
         members,
         shape.size() / members.size(),
-        scope.isService() ? runtime : scope.kind() == Policy.Kind.PROCS ? "" : spec.type(),
+        scope.isService() ? runtime : scope.kind() == Policy.Kind.PROCS ? "" : version.type(),
         phase.text(),
         startedAt,
         Optional.of(scope.term().takeovers()).filter(count -> scope.resident()),

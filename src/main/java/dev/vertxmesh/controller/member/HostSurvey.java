@@ -3,9 +3,9 @@ package dev.vertxmesh.controller.member;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.stored.Versions;
 import dev.vertxmesh.protocol.Action;
-import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.HostMessages.DescribeHost;
 import dev.vertxmesh.protocol.HostMessages.HostState;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
@@ -14,14 +14,17 @@ import dev.vertxmesh.reconciler.Observed.Host;
 import dev.vertxmesh.reconciler.Observed.Hosts;
 import dev.vertxmesh.reconciler.Observed.Requirement;
 import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.registry.MeshRecord;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +42,11 @@ public final class HostSurvey {
   private Optional<Duration> takenAt = Optional.empty();
   private Future<List<Host>> pending = Future.succeededFuture();
   private long invalidations;
+
+  /** The classes of the actors on these procs, and whether each host that has said so has them. */
+  private List<String> classes = List.of();
+
+  private Map<String, Boolean> hasClasses = Map.of();
 
   /** Only the {@code allowed} hosts are asked; all if that is empty. */
   public HostSurvey(ControllerContext scope, List<String> allowed) {
@@ -72,7 +80,37 @@ public final class HostSurvey {
                     listed.stream()
                         .filter(host -> java.isMetBy(host.java()))
                         .map(HostRecord::name)
-                        .collect(Collectors.toSet())));
+                        .collect(Collectors.toSet())))
+        .or(() -> classRequirement(spec));
+  }
+
+  /**
+   * Embedded hosts differ in their classes while their application is updated. If no host has the
+   * classes, they may come from a factory, and are no reason to choose. A host of an earlier
+   * release does not say, and is passed over only at a spawn that names its actor.
+   */
+  private Optional<Requirement> classRequirement(SpawnMesh spec) {
+    Set<String> metBy =
+        listed.stream()
+            .map(HostRecord::name)
+            .filter(host -> hasClasses.getOrDefault(host, spec.actorType().isEmpty()))
+            .collect(Collectors.toSet());
+    return spec.classPath().isEmpty()
+            && hasClasses.containsValue(true)
+            && metBy.size() < listed.size()
+        ? Optional.of(new Requirement("class " + String.join(" or no ", classes), metBy))
+        : Optional.empty();
+  }
+
+  private List<String> actorClasses(SpawnMesh spec) {
+    if (!spec.classPath().isEmpty()) {
+      return List.of();
+    }
+    Stream<String> running =
+        scope.registry().meshes().cached().stream()
+            .filter(mesh -> mesh.on().equals(scope.mesh()) && mesh.isRunning())
+            .map(MeshRecord::type);
+    return Stream.concat(spec.actorType().stream(), running).distinct().sorted().toList();
   }
 
   private List<Host> suitable(List<Host> all, SpawnMesh spec) {
@@ -131,15 +169,22 @@ public final class HostSurvey {
 
   private Future<List<Host>> ask(List<HostRecord> records, SpawnMesh spec, LongSupplier clock) {
     listed = records;
-    List<Future<Host>> answers = records.stream().map(record -> ask(record, spec, clock)).toList();
-    return Future.all(answers).map(done -> answers.stream().map(Future::result).toList());
+    classes = actorClasses(spec);
+    Map<String, Boolean> found = new HashMap<>();
+    List<Future<Host>> answers =
+        records.stream().map(record -> ask(record, spec, clock, found)).toList();
+    return Future.all(answers)
+        .andThen(done -> hasClasses = found)
+        .map(done -> answers.stream().map(Future::result).toList());
   }
 
-  private Future<Host> ask(HostRecord record, SpawnMesh spec, LongSupplier clock) {
-    MeshQuery query = new MeshQuery(scope.mesh());
+  private Future<Host> ask(
+      HostRecord record, SpawnMesh spec, LongSupplier clock, Map<String, Boolean> found) {
+    DescribeHost query = new DescribeHost(classes);
     return scope
         .client()
         .ask(record.address(), Action.DESCRIBE_HOST, query, HostState.class, TIMEOUT)
+        .onSuccess(state -> state.hasClasses().ifPresent(has -> found.put(record.name(), has)))
         .map(state -> described(record, state, spec, clock.getAsLong()))
         .otherwise(failure -> unasked(record, ErrorCode.of(failure).isPresent()));
   }
