@@ -321,7 +321,8 @@ final class Controller {
     // A node shutdown does not stop the mesh, so the metrics must not show zero desired ranks.
     mesh.scope().meters().close();
     if (steppedDown) {
-      // The records are the successor's, even if this side of a partition does not show that yet.
+      // The records belong to the successor, even if this side of a partition does not show that
+      // yet.
       return close(List.of()).andThen(closed -> unlist());
     }
     return successor()

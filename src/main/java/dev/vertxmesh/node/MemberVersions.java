@@ -18,10 +18,9 @@ final class MemberVersions {
   private MemberVersions() {}
 
   /**
-   * A sentence that names the members of another version, with both versions; empty if there are
-   * none. Such members cannot read what this node sends to join; but a client of Hazelcast may have
-   * another version than its cluster, and so can ask the members that accept clients. Ours accept
-   * none; the members of plain applications do.
+   * Describes the members with a different Hazelcast version; empty if there are none. They cannot
+   * read this node's join request, so it asks as a Hazelcast client, whose version may differ. That
+   * works only for the members of plain applications, because ours accept no clients.
    *
    * @param own the version in this JVM
    */

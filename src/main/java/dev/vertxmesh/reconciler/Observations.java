@@ -33,7 +33,7 @@ import java.util.function.UnaryOperator;
  */
 final class Observations {
 
-  /** Terminations that say nothing about the version that ran. */
+  /** The causes of termination that cannot be blamed on the running version. */
   private static final Set<DetectedBy> CIRCUMSTANCES =
       EnumSet.of(DetectedBy.MEMBER_LEFT, DetectedBy.LEASE, DetectedBy.POLL, DetectedBy.REQUEST);
 
@@ -132,7 +132,7 @@ final class Observations {
         && instance.member().name().equals(report.member().name());
   }
 
-  /** Empty if the slot has no such instance. */
+  /** Applies a report to a slot; empty if the slot does not have the reported instance. */
   private Optional<Slot> apply(Ranks ranks, Slot slot, Report report) {
     Instance current = slot.current();
     if (slot.replacement().filter(next -> next.isAlive() && concerns(report, next)).isPresent()) {
@@ -147,7 +147,8 @@ final class Observations {
           onCurrent(ranks, slot.hasFailed() ? adopted.settled(Outcome.NONE) : adopted, report));
     }
     if (report.evidence() == Evidence.LOST && concerns(report, current) && slot.isPending()) {
-      // A predecessor may have restarted it just before both were lost.
+      // The previous controller may have restarted the rank just before it and the member were
+      // lost.
       Instance unknown =
           new Instance(
               current.member(),
@@ -242,7 +243,7 @@ final class Observations {
     }
   }
 
-  // The new instance of a change that overlaps
+  // The new instance of a start-first change
 
   private Slot onReplacement(Ranks ranks, Slot slot, Report report) {
     Change change = slot.change().orElseThrow();
@@ -266,7 +267,7 @@ final class Observations {
   }
 
   private Instance advance(Instance instance, Report report) {
-    // Only a host goes back, from stopping to running, after a drain.
+    // Only a host's status moves backwards: from stopping to running, after a drain.
     return report.status().compareTo(instance.status()) > 0
             || draft.policy.kind() == Policy.Kind.EXTERNAL
         ? instance.with(report.status())
@@ -328,7 +329,9 @@ final class Observations {
     return slot.begin(slot.change().orElseThrow());
   }
 
-  /** What follows the termination of {@code instance}, which {@code slot} already shows. */
+  /**
+   * Decides what follows the termination of {@code instance}, which {@code slot} already records.
+   */
   private Slot decide(Ranks ranks, Slot slot, Instance instance, MeshEvent end) {
     if (slot.isResting()) {
       return slot;

@@ -86,7 +86,7 @@ public final class RecordMap<R> implements Records<R> {
   }
 
   /**
-   * How one sort of record is kept.
+   * Describes how one type of record is stored.
    *
    * @param sameOwner whether the second record may remove the first, stored one
    * @param mayReplace whether the second record may be written over the first, stored one

@@ -103,7 +103,7 @@ final class MeshCommandIT {
     Path large = Files.write(folder.resolve("large.jar"), new byte[1024 * 1024 + 1]);
     Result refused = mesh("roll", "own", "--jar", large.toString());
     assertThat(refused.code()).as(refused.stderr()).isEqualTo(2);
-    assertThat(refused.stderr()).contains("host alpha takes at most 1048576");
+    assertThat(refused.stderr()).contains("host alpha accepts at most 1048576");
     mesh("restart", "own").succeeds();
     mesh("spawn", "actors", "user", UserJar.TYPE, "--on=own").succeeds();
     assertThat(mesh("describe", "own").succeeds().stdout()).contains("score.jar of 20");

@@ -34,7 +34,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends the steps of plans, repeats them until they are acknowledged, and limits each start. */
+/** Sends the steps of plans, repeats them until they are acknowledged, and times out each start. */
 public final class StepSender {
 
   private static final Logger LOG = LoggerFactory.getLogger(StepSender.class);
@@ -97,7 +97,7 @@ public final class StepSender {
     }
   }
 
-  /** A stop is the same step whatever the status of its instance. */
+  /** Identifies a step. A stop remains the same step when the status of its instance changes. */
   private static Instance key(Instance instance) {
     return new Instance(
         instance.member(),
@@ -140,7 +140,7 @@ public final class StepSender {
         && !(scope.kind() == Policy.Kind.ACTORS && mesh.unverified().intersects(ranks));
   }
 
-  /** After a stop was acknowledged, a start can no longer arrive: a poll then shows the truth. */
+  /** Once a stop is acknowledged, no delayed start can arrive, so the next poll is conclusive. */
   private void onStopped(Placed placed, List<Report> observed) {
     Optional<Instance> known =
         mesh.assignments().instances().stream()
@@ -217,7 +217,7 @@ public final class StepSender {
     if (step.wanted.isEmpty() || closed) {
       return;
     }
-    // All parts are repeated together; the agent ignores those that it has.
+    // All requests of the step are retried together; the agent ignores duplicates.
     scope.scheduler().cancel(step.retryTimer);
     step.retryTimer =
         scope.after(
@@ -230,7 +230,7 @@ public final class StepSender {
 
   // Start timeouts of actors
 
-  /** Hosts limit the starts of procs themselves, and the startup barrier those of a spawn. */
+  /** Times out actor starts. Hosts time out procs, and the startup barrier times out a spawn. */
   private void limitStarts() {
     if (scope.kind() != Policy.Kind.ACTORS || mesh.phase() != Phase.RUNNING) {
       return;

@@ -235,7 +235,7 @@ public final class UploadedJars implements JarCache {
     requirePermission();
     if (size > limit) {
       throw ErrorCode.BAD_REQUEST.because(
-          "%s has %s bytes, and host %s takes at most %s (%s)"
+          "%s has %s bytes, and host %s accepts at most %s (%s)"
               .formatted(file, size, options.name(), limit, MeshSettings.HOST_JAR_LIMIT));
     }
   }
