@@ -246,7 +246,8 @@ public final class Succession {
             .orElse(ErrorCode.UNAVAILABLE)
             .because(
                 "%s cannot be stored: %s%s"
-                    .formatted(scope.title(), ReplyFailures.describe(failure), outcome)));
+                    .formatted(scope.title(), ReplyFailures.describe(failure), outcome),
+                ErrorCode.outcomeOf(failure)));
   }
 
   /** Whether this controller can never write again: it was superseded, or its mesh was deleted. */
