@@ -1,13 +1,14 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.proc.ResizeHandlers;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ActorFailures;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Metrics;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
+import io.vertx.core.Handler;
 import io.vertx.micrometer.backends.BackendRegistries;
 import java.util.List;
 import java.util.Objects;
@@ -27,12 +28,12 @@ import java.util.Objects;
  */
 public final class MeshContext {
 
-  private final Vertx vertx;
+  private final Context context;
   private final String inbox;
   private final ActorAddress place;
 
-  MeshContext(Vertx vertx, String inbox) {
-    this.vertx = vertx;
+  MeshContext(Context context, String inbox) {
+    this.context = context;
     this.inbox = inbox;
     this.place = ActorAddress.parse(inbox);
   }
@@ -43,12 +44,12 @@ public final class MeshContext {
    * @throws IllegalArgumentException if no mesh deployed that verticle
    */
   public static MeshContext of(Context context) {
-    return new MeshContext(context.owner(), ActorAddress.of(context).orElse(null));
+    return new MeshContext(context, ActorAddress.of(context).orElse(null));
   }
 
   /** Returns a handle of this actor's mesh, for messages to other ranks. */
   public Future<ActorMesh> mesh() {
-    return Mesh.create(vertx).findActors(meshName());
+    return Mesh.create(context.owner()).findActors(meshName());
   }
 
   /** The name of this actor's mesh. */
@@ -66,9 +67,25 @@ public final class MeshContext {
     return extent().coordinates(rank());
   }
 
-  /** The shape of the mesh. */
+  /** The shape of the mesh when this instance started. See {@link #onResize}. */
   public Extent extent() {
     return place.extent();
+  }
+
+  /**
+   * Adds a handler for the new extent whenever the mesh is scaled. It runs on the actor's context,
+   * before senders map keys by that extent. An actor that caches values by key must drop them
+   * there, because a key may move to another rank and return later.
+   *
+   * <p>Scaling waits for the handler for at most {@code mesh.notice.timeout}. The replicas of a
+   * service are not notified.
+   *
+   * @return this mesh context
+   */
+  public MeshContext onResize(Handler<Extent> handler) {
+    ResizeHandlers.of(context.owner())
+        .add(meshName(), context, Objects.requireNonNull(handler, "handler"));
+    return this;
   }
 
   /**
@@ -108,7 +125,7 @@ public final class MeshContext {
    */
   public Future<Void> fail(Throwable cause) {
     Objects.requireNonNull(cause, "cause");
-    return ActorFailures.of(vertx).report(inbox, cause)
+    return ActorFailures.of(context.owner()).report(inbox, cause)
         ? Future.succeededFuture()
         : Future.failedFuture(new IllegalStateException("no proc agent runs on this Vert.x"));
   }

@@ -157,7 +157,8 @@ class ActorMeshTest extends MeshFixture {
   @DisplayName("an actor gets its own mesh from its context")
   void ownMesh() {
     actors("scores");
-    MeshContext context = new MeshContext(vertx, "mesh.inbox/scores/3/1/hosts=2,gpus=2");
+    MeshContext context =
+        new MeshContext(vertx.getOrCreateContext(), "mesh.inbox/scores/3/1/hosts=2,gpus=2");
     assertThat(await(await(context.mesh()).ask(context.rank(), "?"))).isEqualTo("rank 3");
   }
 

@@ -41,7 +41,9 @@ class MeshContextTest {
   @DisplayName("Reporting a failure is an error if the JVM has no proc agent")
   void failWithoutAgent() throws Exception {
     Vertx vertx = Vertx.vertx();
-    Future<Void> told = new MeshContext(vertx, INBOX).fail(new IllegalStateException("broken"));
+    Future<Void> told =
+        new MeshContext(vertx.getOrCreateContext(), INBOX)
+            .fail(new IllegalStateException("broken"));
     Awaitility.await().until(told::isComplete);
     assertThat(told.failed()).isTrue();
     vertx.close().toCompletionStage().toCompletableFuture().get(1, TimeUnit.MINUTES);

@@ -13,6 +13,7 @@ import dev.vertxmesh.controller.loop.MeshRegistration;
 import dev.vertxmesh.controller.loop.PlanInput;
 import dev.vertxmesh.controller.loop.PlanRunner;
 import dev.vertxmesh.controller.loop.RemnantWait;
+import dev.vertxmesh.controller.loop.ResizeNotifier;
 import dev.vertxmesh.controller.loop.ServiceFollower;
 import dev.vertxmesh.controller.loop.StartupBarrier;
 import dev.vertxmesh.controller.loop.StepSender;
@@ -86,6 +87,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
   private final MeshMembers members;
   private final MeshWatch watch;
   private final RankFinder finder;
+  private final ResizeNotifier resizes;
   private final StartupBarrier barrier;
   private final RemnantWait remnants;
   private final PlanRunner runner;
@@ -121,6 +123,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
     members = MeshMembers.of(parts, state, survey);
     watch = new MeshWatch(parts, members, health);
     finder = new RankFinder(mesh, members.shape(), publisher.log());
+    resizes = new ResizeNotifier(mesh, registration.record().extent());
     barrier = new StartupBarrier(mesh, members.steps());
     remnants = new RemnantWait(mesh, loop);
     StepSender steps = new StepSender(parts, members.steps(), watch.poller(), barrier);
@@ -295,7 +298,10 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
     Shape shape = mesh.assignments().announced();
     Phase listed = mesh.isExhausted() ? Phase.ENDED : mesh.phase();
     SpawnMesh version = mesh.versions().get(mesh.rollout().target()).spec();
-    return registration.write(listed, shape, members.shape().listing(shape), version);
+    List<String> listing = members.shape().listing(shape);
+    return resizes
+        .announce(shape.extent())
+        .compose(notified -> registration.write(listed, shape, listing, version));
   }
 
   @Override

@@ -41,6 +41,7 @@ import dev.vertxmesh.protocol.ProcMessages.ExamineProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcBootstrap;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
+import dev.vertxmesh.protocol.ProcMessages.ResizeActors;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.runtime.HeldLeases.Lease;
 import dev.vertxmesh.runtime.LeaseMonitor;
@@ -233,6 +234,10 @@ public final class ProcAgent extends AgentVerticle {
                 spawn -> actors.replace(requireOtherMesh(spawn)))
             .on(Action.STOP_ACTORS, StopRanks.class, stop -> acknowledge(() -> actors.stop(stop)))
             .on(Action.KILL_ACTORS, StopRanks.class, kill -> acknowledge(() -> actors.kill(kill)))
+            .on(
+                Action.RESIZE_ACTORS,
+                ResizeActors.class,
+                resize -> ResizeHandlers.of(vertx).call(resize).map(Ack.YES))
             .on(Action.STOP_ALL, StopAll.class, stop -> acknowledge(() -> onStopAll(stop)))
             .on(Action.DUMP_THREADS, DumpThreads.class, this::onDumpThreads)
             .on(Action.DESCRIBE_PROC, DescribeProc.class, question -> describe(inboxes, question))

@@ -34,6 +34,7 @@ public enum Action {
   // to proc agents
   SPAWN_ACTORS,
   REPLACE_ACTORS,
+  RESIZE_ACTORS,
   STOP_ACTORS,
   KILL_ACTORS,
   STOP_ALL,

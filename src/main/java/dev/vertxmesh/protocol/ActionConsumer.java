@@ -59,6 +59,7 @@ public final class ActionConsumer implements Endpoint {
           Action.STOP_PROCS,
           Action.KILL_PROCS,
           Action.SPAWN_ACTORS,
+          Action.RESIZE_ACTORS,
           Action.STOP_ACTORS,
           Action.KILL_ACTORS);
 

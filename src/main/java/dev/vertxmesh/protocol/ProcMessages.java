@@ -427,4 +427,25 @@ public final class ProcMessages {
       return epoch * 1_000 + incarnation;
     }
   }
+
+  /**
+   * Actor mesh controller → proc agent: senders are about to use this extent. It is answered once
+   * the actors have been notified.
+   *
+   * @param generation of the desired state; it orders the requests of one epoch
+   */
+  public record ResizeActors(String mesh, long epoch, long generation, Extent extent) {
+
+    public ResizeActors {
+      NameRules.require("mesh", mesh);
+      extent = Checks.require("extent", extent);
+    }
+
+    /** Whether this request is neither a repetition of {@code other}, nor older. */
+    public boolean follows(ResizeActors other) {
+      return epoch == other.epoch
+          ? generation >= other.generation && !equals(other)
+          : epoch > other.epoch;
+    }
+  }
 }
