@@ -49,20 +49,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts procs with an archive of the classes that they load, which halves the CPU of a start.
- * There is one for each command, and state of its jars. A proc of no mesh makes it, once its host
- * has had no other starting for a while. Without one, for whatever reason, procs start as ever. The
- * {@link ReplicaArchive} of a standalone service is written in the same idle time.
+ * Starts procs from a class archive (CDS or AOT cache), which halves the CPU time of a start. There
+ * is one archive per command line and state of its jars. A training proc, which belongs to no mesh,
+ * writes it once the host has launched nothing for a while. Without an archive, procs start
+ * normally. The {@link ReplicaArchive} of a standalone service is written in the same idle time.
  */
 final class ClassArchives {
 
-  /** The second compiler only costs the maker time, unless the archive keeps its profiles. */
+  /** The C2 compiler only slows the training proc down, unless the archive stores profiles. */
   private static final List<String> MAKE =
       List.of(
           "17-24:-XX:ArchiveClassesAtExit=%s",
           "17-24:-XX:TieredStopAtLevel=1", "25-99:-XX:AOTCacheOutput=%s");
 
-  /** What a JVM has to say of an archive is no output of its proc. */
+  /** Keeps the JVM's messages about the archive out of the proc's output. */
   private static final List<String> USE =
       List.of(
           "17-24:-XX:SharedArchiveFile=%s",
@@ -72,14 +72,16 @@ final class ClassArchives {
           "25-99:-Xlog:aot=off");
 
   /**
-   * The maker leaves its heap untouched, but keeps the size: from 32 GB a JVM has no compressed
-   * pointers, and ignores an archive that was written with them.
+   * The training proc does not pre-touch its heap, but keeps the size: from 32 GB a JVM has no
+   * compressed pointers, and ignores an archive that was written with them.
    */
   private static final String UNTOUCHED_HEAP = "-XX:-AlwaysPreTouch";
 
   private static final String AGENT = "(\\$\\{hidden})?-(java)?agent.*";
 
-  /** It names a file of one upload, and would otherwise cost an archive for each version. */
+  /**
+   * This option names a file of one upload, and would otherwise cost an archive for each version.
+   */
   private static final String OWN_LOGGING = "-Dlogback.configurationFile=(jar:)?file:.*";
 
   private static final String CHOSEN_BY_USER = "(?s).*-X\\S*(share:|Archive|AOT).*";
@@ -91,7 +93,7 @@ final class ClassArchives {
       "{\"mesh\": \"archived-actors\", \"epoch\": 1, \"controller\": \"none\", \"lease-ms\": 0,"
           + " \"extent\": \"x=1\", \"ranks\": \"0\", \"incarnation\": 1}";
   private static final int KEPT = 6;
-  private static final long ROOM = 500_000_000;
+  private static final long MIN_FREE_BYTES = 500_000_000;
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final Logger LOG = LoggerFactory.getLogger(ClassArchives.class);
 
@@ -107,10 +109,14 @@ final class ClassArchives {
   /** The keys of replicas' archives that could not be written, or with which a JVM has crashed. */
   private final Set<String> refused = ConcurrentHashMap.newKeySet();
 
-  /** Part of an address in the whole cluster, where other hosts have makers too. */
-  private final String makerId = NAME + "-" + Long.toHexString(new SplittableRandom().nextLong());
+  /**
+   * Must be unique in the cluster: it is part of an address, and other hosts have training procs
+   * too.
+   */
+  private final String trainingProcId =
+      NAME + "-" + Long.toHexString(new SplittableRandom().nextLong());
 
-  private Runnable endMaker = () -> {};
+  private Runnable stopTraining = () -> {};
   private boolean givenUp;
   private boolean making;
   private int starting;
@@ -134,7 +140,7 @@ final class ClassArchives {
     return launch(plan, launcher::launch);
   }
 
-  /** Has {@code starter} launch the plan, with the options for its archive. */
+  /** Launches the plan through {@code starter}, adding the options for its archive. */
   Future<LaunchedProcess> launch(
       LaunchPlan plan, Function<LaunchPlan, Future<LaunchedProcess>> starter) {
     if (idle.isZero()) {
@@ -191,7 +197,7 @@ final class ClassArchives {
     return vertx
         .executeBlocking(
             () -> {
-              requireRoom(archive.directory());
+              requireFreeSpace(archive.directory());
               return archive.writer(NAME);
             },
             false)
@@ -209,7 +215,7 @@ final class ClassArchives {
   }
 
   private Future<Void> awaitWriter(LaunchedProcess writer) {
-    endMaker = writer::kill;
+    stopTraining = writer::kill;
     if (givenUp) {
       writer.kill();
     }
@@ -229,7 +235,7 @@ final class ClassArchives {
     vertx.executeBlocking(archive::discard, false);
   }
 
-  /** A proc needs the processor most for its first actors, which come once it is ready. */
+  /** A proc needs the most CPU for its first actors, which are spawned once it is ready. */
   private void onStarted() {
     if (--starting == 0 && !givenUp) {
       timer = vertx.setTimer(idle.toMillis(), due -> makeNext());
@@ -239,10 +245,10 @@ final class ClassArchives {
   void stop() {
     givenUp = true;
     vertx.cancelTimer(timer);
-    endMaker.run();
+    stopTraining.run();
   }
 
-  /** What crashes a JVM at its start may be a damaged archive. */
+  /** A JVM that crashes at startup may have a damaged archive. */
   private static Handler<LaunchedProcess> onCrash(Runnable action) {
     return process ->
         process.remains().onSuccess(left -> left.crashReport().ifPresent(crash -> action.run()));
@@ -260,7 +266,7 @@ final class ClassArchives {
     return plan.running(words);
   }
 
-  /** The archive for that plan, whole; if there is none, it may be made later. Blocks. */
+  /** Returns the complete archive for a plan. A missing one may be written later. Blocks. */
   private Optional<Path> find(LaunchPlan plan) throws IOException {
     List<String> options =
         new ArrayList<>(plan.command().subList(0, plan.command().indexOf("-cp")));
@@ -282,8 +288,8 @@ final class ClassArchives {
   }
 
   /**
-   * The jars with which the class path begins: an archive has no others, and no folders. An
-   * uploaded one is replaced too soon.
+   * Returns the leading jars of the class path, because an archive covers only such a prefix, and
+   * no directories. Uploaded jars change too often to be included.
    */
   private static List<String> jars(LaunchPlan plan) {
     String classPath = plan.command().get(plan.command().indexOf("-cp") + 1);
@@ -324,11 +330,11 @@ final class ClassArchives {
   private Future<?> make(String key, LaunchPlan plan) {
     Path part = directory.resolve(key + ".part");
     return vertx
-        .executeBlocking(() -> maker(plan, part), false)
+        .executeBlocking(() -> trainingPlan(plan, part), false)
         .compose(
-            maker ->
+            trainingPlan ->
                 launcher
-                    .launch(maker)
+                    .launch(trainingPlan)
                     .compose(this::run)
                     .compose(exit -> vertx.executeBlocking(() -> keep(part, key, exit), false))
                     .onFailure(failed -> giveUp(part)))
@@ -336,15 +342,15 @@ final class ClassArchives {
         .onFailure(why -> LOG.info("procs start without an archive: {}", why.toString()));
   }
 
-  private static void requireRoom(Path directory) throws IOException {
-    if (directory.toFile().getUsableSpace() < ROOM) {
+  private static void requireFreeSpace(Path directory) throws IOException {
+    if (directory.toFile().getUsableSpace() < MIN_FREE_BYTES) {
       throw new IOException("there is less than 500 MB of free space in " + directory);
     }
   }
 
-  /** A proc of no mesh. Fails if another host makes the archive. */
-  private LaunchPlan maker(LaunchPlan plan, Path part) throws IOException {
-    requireRoom(directory);
+  /** Plans the training proc. Fails if another host is writing the archive. */
+  private LaunchPlan trainingPlan(LaunchPlan plan, Path part) throws IOException {
+    requireFreeSpace(directory);
     if (part.toFile().lastModified() < System.currentTimeMillis() - 2 * LIMIT.toMillis()) {
       Files.deleteIfExists(part);
     }
@@ -362,17 +368,29 @@ final class ClassArchives {
     settings.put(MeshSettings.SPAWN_ALLOW.name(), Echo.class.getName());
     ProcBootstrap own =
         new ProcBootstrap(
-            makerId, proc.host(), NAME, 0, 1, proc.extent(), 1, "none", Duration.ZERO, settings);
+            trainingProcId,
+            proc.host(),
+            NAME,
+            0,
+            1,
+            proc.extent(),
+            1,
+            "none",
+            Duration.ZERO,
+            settings);
     return LaunchPlan.of(NAME, plan.logDirectory(), words)
         .with(LIMIT, 0)
         .withEnvironment(Map.of(ProcBootstrap.VARIABLE, Json.toText(own)));
   }
 
-  /** Has it end in order once it is ready: then its JVM writes the archive. */
+  /**
+   * Shuts the training proc down gracefully once it is ready, which makes its JVM write the
+   * archive.
+   */
   private Future<Exit> run(LaunchedProcess process) {
-    endMaker = process::kill;
+    stopTraining = process::kill;
     Attachment node =
-        cluster.apply(makerId, text -> process.send(new ControlMessage(Verb.CLUSTER, text)));
+        cluster.apply(trainingProcId, text -> process.send(new ControlMessage(Verb.CLUSTER, text)));
     process.onMessage(
         message -> {
           if (message.verb() == Verb.CLUSTER) {
@@ -388,7 +406,7 @@ final class ClassArchives {
         .onComplete(done -> process.kill().onComplete(gone -> node.end()));
   }
 
-  /** Runs an actor there: what that loads is archived as well. */
+  /** Runs an actor in the training proc, so that the classes that actors need are archived too. */
   private Future<?> exercise(String proc) {
     JsonObject spawn = new JsonObject(SPAWN).put("type", Echo.class.getName());
     return ask(proc, Action.SPAWN_ACTORS, spawn)
@@ -402,9 +420,9 @@ final class ClassArchives {
     return vertx.eventBus().request(proc, body, options);
   }
 
-  /** Answers what it is asked. */
+  /** The training actor, which echoes each request. */
   public static final class Echo extends VerticleBase {
-    /** Made by the proc. */
+    /** Called reflectively by the proc. */
     public Echo() {}
 
     @Override
@@ -414,7 +432,9 @@ final class ClassArchives {
     }
   }
 
-  /** Gives it its name once it is whole on the disk; those that nobody has used for long go. */
+  /**
+   * Renames the archive into place once it is complete, and deletes the least recently used ones.
+   */
   private Path keep(Path part, String key, Exit exit) throws IOException {
     long size = Files.size(part);
     if (!exit.isClean() || size == 0) {

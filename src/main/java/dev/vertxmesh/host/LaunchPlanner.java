@@ -58,14 +58,14 @@ final class LaunchPlanner {
   private static final Logger LOG = LoggerFactory.getLogger(LaunchPlanner.class);
   private static final String WILDCARD = File.separator + "*";
   private static final Pattern MAY_HOLD_SECRET = Pattern.compile("-(D|javaagent|agent)|.*\\$\\{");
-  private static final String OF_HOSTS = "mesh.host.";
-  private static final String OF_ADMIN = "mesh.admin.";
+  private static final String HOST_PREFIX = "mesh.host.";
+  private static final String ADMIN_PREFIX = "mesh.admin.";
 
   /** The settings, or prefixes of settings, that a spawn must not give. */
-  private static final List<String> OF_THE_HOST =
+  private static final List<String> HOST_ONLY_SETTINGS =
       List.of(
-          OF_HOSTS,
-          OF_ADMIN,
+          HOST_PREFIX,
+          ADMIN_PREFIX,
           "mesh.cluster.",
           MeshSettings.PROC_NAME.name(),
           MeshSettings.SPAWN_ALLOW.name());
@@ -97,7 +97,8 @@ final class LaunchPlanner {
   }
 
   /**
-   * A plan for each rank, with the classes that the entries it names have now. Blocks.
+   * Returns a plan for each rank, using the current files of the requested class path entries.
+   * Blocks.
    *
    * @param expectedPorts the ports on which a standalone replica is expected to listen
    * @throws IOException if they cannot be read
@@ -181,7 +182,7 @@ final class LaunchPlanner {
   /**
    * Runs the program of a service with the arguments of its before-update. Blocks.
    *
-   * @param deadline the time since the boot of this machine at which it ends itself
+   * @param deadline when the process must exit, as time since the boot of this machine
    */
   LaunchPlan beforeUpdate(String mesh, String run, Start start, Duration deadline)
       throws IOException {
@@ -280,7 +281,7 @@ final class LaunchPlanner {
     return classPath;
   }
 
-  /** Only warns, because released versions start procs with such an entry, and it may work. */
+  /** Only warns, because earlier releases start procs with such an entry, and it may work. */
   private static void warnOfOtherVertx(ClassPathVersion entry) throws IOException {
     try {
       ApplicationJar.checkVertx(
@@ -292,7 +293,7 @@ final class LaunchPlanner {
     }
   }
 
-  /** Starts the Java of procs, which tells its version and ends. */
+  /** Plans a trial launch, in which the procs' Java prints its version and exits. */
   LaunchPlan trial() {
     String java = LaunchPlan.program(options.settings().get(MeshSettings.HOST_JAVA));
     return LaunchPlan.of("java-version", options.logs(), List.of(java, "-version"));
@@ -305,7 +306,7 @@ final class LaunchPlanner {
   private Map<String, String> settings(JoinInfo here, Map<String, String> asked) {
     refuseForbidden(asked);
     Map<String, String> texts = new TreeMap<>(options.settings().explicit());
-    texts.keySet().removeIf(key -> key.startsWith(OF_HOSTS) || key.startsWith(OF_ADMIN));
+    texts.keySet().removeIf(key -> key.startsWith(HOST_PREFIX) || key.startsWith(ADMIN_PREFIX));
     texts.remove(MeshSettings.CLUSTER_MEMBERS.name());
     for (Setting<?> one : List.of(MeshSettings.CLUSTER_PORT, MeshSettings.PROC_NAME)) {
       texts.replace(one.name(), one.defaultText());
@@ -317,7 +318,7 @@ final class LaunchPlanner {
 
   private static void refuseForbidden(Map<String, String> asked) {
     for (String key : asked.keySet()) {
-      if (OF_THE_HOST.stream().anyMatch(key::startsWith)) {
+      if (HOST_ONLY_SETTINGS.stream().anyMatch(key::startsWith)) {
         throw ErrorCode.FORBIDDEN.because("a spawn must not set " + key + ": the host sets it");
       }
     }
@@ -344,7 +345,9 @@ final class LaunchPlanner {
     requireLibrary(classPath);
   }
 
-  /** Some ways to start an application hide its class path. A directory of jars may have it all. */
+  /**
+   * Some launchers hide the application's class path. A directory of jars may contain the library.
+   */
   private void requireLibrary(List<String> classPath) throws IOException {
     if (classPath.stream().anyMatch(element -> element.endsWith(WILDCARD))) {
       return;
@@ -462,12 +465,12 @@ final class LaunchPlanner {
   private <T> T require(String entry, Map<String, T> entries, PrefixSetting family) {
     T found = entries.get(entry);
     if (found == null) {
-      String there =
+      String available =
           entries.isEmpty()
               ? "there are none"
               : "there are " + String.join(", ", entries.keySet().stream().sorted().toList());
       throw ErrorCode.BAD_REQUEST.because(
-          onHost() + "no entry '" + entry + "' is configured as " + family + "; " + there);
+          onHost() + "no entry '" + entry + "' is configured as " + family + "; " + available);
     }
     return found;
   }

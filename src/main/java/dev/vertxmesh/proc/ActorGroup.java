@@ -33,7 +33,7 @@ import java.util.function.Function;
 
 /**
  * The actors of one mesh on this proc, from one spawn or several, and the receivers of their
- * states. Changes of one turn of the event loop are one report.
+ * states. Changes within one event-loop turn are combined into one report.
  */
 final class ActorGroup implements Recipients, SpawnedActors.Listener {
 
@@ -151,26 +151,26 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
         .address(rank);
   }
 
-  // Orders
+  // Commands
 
   /** Those of the spawn's ranks that are not here, or only in an earlier incarnation. */
-  Ranks toStart(SpawnActors order) {
-    return order
+  Ranks toStart(SpawnActors command) {
+    return command
         .ranks()
         .minus(
             collect(
                 spawn ->
-                    spawn.incarnation() >= order.incarnation() ? spawn.current() : Ranks.none()));
+                    spawn.incarnation() >= command.incarnation() ? spawn.current() : Ranks.none()));
   }
 
   /**
-   * Deploys the actors that {@code order} asks for, in place of earlier incarnations. Their start
-   * is not reported: the reply to the order says so.
+   * Deploys the requested actors in place of earlier incarnations. That they are starting is not
+   * reported, because the reply already implies it.
    */
-  void start(SpawnActors order, ActorType type) {
-    SpawnedActors spawn = new SpawnedActors(agent, new Spawn(order, type), this);
+  void start(SpawnActors command, ActorType type) {
+    SpawnedActors spawn = new SpawnedActors(agent, new Spawn(command, type), this);
     spawns.add(spawn);
-    promote(spawn, order);
+    promote(spawn, command);
     spawn.deploy();
   }
 
@@ -241,9 +241,9 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
    * Rejects a spawn with CONFLICT if some of its ranks run here already, or an earlier incarnation
    * of them does.
    */
-  void requireStartable(SpawnActors order) {
-    requireNewer(order);
-    Ranks alive = collect(spawn -> spawn.live(order.ranks().intersect(spawn.current())));
+  void requireStartable(SpawnActors command) {
+    requireNewer(command);
+    Ranks alive = collect(spawn -> spawn.live(command.ranks().intersect(spawn.current())));
     if (!alive.isEmpty()) {
       throw ErrorCode.CONFLICT.because(
           "an earlier incarnation of ranks %s of %s still runs; stop it first"
@@ -251,8 +251,8 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     }
   }
 
-  private void requireNewer(SpawnActors order) {
-    Ranks present = order.ranks().minus(toStart(order));
+  private void requireNewer(SpawnActors command) {
+    Ranks present = command.ranks().minus(toStart(command));
     if (!present.isEmpty()) {
       throw ErrorCode.CONFLICT.because(
           "ranks "
@@ -291,7 +291,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     List.copyOf(spawns).forEach(spawn -> spawn.kill(spawn.ranks(), cause));
   }
 
-  /** The answers of one turn are looked at together. */
+  /** Handles the answers of one event-loop turn together. */
   @Override
   public void onAnswer() {
     if (!answersNoted && spawns.stream().anyMatch(SpawnedActors::isAnswering)) {
@@ -368,7 +368,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     }
   }
 
-  /** Whether every rank has ended, and every receiver knows it. */
+  /** Whether every rank has terminated, and every receiver knows it. */
   boolean isSettled() {
     return settled;
   }

@@ -36,7 +36,7 @@ import java.util.function.Function;
 
 /**
  * The actors of this proc. Decides which spawns and controllers it accepts, and how long it keeps
- * the states of a mesh that has ended.
+ * the states of a terminated mesh.
  */
 final class ActorHost implements ActorGroup.Listener {
 
@@ -58,7 +58,7 @@ final class ActorHost implements ActorGroup.Listener {
   private boolean migrating;
 
   /**
-   * No actors yet.
+   * Creates a host without actors.
    *
    * @param exposed whether other machines can reach this proc: then it only spawns classes that a
    *     setting allows
@@ -112,7 +112,7 @@ final class ActorHost implements ActorGroup.Listener {
     groups.values().forEach(ActorGroup::stopReports);
   }
 
-  /** Another proc follows this one: the actors that stop from now on are to start there. */
+  /** Marks this proc as being replaced: actors that stop from now on migrate to its successor. */
   void migrate() {
     migrating = true;
   }
@@ -144,7 +144,7 @@ final class ActorHost implements ActorGroup.Listener {
       return Future.succeededFuture(repeated(spawn));
     }
     requireAllowed(spawn);
-    Future<ActorType> loaded = endEarlier(spawn).compose(ended -> load(spawn));
+    Future<ActorType> loaded = stopEarlier(spawn).compose(ended -> load(spawn));
     return pending
         .until(spawn.mesh(), spawn.epoch(), spawn.incarnation(), spawn.ranks(), loaded)
         .compose(
@@ -156,7 +156,7 @@ final class ActorHost implements ActorGroup.Listener {
   }
 
   /** An owner that has crashed may spawn its mesh again while the earlier one still has a lease. */
-  private Future<?> endEarlier(SpawnActors spawn) {
+  private Future<?> stopEarlier(SpawnActors spawn) {
     Optional<ActorGroup> earlier =
         find(spawn.mesh()).filter(group -> group.epoch() < spawn.epoch());
     if (earlier.isEmpty()) {
@@ -236,7 +236,7 @@ final class ActorHost implements ActorGroup.Listener {
     return group;
   }
 
-  /** Takes no more spawns; {@code reason} ends the sentence "proc p1 takes no actors: ". */
+  /** Refuses further spawns; {@code reason} ends the sentence "proc p1 takes no actors: ". */
   void close(String reason) {
     closed = Optional.of(reason);
   }
@@ -264,11 +264,12 @@ final class ActorHost implements ActorGroup.Listener {
       throw ErrorCode.BAD_REQUEST.because(
           "ranks " + spawn.ranks() + " are not in the " + ranks + " ranks of " + spawn.extent());
     }
-    int most = agent.settings().get(MeshSettings.SPAWN_MAX_RANKS);
-    if (spawn.ranks().size() > most) {
+    int maxRanks = agent.settings().get(MeshSettings.SPAWN_MAX_RANKS);
+    if (spawn.ranks().size() > maxRanks) {
       throw ErrorCode.BAD_REQUEST.because(
           "%s ranks exceed the limit of proc %s for one mesh, which is %s (%s)"
-              .formatted(spawn.ranks().size(), agent.proc(), most, MeshSettings.SPAWN_MAX_RANKS));
+              .formatted(
+                  spawn.ranks().size(), agent.proc(), maxRanks, MeshSettings.SPAWN_MAX_RANKS));
     }
     Future<String> fatalError = agent.fatalError().future();
     if (fatalError.isComplete()) {
@@ -305,19 +306,19 @@ final class ActorHost implements ActorGroup.Listener {
 
   // Stopping
 
-  void stop(StopRanks order) {
-    obeyed(order).ifPresent(group -> group.stop(order));
+  void stop(StopRanks command) {
+    obeyed(command).ifPresent(group -> group.stop(command));
   }
 
-  /** Gives ranks up at once; the deadline does not matter. */
-  void kill(StopRanks order) {
-    obeyed(order).ifPresent(group -> group.kill(order));
+  /** Abandons the ranks immediately, ignoring the deadline. */
+  void kill(StopRanks command) {
+    obeyed(command).ifPresent(group -> group.kill(command));
   }
 
-  private Optional<ActorGroup> obeyed(StopRanks order) {
-    requireEpoch(order.mesh(), order.epoch());
-    pending.stop(order);
-    return find(order.mesh());
+  private Optional<ActorGroup> obeyed(StopRanks command) {
+    requireEpoch(command.mesh(), command.epoch());
+    pending.stop(command);
+    return find(command.mesh());
   }
 
   void stop(String mesh, Stop stop) {
@@ -327,7 +328,8 @@ final class ActorHost implements ActorGroup.Listener {
   /**
    * Stops every actor.
    *
-   * @return completed once all have ended, and that was reported or a notice timeout has passed
+   * @return completed once all have terminated, and that was reported or a notice timeout has
+   *     passed
    */
   Future<Void> stopAll(Stop stop) {
     List.copyOf(groups.values()).forEach(group -> group.stopAll(stop));
@@ -347,9 +349,9 @@ final class ActorHost implements ActorGroup.Listener {
 
   private Future<Void> reported() {
     List<Future<Void>> reports = groups.values().stream().map(ActorGroup::reported).toList();
-    Duration patience = agent.settings().get(MeshSettings.NOTICE_TIMEOUT);
+    Duration timeout = agent.settings().get(MeshSettings.NOTICE_TIMEOUT);
     Future<Void> all = Future.join(reports).mapEmpty();
-    return Deadlines.within(agent.vertx(), patience, "reporting the final states", all)
+    return Deadlines.within(agent.vertx(), timeout, "reporting the final states", all)
         .otherwiseEmpty();
   }
 
@@ -377,7 +379,7 @@ final class ActorHost implements ActorGroup.Listener {
     }
   }
 
-  /** The mesh is removed after a while. */
+  /** Schedules the removal of the mesh after its retention time. */
   @Override
   public void onSettled(ActorGroup group) {
     if (groups.get(group.mesh()) == group) {

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The actors of one mesh on one proc: neighbouring ranks from {@code first} on. It numbers their
- * changes, so that others can order them.
+ * The states of the actors of one mesh on one proc: consecutive ranks from {@code first} on. It
+ * numbers their changes, so that others can order them.
  */
 public final class ActorStates {
 
@@ -35,14 +35,14 @@ public final class ActorStates {
   }
 
   /**
-   * Moves running ranks to {@code next}; ranks that have ended or are in a later state stay as they
-   * are. Returns the ranks that moved.
+   * Moves running ranks to {@code next}; ranks that have terminated or are in a later state stay as
+   * they are. Returns the ranks that moved.
    */
   public Ranks move(Ranks ranks, Status next) {
     return table.update(ranks.shift(-first), stored -> moved(stored, next)).shift(first);
   }
 
-  /** Ends live ranks, as {@code event} says, and returns them; the others had ended before. */
+  /** Terminates the live ranks among these with {@code event}, and returns them. */
   public Ranks end(Ranks ranks, MeshEvent event) {
     Ranks ended = move(ranks, event.status());
     if (events.length == 0) {
@@ -58,8 +58,8 @@ public final class ActorStates {
   }
 
   /**
-   * The state of each of {@code ranks}, those of equal state together. Costs the runs of equal
-   * state and the runs of {@code ranks}, and for ranks that have ended each rank.
+   * Reports {@code ranks}, grouped by equal state. The cost is linear in the number of runs, plus
+   * the number of terminated ranks.
    */
   public List<RankReport> report(Ranks ranks) {
     Map<Cell, Ranks.Builder> alike = new LinkedHashMap<>();
@@ -93,7 +93,7 @@ public final class ActorStates {
         (event, ranks) -> reports.add(new RankReport(ranks.build(), state(cell, event))));
   }
 
-  /** Neighbours that ended together are one range. */
+  /** Finds the end of a range of consecutive ranks that terminated with the same event. */
   private int endOfSameEvent(int start, int limit) {
     int end = start + 1;
     while (end < limit && events[end - first].equals(events[start - first])) {

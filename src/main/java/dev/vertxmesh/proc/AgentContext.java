@@ -14,7 +14,7 @@ import io.vertx.core.Vertx;
  * @param forActors the Vertx that actors get
  * @param context owns the state of the agent
  * @param loops watches the event loops that carry actors
- * @param fatalError completed, with a sentence, by what has made this JVM unreliable
+ * @param fatalError completed with a description of the error that has made this JVM unreliable
  */
 record AgentContext(
     Vertx vertx,

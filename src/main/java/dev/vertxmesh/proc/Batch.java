@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /**
- * Work on many ranks, on a context of its own. That is on the agent's event loop, which no actor
- * can block. It is done in portions, so that the agent has its turns in between, and results are
- * delivered in portions, so that 100,000 of them are not 100,000 tasks for the agent.
+ * Runs an operation for many ranks, on a separate context of the agent's event loop, which no actor
+ * can block. The work is done in chunks, so that the agent stays responsive. Results are delivered
+ * in chunks too, so that 100,000 results do not become 100,000 tasks.
  */
 final class Batch<T> {
 
@@ -31,7 +31,7 @@ final class Batch<T> {
   private List<Outcome<T>> outcomes = new ArrayList<>();
   private int unknown;
 
-  /** None at first: Vert.x counts timers from 0. */
+  /** -1 means no timer, because 0 is a valid Vert.x timer id. */
   private long timer = -1;
 
   private Batch(

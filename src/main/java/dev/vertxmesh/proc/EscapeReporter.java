@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells a controller of exceptions that did not end their actors. The first is told at once; while
- * more come, there is one report a second, in which those from one place in the code are one event.
+ * Reports non-fatal exceptions of actors to a controller. The first is reported at once. Later ones
+ * are combined into one report per second, with one event per code location.
  */
 final class EscapeReporter {
 
@@ -32,7 +32,7 @@ final class EscapeReporter {
 
   private final AgentContext agent;
   private final Spawn spawn;
-  private final Map<ExceptionInfo, Escapes> untold = new LinkedHashMap<>();
+  private final Map<ExceptionInfo, Escapes> unreported = new LinkedHashMap<>();
   private boolean pausing;
 
   /** The exceptions from one place. */
@@ -58,21 +58,23 @@ final class EscapeReporter {
   void add(int rank, Cause cause) {
     ExceptionInfo thrown = cause.thrown().orElseThrow();
     ExceptionInfo place = new ExceptionInfo(thrown.type(), "", thrown.stack(), List.of());
-    Escapes same = untold.computeIfAbsent(place, fresh -> new Escapes(cause));
+    Escapes same = unreported.computeIfAbsent(place, fresh -> new Escapes(cause));
     same.ranks.add(rank);
     same.count++;
     if (!pausing) {
-      tell();
+      sendReport();
     }
   }
 
-  private void tell() {
+  private void sendReport() {
     List<RankReport> events = new ArrayList<>();
-    untold.values().forEach(escapes -> events.add(report(escapes.ranks.build(), escapes.cause())));
-    untold.clear();
+    unreported
+        .values()
+        .forEach(escapes -> events.add(report(escapes.ranks.build(), escapes.cause())));
+    unreported.clear();
     pausing = !events.isEmpty();
     if (pausing) {
-      agent.vertx().setTimer(PAUSE_MS, over -> tell());
+      agent.vertx().setTimer(PAUSE_MS, over -> sendReport());
       SpawnActors request = spawn.request();
       String to = request.controller();
       StateReport report =

@@ -106,7 +106,7 @@ public final class ProcAgent extends AgentVerticle {
    */
   record Options(String proc, Settings settings, Optional<ProcBootstrap> bootstrap) {
 
-    private static final int MOST_CHARACTERS_OF_HOST = 60;
+    private static final int MAX_HOST_NAME_LENGTH = 60;
 
     Options {
       NameRules.require("proc id", proc);
@@ -117,7 +117,7 @@ public final class ProcAgent extends AgentVerticle {
      * "mesh.proc.name"}) or as nested objects ({@code {"mesh": {"proc": {"name": …}}}}); a list is
      * an array, or one text with commas.
      *
-     * @throws IllegalArgumentException naming each key that is no setting or has a bad value
+     * @throws IllegalArgumentException naming each key that is unknown or has a bad value
      */
     static Options from(JsonObject config) {
       Settings settings = Settings.ofVerticle(Json.flatten(config));
@@ -138,7 +138,7 @@ public final class ProcAgent extends AgentVerticle {
     /** Host, process id and second of the start: {@code alpha-4711-1700000000}. */
     static String defaultId(String host, long pid, long startSeconds) {
       String legal = host.replaceAll("[^A-Za-z0-9._-]", "-").replaceFirst("^[^A-Za-z0-9]+", "");
-      String cut = legal.substring(0, Math.min(legal.length(), MOST_CHARACTERS_OF_HOST));
+      String cut = legal.substring(0, Math.min(legal.length(), MAX_HOST_NAME_LENGTH));
       return (cut.isEmpty() ? "proc" : cut) + "-" + pid + "-" + startSeconds;
     }
   }
@@ -148,7 +148,7 @@ public final class ProcAgent extends AgentVerticle {
   }
 
   /**
-   * An agent.
+   * Creates a proc agent.
    *
    * @param controlSocket sends, from any thread, reports that must reach controllers while event
    *     loops are blocked; without it they go over the event bus
@@ -198,7 +198,8 @@ public final class ProcAgent extends AgentVerticle {
             loops,
             fatalError);
     leases =
-        new LeaseMonitor(Scheduler.of(vertx, Ticker.sinceBoot()), settings, proc(), this::onLapse);
+        new LeaseMonitor(
+            Scheduler.of(vertx, Ticker.sinceBoot()), settings, proc(), this::onLeaseExpired);
     actors =
         new ActorHost(
             agent,
@@ -310,8 +311,8 @@ public final class ProcAgent extends AgentVerticle {
 
   // Messages
 
-  private static Future<Ack> acknowledge(Runnable order) {
-    order.run();
+  private static Future<Ack> acknowledge(Runnable command) {
+    command.run();
     return Future.succeededFuture(Ack.YES);
   }
 
@@ -433,7 +434,7 @@ public final class ProcAgent extends AgentVerticle {
 
   // Stopping
 
-  private void onLapse(Lease lease) {
+  private void onLeaseExpired(Lease lease) {
     Cause cause = LeaseMonitor.lapsed(lease);
     LOG.warn(
         "lease of {} on proc {}: held by epoch {} → expired: {}",
@@ -443,7 +444,7 @@ public final class ProcAgent extends AgentVerticle {
         cause.message());
     Stop stop = Stop.atOnce(cause, options.settings().get(MeshSettings.ACTOR_STOP_TIMEOUT));
     if (isOwn(lease.mesh())) {
-      // The end of this JVM is one event, which its host reports.
+      // The exit of this JVM is one event, which its host reports.
       actors.stopReports();
       stopActors(stop);
     } else {
@@ -452,7 +453,7 @@ public final class ProcAgent extends AgentVerticle {
   }
 
   /**
-   * Stops all actors and then, if a host started this JVM, ends it. An external proc takes actors
+   * Stops all actors and then, if a host started this JVM, exits. An external proc accepts actors
    * again afterwards: its JVM belongs to an application.
    */
   private void stopActors(Stop stop) {
@@ -462,7 +463,7 @@ public final class ProcAgent extends AgentVerticle {
     actors.close("it is stopping (" + why + ")");
     endCause = endCause.or(() -> Optional.of(stop.cause()));
     stopping |= !external;
-    Future<Void> stopped = external ? actors.stopAll(stop) : stopForGood(stop);
+    Future<Void> stopped = external ? actors.stopAll(stop) : stopPermanently(stop);
     stopped.onComplete(
         done -> {
           if (!external) {
@@ -475,7 +476,7 @@ public final class ProcAgent extends AgentVerticle {
   }
 
   /** Completes when the last answers of the actors have arrived as well. */
-  private Future<Void> stopForGood(Stop stop) {
+  private Future<Void> stopPermanently(Stop stop) {
     Duration timeout = options.settings().get(MeshSettings.NOTICE_TIMEOUT);
     consumer.confirmAnswers(timeout);
     return actors
@@ -485,8 +486,8 @@ public final class ProcAgent extends AgentVerticle {
   }
 
   /**
-   * The Vertx is closed by what runs on this thread, which may be an actor: the others fail. To
-   * Vert.x they would seem to have undeployed themselves.
+   * Fails the actors when code on this thread, possibly an actor, closes the Vertx instance.
+   * Otherwise they would appear to have undeployed themselves.
    */
   private void onClose(Completable<Void> completion) {
     Optional<String> caller = ActorAddress.of(Vertx.currentContext());
@@ -505,7 +506,9 @@ public final class ProcAgent extends AgentVerticle {
     completion.succeed();
   }
 
-  /** In a JVM that a host started only user code undeploys it: that JVM ends as well. */
+  /**
+   * In a JVM that a host started, only user code can undeploy the agent, and the JVM then exits.
+   */
   @Override
   protected Future<?> stop() {
     registration.ifPresent(RegistrationKeeper::end);
@@ -513,7 +516,8 @@ public final class ProcAgent extends AgentVerticle {
     endCause = Optional.of(cause);
     stopping = true;
     actors.close(cause.message());
-    return stopForGood(Stop.graceful(cause, options.settings().get(MeshSettings.CLEANUP_TIMEOUT)))
+    return stopPermanently(
+            Stop.graceful(cause, options.settings().get(MeshSettings.CLEANUP_TIMEOUT)))
         .onComplete(done -> leases.stop())
         .eventually(() -> directory.unregister(proc()))
         .eventually(() -> consumer.close())
@@ -526,19 +530,19 @@ public final class ProcAgent extends AgentVerticle {
   }
 
   /**
-   * The exit code of this JVM, once it must end: 1 if an actor failed or its lease lapsed, else 0.
-   * Never completed on an external proc.
+   * The exit code of this JVM, once it must exit: 1 if an actor failed or its lease expired, else
+   * 0. Never completed on an external proc.
    */
   Future<Integer> ended() {
     return ended.future();
   }
 
-  /** Why this JVM must end; called on the agent's context. */
+  /** Why this JVM must exit; called on the agent's context. */
   String endReason() {
     return endCause.map(Cause::message).orElse("no reason was given");
   }
 
-  /** Whether its end was requested; called on the agent's context. */
+  /** Whether its exit was requested; called on the agent's context. */
   boolean wasAskedToEnd() {
     return endCause.filter(cause -> cause.learned() == DetectedBy.REQUEST).isPresent();
   }
@@ -548,13 +552,13 @@ public final class ProcAgent extends AgentVerticle {
     context.runOnContext(turn -> meshes.forEach(leases::renew));
   }
 
-  /** Stops all actors; a JVM that a host started then ends. From any thread. */
+  /** Stops all actors; a JVM that a host started then exits. From any thread. */
   void end(String reason, Duration deadline) {
     context.runOnContext(turn -> stopActors(Stop.graceful(Stop.requested(reason), deadline)));
   }
 
   /**
-   * As {@link #end}, without reports: the end of this JVM is a failure, which its host reports.
+   * As {@link #end}, without reports: the exit of this JVM is a failure, which its host reports.
    * From any thread.
    */
   void endSilently(String reason, Duration deadline) {

@@ -33,7 +33,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 
 /**
- * Runs a proc: it joins the cluster, and takes actors until it is stopped, its lease lapses or its
+ * Runs a proc: it joins the cluster, and hosts actors until it is stopped, its lease expires or its
  * host has gone. It registers no shutdown hook, and never waits for an event loop that may be
  * blocked.
  */
@@ -55,31 +55,31 @@ public final class ProcMain {
   private final Promise<ProcAgent> agent = Promise.promise();
   private volatile Optional<ControlSocket> lifeline = Optional.empty();
 
-  /** A node of the cluster for which the host speaks. */
+  /** A cluster node that is attached through its host. */
   public interface Node {
 
-    /** Joins the cluster; {@code tellHost} takes messages to the host, from any thread. */
+    /** Joins the cluster; {@code tellHost} sends messages to the host, from any thread. */
     Future<Vertx> join(Consumer<String> tellHost);
 
-    /** The host says something; on the control socket's own thread. */
+    /** Receives a message from the host, on the control socket's thread. */
     void hear(String message);
   }
 
-  /** How this JVM ends. None returns. */
+  /** The ways to terminate this JVM. None of these methods returns. */
   interface Jvm {
-    /** With this exit code, once its shutdown hooks have run, or the limit has passed. */
-    void exitInOrder(int code, Duration limit);
+    /** Exits with this code once the shutdown hooks have run or timed out. */
+    void exitGracefully(int code, Duration limit);
 
-    /** With this exit code; no shutdown hook runs. */
+    /** Exits with this code, without running shutdown hooks. */
     void exit(int code);
 
-    /** With its whole process group, by force. */
-    void endGroup();
+    /** Kills this JVM and its whole process group. */
+    void killGroup();
 
     static Jvm own() {
       return new Jvm() {
         @Override
-        public void exitInOrder(int code, Duration limit) {
+        public void exitGracefully(int code, Duration limit) {
           CompletableFuture.delayedExecutor(limit.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
               .execute(() -> exit(code));
           System.exit(code);
@@ -92,7 +92,7 @@ public final class ProcMain {
         }
 
         @Override
-        public void endGroup() {
+        public void killGroup() {
           flush();
           ProcessGroup.endOwn();
         }
@@ -123,10 +123,10 @@ public final class ProcMain {
 
   /**
    * Connects the control socket that the environment names, joins the cluster, deploys the proc
-   * agent, and sends the agent's address to the host once it takes actors. Returns at once; the JVM
-   * ends itself: with 0 or 1 after a stop or a lapsed lease ({@link ProcAgent#ended()}), with 1 if
-   * no host launched it, it cannot join or the agent cannot be deployed, and with its process group
-   * when its host is gone.
+   * agent, and sends the agent's address to the host once it accepts actors. Returns at once. The
+   * JVM later exits with 0 or 1 after a stop or an expired lease ({@link ProcAgent#ended()}), with
+   * 1 if no host launched it, it cannot join or the agent cannot be deployed, and with its process
+   * group when its host is gone.
    */
   public static void run(ProcBootstrap bootstrap, Settings settings, Node node) {
     new ProcMain(bootstrap, settings, node, ProcRegistration::ofHost, System.getenv(), Jvm.own())
@@ -167,7 +167,7 @@ public final class ProcMain {
     } catch (IOException nobody) {
       LOG.error(
           "this proc exits with its process group: its host has gone, {}", nobody.getMessage());
-      jvm.endGroup();
+      jvm.killGroup();
       return false;
     }
     if (lifeline.isEmpty()) {
@@ -201,7 +201,7 @@ public final class ProcMain {
 
   private void onQuorumExpired() {
     LOG.error("this proc exits at once: its host has lost quorum, and its mesh uses fast failover");
-    jvm.endGroup();
+    jvm.killGroup();
   }
 
   private void stop(String reason) {
@@ -228,10 +228,10 @@ public final class ProcMain {
       Thread.currentThread().interrupt();
     }
     LOG.error("this proc exits with its process group: its host has gone");
-    jvm.endGroup();
+    jvm.killGroup();
   }
 
-  /** Without a request its ranks may soon run elsewhere: then nothing may hold up the end. */
+  /** After an unrequested stop, the ranks may soon run elsewhere, so nothing may delay the exit. */
   private void onEnded(String reason, boolean asked, int code) {
     ended.countDown();
     quorum.close();
@@ -239,7 +239,7 @@ public final class ProcMain {
       Duration limit = settings.get(MeshSettings.PROCESS_TERMINATE_TIMEOUT);
       leave(
           reason + "; all actors have stopped",
-          asked ? () -> jvm.exitInOrder(code, limit) : () -> jvm.exit(code));
+          asked ? () -> jvm.exitGracefully(code, limit) : () -> jvm.exit(code));
     }
   }
 

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * What an external proc writes into the registry of the cluster: itself. A proc that a host started
- * writes nothing: its host does.
+ * Registers an external proc in the cluster's registry. A launched proc is registered by its host
+ * instead.
  *
  * @param isExposed whether other machines can reach this node
  */
@@ -23,13 +23,13 @@ record ProcRegistration(Optional<Registry> registry, boolean isExposed) {
 
   private static final String NONE = "";
 
-  /** In the registry of the cluster; throws if the Vertx is not clustered by Hazelcast. */
+  /** Uses the registry of the cluster; throws if the Vertx is not clustered by Hazelcast. */
   static ProcRegistration of(Vertx vertx) {
     Registry registry = Registry.of(vertx);
     return new ProcRegistration(Optional.of(registry), !registry.membership().isLoopback());
   }
 
-  /** One that writes nothing, for a proc that its host enters. */
+  /** A registration that writes nothing, for a proc that its host registers. */
   static ProcRegistration ofHost(Vertx vertx) {
     return new ProcRegistration(Optional.empty(), !Registry.of(vertx).membership().isLoopback());
   }
@@ -59,7 +59,7 @@ record ProcRegistration(Optional<Registry> registry, boolean isExposed) {
             .formatted(other.id(), other.pid(), other.node(), MeshSettings.PROC_NAME));
   }
 
-  /** Enters the proc of that id; its agent is not deployed before this has completed. */
+  /** Registers the proc of that id; its agent is not deployed before this has completed. */
   Future<Void> register(String id) {
     return ifExternal(present -> present.enter(record(present, id)), null);
   }

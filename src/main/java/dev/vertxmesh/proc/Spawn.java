@@ -17,7 +17,7 @@ import java.util.Optional;
 /** What one spawn deploys: the names, addresses and deployment options of its actors. */
 record Spawn(SpawnActors request, ActorType type, ActorAddresses addresses) {
 
-  private static final int MOST_RUNS_IN_A_NAME = 4;
+  private static final int MAX_RUNS_IN_NAME = 4;
 
   Spawn(SpawnActors request, ActorType type) {
     this(
@@ -63,7 +63,7 @@ record Spawn(SpawnActors request, ActorType type, ActorAddresses addresses) {
     if (ranks.size() == 1) {
       return request.mesh() + "[" + ranks + "] " + request.extent().place(ranks.first());
     }
-    boolean few = ranks.runs().size() <= MOST_RUNS_IN_A_NAME;
+    boolean few = ranks.runs().size() <= MAX_RUNS_IN_NAME;
     return request.mesh() + "[" + (few ? ranks : ranks.size() + " ranks") + "]";
   }
 }

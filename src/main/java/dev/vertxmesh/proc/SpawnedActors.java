@@ -47,7 +47,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   private static final Set<String> UNDEPLOYED_ALREADY =
       Set.of("Unknown deployment", "Already undeployed");
 
-  /** In place of what an actor does that is not waited for. */
+  /** Marks a start or stop that is no longer awaited. */
   private static final Promise<Object> ABANDONED = Promise.promise();
 
   private static final String GIVEN_UP =
@@ -73,7 +73,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   private final AtomicReferenceArray<Promise<Object>> awaited;
 
   private final List<Long> timers = new ArrayList<>();
-  private StopRequest[] orders = new StopRequest[0];
+  private StopRequest[] stopRequests = new StopRequest[0];
   private Ranks current = Ranks.none();
 
   /** The ranks that are stopping and have not answered all asks. */
@@ -181,7 +181,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     return states.isAllTerminated();
   }
 
-  /** The address from which an actor consumes what it is sent. */
+  /** The inbox address of an actor. */
   String address(int rank) {
     return spawn.addresses().address(rank);
   }
@@ -212,7 +212,8 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     for (Batch.Outcome<String> outcome : outcomes) {
       int rank = outcome.rank();
       if (states.status(rank).isTerminated()) {
-        // It was killed before it began, and so came to its event loop after its end.
+        // The actor was killed before it started, so it was assigned to its event loop after it had
+        // terminated.
         loops.release(Ranks.of(rank));
       }
       if (outcome.failure() != null) {
@@ -264,7 +265,9 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
 
   // Failing
 
-  /** It blocks its event loop; it is undeployed when the loop is free. On any thread. */
+  /**
+   * Fails an actor that blocks its event loop, and undeploys it once the loop is free. Thread-safe.
+   */
   private void onHang(int rank, MeshEvent timeout) {
     onAgent(
         () -> {
@@ -316,7 +319,9 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     }
   }
 
-  /** Ends a live actor by a fault. That is reported before its log line and its undeployment. */
+  /**
+   * Fails a live actor. The failure is reported before it is logged and the actor is undeployed.
+   */
   private void fail(int rank, Cause cause, Throwable failure) {
     Ranks failed = Ranks.of(rank);
     Subject subject = spawn.subject(failed);
@@ -382,7 +387,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     drain.withdraw(live(current), limit);
   }
 
-  /** Ends those of {@code ranks} that run at once, and begins to undeploy them. */
+  /** Terminates the running ranks among these immediately, and begins to undeploy them. */
   void kill(Ranks ranks, Cause cause) {
     Ranks live = live(ranks);
     if (!live.isEmpty()) {
@@ -414,7 +419,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     if (interrupted > 0) {
       String text = Vocabulary.interrupted(interrupted);
       LOG.warn("{}: {} by the deadline of its stop", spawn.name(over), text);
-      order(over, orders[over.first() - first].cause.interrupting(interrupted));
+      order(over, stopRequests[over.first() - first].cause.interrupting(interrupted));
     }
     drain.cancel(over);
     answering = answering.minus(over);
@@ -426,11 +431,11 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   }
 
   private void order(Ranks ranks, Cause cause) {
-    if (orders.length == 0) {
-      orders = new StopRequest[deployments.length];
+    if (stopRequests.length == 0) {
+      stopRequests = new StopRequest[deployments.length];
     }
     StopRequest order = new StopRequest(spawn.subject(ranks), cause);
-    ranks.stream().forEach(rank -> orders[rank - first] = order);
+    ranks.stream().forEach(rank -> stopRequests[rank - first] = order);
   }
 
   /** The message says so if a rank could not stop because another actor blocks its event loop. */
@@ -453,8 +458,8 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   }
 
   /**
-   * Waits no longer for their starts and stops. Vert.x closes what an actor has, as consumers and
-   * timers, only after these: one that never completes would go on beside its successor.
+   * Stops waiting for the start or stop of these ranks. Vert.x closes an actor's consumers and
+   * timers only after those complete, so a stuck actor would keep running beside its successor.
    */
   private void abandon(Ranks ranks) {
     ranks.stream()
@@ -485,8 +490,8 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   }
 
   /**
-   * Those that have ended already may take a while to start or stop; {@link #giveUp} limits the
-   * others.
+   * Undeploys the ranks. Those that have already terminated get limited time to finish their start
+   * or stop; {@link #giveUp} limits the others.
    */
   private void undeploy(Ranks ranks) {
     abandonLater(ranks.minus(live(ranks)));
@@ -505,7 +510,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
         this::onUndeployed);
   }
 
-  /** Also if the agent has ended by then, as when the Vertx is closed, which waits for them. */
+  /** Works even after the agent has stopped, because closing Vertx waits for these actors. */
   private void abandonLater(Ranks ranks) {
     if (!ranks.isEmpty()) {
       long limit = agent.settings().get(MeshSettings.ACTOR_STOP_TIMEOUT).toMillis();
@@ -526,7 +531,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
         if (outcome.failure() != null) {
           byOthers.add(rank);
         }
-        stopped.computeIfAbsent(orders[rank - first], order -> Ranks.builder()).add(rank);
+        stopped.computeIfAbsent(stopRequests[rank - first], order -> Ranks.builder()).add(rank);
       } else {
         failStop(rank, outcome.failure());
       }
@@ -559,7 +564,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     if (!self.isEmpty()) {
       order(self, Cause.of(DetectedBy.SELF, "it undeployed itself"));
       change(self);
-      stopped.onSuccess(done -> onAgent(() -> end(self, orders[rank - first].stopped())));
+      stopped.onSuccess(done -> onAgent(() -> end(self, stopRequests[rank - first].stopped())));
     }
     stopped.onFailure(failure -> onAgent(() -> failStop(rank, failure)));
   }

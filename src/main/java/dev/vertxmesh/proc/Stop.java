@@ -10,8 +10,8 @@ import java.util.List;
 /**
  * How actors are to stop.
  *
- * @param cause why
- * @param deadline how long each may take; an actor that has not ended by then is given up
+ * @param cause the reason for the stop
+ * @param deadline how long each may take; an actor that has not stopped by then is abandoned
  * @param forAnswers how much of that it may spend on earlier asks
  */
 record Stop(Cause cause, Duration deadline, Duration forAnswers) {

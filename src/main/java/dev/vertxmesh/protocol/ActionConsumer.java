@@ -126,7 +126,7 @@ public final class ActionConsumer implements Endpoint {
       return Json.readNews(type, body);
     }
     return CONTROLLER_COMMANDS.contains(action)
-        ? Json.readOrder(type, body, limit)
+        ? Json.readCommand(type, body, limit)
         : Json.read(type, body, limit);
   }
 

@@ -4,7 +4,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.stream.Stream;
 
-/** A message that is encoded once, however many receivers it has, and not without any. */
+/** A message that is encoded lazily, and only once for all its receivers. */
 public final class EncodedMessage {
 
   private final Record message;
@@ -25,7 +25,7 @@ public final class EncodedMessage {
     return bytes;
   }
 
-  /** For plain consumers, any number of them. Each gets a copy, which it parses if it reads it. */
+  /** The message for plain consumers. Each gets a copy, which is parsed only when it is read. */
   public JsonObject json() {
     return new JsonObject(fields()) {
       @Override

@@ -43,7 +43,7 @@ public class EventBusClient implements Transport {
     this(vertx, 0);
   }
 
-  /** Of a controller that others have had before it, so many times. */
+  /** Creates the client of a controller that has failed over {@code takeovers} times. */
   public EventBusClient(Vertx vertx, long takeovers) {
     this.vertx = vertx;
     this.takeovers = takeovers;
@@ -67,8 +67,8 @@ public class EventBusClient implements Transport {
   }
 
   /**
-   * A message that reaches a node whose consumer has just gone is lost, and nobody says so. Only
-   * for what changes nothing, and is answered at once.
+   * Repeats an unanswered request once, because a message to a consumer that has just unregistered
+   * is lost silently. Use it only for read-only requests that are answered immediately.
    */
   private <T> Future<T> askTwice(Supplier<Future<T>> send, Duration timeout) {
     Promise<T> answer = Contexts.promise(vertx);
@@ -141,8 +141,8 @@ public class EventBusClient implements Transport {
   }
 
   /**
-   * Whether other nodes find what listens at {@code address} on this one. A message from here to
-   * there would arrive all the same.
+   * Whether other nodes can find this node's consumer at {@code address}. Sending a message would
+   * not show that, because local delivery works regardless.
    */
   @Override
   public Future<Boolean> isListed(String address) {

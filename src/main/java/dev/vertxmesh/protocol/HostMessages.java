@@ -502,7 +502,7 @@ public final class HostMessages {
 
     public enum Fault {
       KILL,
-      /** It gets SIGSTOP, and SIGCONT when the duration is over. */
+      /** The proc gets SIGSTOP, and SIGCONT when the duration is over. */
       FREEZE
     }
 

@@ -88,10 +88,10 @@ public final class Json {
           .build();
 
   private static final ObjectReader REQUESTS = MAPPER.reader();
-  private static final ObjectReader ORDERS =
+  private static final ObjectReader COMMANDS =
       REQUESTS.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
-  private static final ObjectReader NEWS =
-      ORDERS.with(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE);
+  private static final ObjectReader TOLERANT =
+      COMMANDS.with(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE);
 
   private Json() {}
 
@@ -175,8 +175,8 @@ public final class Json {
    * @param body as for {@link #read(Class, Object)}, with at most {@code limit} bytes as text
    * @throws RequestRejectedException if the body is invalid or too large
    */
-  static <T> T readOrder(Class<T> type, Object body, long limit) {
-    return read(ORDERS, type, body, limit);
+  static <T> T readCommand(Class<T> type, Object body, long limit) {
+    return read(COMMANDS, type, body, limit);
   }
 
   /**
@@ -187,7 +187,7 @@ public final class Json {
    * @throws RequestRejectedException if the body is invalid
    */
   public static <T> T readNews(Class<T> type, Object body) {
-    return read(NEWS, type, body, Long.MAX_VALUE);
+    return read(TOLERANT, type, body, Long.MAX_VALUE);
   }
 
   private static <T> T read(ObjectReader reader, Class<T> type, Object body, long limit) {

@@ -54,11 +54,11 @@ final class JsonModule {
 
   private static final TypeReference<Map<String, Object>> FIELDS = new TypeReference<>() {};
 
-  private static final Duration LONGEST = Duration.ofDays(365);
+  private static final Duration MAX_DURATION = Duration.ofDays(365);
 
   /**
-   * Kinds of events that the first release does not know, each with the nearest that it knows: that
-   * is told as {@code kind}, and the new one beside it as {@code exact-kind}.
+   * Maps each event kind that the first release lacks to the closest one that it knows. The older
+   * kind is sent as {@code kind}, and the new one as {@code exact-kind}.
    */
   private static final Map<MeshEvent.Kind, MeshEvent.Kind> NEAREST =
       Map.of(
@@ -107,7 +107,7 @@ final class JsonModule {
     return module;
   }
 
-  /** For deep nesting databind, which alone writes beans, needs five times the stack. */
+  /** Databind needs five times the stack for deep nesting, but only it can write beans. */
   static String encoded(Object json) {
     try {
       return new JacksonCodec().toString(json, false);
@@ -116,7 +116,7 @@ final class JsonModule {
     }
   }
 
-  /** An event, as a mesh has it, or as a proc or a host reports it: without mesh and ranks. */
+  /** The JSON form of an event. Reports from procs and hosts omit the mesh and the ranks. */
   private record EventJson(
       String mesh,
       Ranks ranks,
@@ -196,11 +196,11 @@ final class JsonModule {
       throw new IllegalArgumentException(
           milliseconds + " is not a duration: the minimum is 0 milliseconds");
     }
-    if (milliseconds > LONGEST.toMillis()) {
+    if (milliseconds > MAX_DURATION.toMillis()) {
       throw new IllegalArgumentException(
           milliseconds
               + " is too long: the maximum is a year, "
-              + LONGEST.toMillis()
+              + MAX_DURATION.toMillis()
               + " milliseconds");
     }
     return Duration.ofMillis(milliseconds);
@@ -227,17 +227,17 @@ final class JsonModule {
   }
 
   /**
-   * How a value is written as a text.
+   * Registers a type that is encoded as a JSON string.
    *
-   * @param vague what a text that cannot be read means in news, which may be of a later version;
-   *     itself null if that is an error there too
+   * @param fallback the value that a tolerant reader uses for unknown text, which may come from a
+   *     later release; null to reject such text
    */
   private static <T> void text(
       SimpleModule module,
       Class<T> type,
       Function<T, String> format,
       Function<String, T> parse,
-      Supplier<T> vague) {
+      Supplier<T> fallback) {
     module.addSerializer(type, writer((value, out) -> out.writeString(format.apply(value))));
     module.addDeserializer(
         type,
@@ -247,10 +247,10 @@ final class JsonModule {
               try {
                 return parse.apply(in.getText());
               } catch (IllegalArgumentException unknown) {
-                if (vague != null
+                if (fallback != null
                     && context.isEnabled(
                         DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE)) {
-                  return vague.get();
+                  return fallback.get();
                 }
                 throw unknown;
               }
@@ -279,12 +279,12 @@ final class JsonModule {
   }
 
   private static <E extends Enum<E>> void constants(
-      SimpleModule module, Class<E> type, Supplier<E> vague) {
+      SimpleModule module, Class<E> type, Supplier<E> fallback) {
     Map<String, E> byText = new LinkedHashMap<>();
     for (E constant : type.getEnumConstants()) {
       byText.put(UserText.of(constant), constant);
     }
-    text(module, type, UserText::of, text -> constant(byText, text), vague);
+    text(module, type, UserText::of, text -> constant(byText, text), fallback);
   }
 
   private static <E> E constant(Map<String, E> byText, String text) {

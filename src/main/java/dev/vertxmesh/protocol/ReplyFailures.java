@@ -18,7 +18,7 @@ public final class ReplyFailures {
     return failure instanceof ReplyException reply && reply.failureType() == ReplyFailure.TIMEOUT;
   }
 
-  /** The message of {@code failure} for people, without reply addresses. */
+  /** A readable message for {@code failure}, without reply addresses. */
   public static String describe(Throwable failure) {
     if (isNobodyThere(failure)) {
       return "nothing is registered at its address";

@@ -22,7 +22,7 @@ class ActorStatesTest {
   private final ActorStates ledger = new ActorStates(10, 4, 2);
 
   @Test
-  @DisplayName("it holds neighbours in the view of the mesh, and begins initializing")
+  @DisplayName("the states cover consecutive ranks of the mesh, and begin as initializing")
   void begins() {
     assertThat(ledger.ranks()).isEqualTo(Ranks.parse("10-13"));
     assertThat(ledger.report(ledger.ranks()))
@@ -31,7 +31,7 @@ class ActorStatesTest {
   }
 
   @Test
-  @DisplayName("moves go forward only, and each makes a generation")
+  @DisplayName("the status only moves forward, and each change increases the generation")
   void moves() {
     assertThat(ledger.move(ledger.ranks(), Status.RUNNING)).isEqualTo(ledger.ranks());
     assertThat(ledger.move(ledger.ranks(), Status.RUNNING)).isEqualTo(Ranks.none());
@@ -45,7 +45,7 @@ class ActorStatesTest {
   }
 
   @Test
-  @DisplayName("a rank ends once; the first cause stays")
+  @DisplayName("a rank terminates once, and keeps its first cause")
   void endsOnce() {
     assertThat(ledger.end(Ranks.of(11), CRASH)).isEqualTo(Ranks.of(11));
     assertThat(ledger.end(Ranks.parse("11-12"), STOP)).isEqualTo(Ranks.of(12));
@@ -57,7 +57,7 @@ class ActorStatesTest {
   }
 
   @Test
-  @DisplayName("ranks that ended by one cause are one report, those of another are another")
+  @DisplayName("terminated ranks are grouped into one report per cause")
   void reportsByCause() {
     ledger.end(Ranks.of(10, 12), CRASH);
     ledger.end(Ranks.of(11), OTHER_CRASH);
@@ -69,7 +69,7 @@ class ActorStatesTest {
   }
 
   @Test
-  @DisplayName("all are gone when the last has ended")
+  @DisplayName("the group is gone once its last rank has terminated")
   void allGone() {
     ledger.end(Ranks.parse("10-12"), STOP);
     assertThat(ledger.isAllTerminated()).isFalse();

@@ -58,7 +58,8 @@ class FailureTest {
     "timer, thrown by a timer, WORKER",
     "task, thrown by a task, WORKER",
   })
-  @DisplayName("An escape fails the actor with message, class and coordinates, only it, once")
+  @DisplayName(
+      "An uncaught exception fails only its actor, once, with message, class and coordinates")
   void escape(String word, String message, Threading threading) {
     bench.running(ProcBench.spawn(Obedient.class.getName(), 3, threading, Duration.ZERO));
     cast(4, word);
@@ -125,7 +126,7 @@ class FailureTest {
   }
 
   @Test
-  @DisplayName("A failure is reported, then those who wait get it, then the actor is asked to stop")
+  @DisplayName("A failure is reported, then pending asks fail, then the actor is asked to stop")
   void reportedFirst() {
     List<String> order = new CopyOnWriteArrayList<>();
     bench.running(ProcBench.spawn(TestActors.Endless.class, 1));
@@ -146,8 +147,8 @@ class FailureTest {
   }
 
   @Test
-  @DisplayName("The next life runs while the stop of the one before it never ends")
-  void nextLife() {
+  @DisplayName("The next incarnation runs even if the previous one's stop() never completes")
+  void nextIncarnation() {
     SpawnActors first = ProcBench.spawn(TestActors.Endless.class, 1);
     bench.running(first);
     cast(1, "throw");
@@ -185,7 +186,7 @@ class FailureTest {
   }
 
   @Test
-  @DisplayName("nothing is said of ranks whose end the asker knows")
+  @DisplayName("a report omits ranks that the caller knows to have terminated")
   void knownEnds() {
     bench.running(
         ProcBench.spawn(Obedient.class.getName(), 3, Threading.EVENT_LOOP, Duration.ZERO));
@@ -203,7 +204,7 @@ class FailureTest {
     "throw, java.lang.IllegalStateException: thrown by a consumer",
     "deep, java.lang.StackOverflowError: too deep",
   })
-  @DisplayName("With on-escape = report the actor goes on; who asked gets the exception")
+  @DisplayName("With on-escape = report the actor keeps running, and the caller gets the exception")
   void report(String word, String exception) {
     restart(Map.of("mesh.on-escape", "report"));
     bench.running(ProcBench.spawn(Obedient.class, 1));
@@ -214,7 +215,7 @@ class FailureTest {
   }
 
   @Test
-  @DisplayName("What a mesh chose goes before the setting of its proc")
+  @DisplayName("The on-escape option of a mesh overrides the setting of its proc")
   void chosen() {
     restart(Map.of("mesh.on-escape", "report"));
     bench.running(ProcBench.spawn(Obedient.class, 1, EscapeAction.FAIL));
@@ -223,8 +224,8 @@ class FailureTest {
   }
 
   @Test
-  @DisplayName("The controller is told of exceptions that end no actor, at most once a second")
-  void told() {
+  @DisplayName("Non-fatal exceptions are reported to the controller at most once a second")
+  void reportsNonFatalExceptions() {
     bench.running(ProcBench.spawn(Obedient.class, 2, EscapeAction.REPORT));
     cast(2, "throw");
     Awaitility.await().until(() -> escapes().size() == 1);
@@ -254,8 +255,8 @@ class FailureTest {
   }
 
   @Test
-  @DisplayName("An actor that says so has failed, whatever on-escape says")
-  void says() {
+  @DisplayName("An actor that reports its own failure fails regardless of on-escape")
+  void explicitFailure() {
     restart(Map.of("mesh.on-escape", "report"));
     bench.running(ProcBench.spawn(Obedient.class, 2));
     cast(2, "say");
@@ -266,7 +267,7 @@ class FailureTest {
   }
 
   @Test
-  @DisplayName("An actor that undeploys itself is stopped, and told as such")
+  @DisplayName("An actor that undeploys itself is stopped, and reported as such")
   void leaves() {
     bench.running(ProcBench.spawn(Obedient.class, 2));
     cast(3, "leave");
@@ -277,7 +278,7 @@ class FailureTest {
   }
 
   @Test
-  @DisplayName("An actor that closes its Vertx fails, with what to do; the others go on")
+  @DisplayName("An actor that closes its Vertx fails with a remedy, and the others keep running")
   void closesVertx() {
     bench.running(ProcBench.spawn(Obedient.class, 2));
     cast(3, "close");
@@ -289,7 +290,8 @@ class FailureTest {
   }
 
   @Test
-  @DisplayName("A proc whose Vertx an actor has closed ends at once, and its host tells all")
+  @DisplayName(
+      "A proc exits at once if an actor closes the shared Vertx, and leaves reporting to its host")
   void closesVertxOfAll() {
     bench.close();
     bench = ProcBench.worker(Duration.ZERO);
@@ -301,7 +303,7 @@ class FailureTest {
   }
 
   @Test
-  @DisplayName("Without a host the agent itself tells that all have failed")
+  @DisplayName("Without a host, the agent itself reports that all actors have failed")
   void closesVertxOfApplication() {
     closeAll();
     Awaitility.await().until(() -> ended().size() == 1);
@@ -364,7 +366,7 @@ class FailureTest {
   }
 
   @Test
-  @DisplayName("A proc that is started again ends after one: its end is a failure with that cause")
+  @DisplayName("A restartable proc exits after an OutOfMemoryError, with that as the cause")
   void endsPoisoned() {
     bench.close();
     bench = ProcBench.worker(Duration.ZERO, Map.of("mesh.hang-action", "end-proc"));
@@ -378,7 +380,7 @@ class FailureTest {
   }
 
   @Test
-  @DisplayName("With poison = any-failure every failure does")
+  @DisplayName("With poison = any-failure, every failure makes the proc refuse new actors")
   void poisonedByAny() {
     restart(Map.of("mesh.poison", "any-failure"));
     bench.running(ProcBench.spawn(Obedient.class, 2));
@@ -390,7 +392,7 @@ class FailureTest {
   @ParameterizedTest
   @ValueSource(classes = {TestActors.Clumsy.class, TestActors.Reckless.class})
   @DisplayName("A stop that fails is a failure, with the exception")
-  void clumsy(Class<?> type) {
+  void failingStop(Class<?> type) {
     SpawnActors spawn = ProcBench.spawn(type, 2);
     bench.running(spawn);
     bench.stop(spawn.ranks(), ProcBench.PATIENCE);
@@ -400,8 +402,8 @@ class FailureTest {
 
   @ParameterizedTest
   @EnumSource(names = {"EVENT_LOOP", "WORKER"})
-  @DisplayName("Who does not stop in time is given up")
-  void stubborn(Threading threading) {
+  @DisplayName("An actor that does not stop in time is abandoned")
+  void stopTimeout(Threading threading) {
     SpawnActors spawn =
         ProcBench.spawn(TestActors.Stubborn.class.getName(), 2, threading, Duration.ZERO);
     bench.running(spawn);
@@ -412,7 +414,9 @@ class FailureTest {
   }
 
   @Test
-  @DisplayName("Who never stops is undeployed all the same, once it has failed or is given up")
+  @DisplayName(
+      "An actor whose stop() never completes is still undeployed once it has failed or is"
+          + " abandoned")
   void endless() {
     restart(Map.of("mesh.actor.stop-timeout", "50ms"));
     bench.running(ProcBench.spawn(TestActors.Endless.class, 3));
@@ -429,7 +433,7 @@ class FailureTest {
   }
 
   @Test
-  @DisplayName("Of who fails before its start has completed nothing is left")
+  @DisplayName("An actor that fails during its start leaves nothing behind")
   void failsWhileItStarts() {
     restart(Map.of("mesh.actor.stop-timeout", "50ms"));
     bench.spawned(ProcBench.spawn(TestActors.HalfStarted.class, 1));
@@ -448,7 +452,7 @@ class FailureTest {
 
   @Test
   @DisplayName("An actor that is still starting can be given up as well")
-  void hesitant() {
+  void abandonedWhileStarting() {
     SpawnActors spawn = ProcBench.spawn(TestActors.Hesitant.class, 1);
     bench.spawned(spawn);
     bench.stop(spawn.ranks(), Duration.ofMillis(100));

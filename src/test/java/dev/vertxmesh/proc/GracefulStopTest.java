@@ -49,7 +49,7 @@ class GracefulStopTest {
   }
 
   @Test
-  @DisplayName("who is stopping answers what it has, takes nothing more, then stops")
+  @DisplayName("a stopping actor answers its pending asks, refuses new ones, and then stops")
   void answersFirst() {
     bench.running(ProcBench.spawn(Thorough.class, 2));
     CompletableFuture<AskReply> pending = asking(Ranks.of(2), LONG);
@@ -73,7 +73,7 @@ class GracefulStopTest {
   }
 
   @Test
-  @DisplayName("whoever owes an answer after three quarters of the deadline stops without")
+  @DisplayName("an actor stops without answering once three quarters of the deadline have passed")
   void limited() {
     bench.running(ProcBench.spawn(Thorough.class, 1));
     CompletableFuture<AskReply> pending = asking(Ranks.of(1), LONG);
@@ -86,7 +86,7 @@ class GracefulStopTest {
   }
 
   @Test
-  @DisplayName("a second stop with less time cuts the answers short")
+  @DisplayName("a second stop with a shorter deadline shortens the wait for answers")
   void shorter() {
     bench.running(ProcBench.spawn(Thorough.class, 1));
     CompletableFuture<AskReply> pending = asking(Ranks.of(1), LONG);
@@ -98,7 +98,8 @@ class GracefulStopTest {
   }
 
   @Test
-  @DisplayName("one that blocks its loop is given up at the deadline, and its ask with it")
+  @DisplayName(
+      "an actor that blocks its event loop is abandoned at the deadline, and its ask fails")
   void blocked() {
     String type = Blocking.class.getName();
     bench.running(ProcBench.spawn(type, 1, Threading.WORKER, Duration.ZERO));
@@ -118,7 +119,7 @@ class GracefulStopTest {
   }
 
   @Test
-  @DisplayName("a worker that is stopped ends when the answers of its actors have arrived")
+  @DisplayName("a stopping proc exits once its actors' answers have been received")
   void wholeProc() {
     bench.running(ProcBench.spawn(Thorough.class, 1));
     Future<Message<Object>> pending = bench.request(Action.ASK, Ranks.of(1), "work", LONG);
@@ -134,7 +135,7 @@ class GracefulStopTest {
   }
 
   @Test
-  @DisplayName("who does not confirm an answer holds up the end for the time of a notice")
+  @DisplayName("an unconfirmed answer delays the exit only until the notice timeout")
   void unconfirmed() {
     bench.close();
     bench = ProcBench.worker(Duration.ZERO, Map.of("mesh.notice.timeout", "50ms"));

@@ -46,7 +46,7 @@ class LeaseTest {
   }
 
   @Test
-  @DisplayName("Without word from the controller all actors stop within lease + a quarter")
+  @DisplayName("Without renewals, all actors stop when the lease expires")
   void lapses() {
     bench.spawned(spawn(SHORT));
     long begin = System.nanoTime();
@@ -61,7 +61,7 @@ class LeaseTest {
   }
 
   @Test
-  @DisplayName("A lease lapses by the clock of the machine, which goes on in suspension")
+  @DisplayName("A lease expires by the boot clock, which includes suspended time")
   void suspended() {
     AtomicReference<Duration> clock = new AtomicReference<>(Duration.ZERO);
     BlockingQueue<Lease> lapsed = new LinkedBlockingQueue<>();
@@ -78,7 +78,7 @@ class LeaseTest {
   }
 
   @Test
-  @DisplayName("Spawned with no lease: never reaped, while others are")
+  @DisplayName("Actors without a lease keep running while others expire")
   void never() {
     SpawnActors eternal = spawn(Duration.ZERO);
     bench.running(eternal);
@@ -111,13 +111,13 @@ class LeaseTest {
   }
 
   @Test
-  @DisplayName("A question about an unknown mesh is answered so, with a renewal as well")
+  @DisplayName("A poll for an unknown mesh reports it as unknown, even with a renewal")
   void unknown() {
     assertThat(renew("nothing", 1, SHORT)).isEqualTo(StateReport.unknown("nothing", "p1"));
   }
 
   @Test
-  @DisplayName("A worker whose own lease lapses stops all that runs there, and is to end")
+  @DisplayName("A proc whose own lease expires stops all its actors and exits")
   void ownLease() {
     bench.close();
     bench = ProcBench.worker(SHORT);
@@ -130,7 +130,7 @@ class LeaseTest {
   }
 
   @Test
-  @DisplayName("A worker answers for its own rank, and its lease is renewed by that question")
+  @DisplayName("A proc reports its own rank, and that poll renews its lease")
   void ownRank() {
     bench.close();
     bench = ProcBench.worker(SHORT);

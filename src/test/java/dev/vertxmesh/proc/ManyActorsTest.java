@@ -29,7 +29,7 @@ class ManyActorsTest {
   }
 
   @Test
-  @DisplayName("2,000 actors start, are cast to, fail and stop; reports go by runs")
+  @DisplayName("2,000 actors start, are cast to, fail and stop; reports group them into runs")
   void twoThousand() {
     SpawnActors spawn = ProcBench.spawn(Obedient.class, COUNT);
     Ranks half = spawn.ranks().minus(Ranks.range(COUNT, COUNT + COUNT / 2));

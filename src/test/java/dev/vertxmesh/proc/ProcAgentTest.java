@@ -43,7 +43,7 @@ class ProcAgentTest {
   }
 
   @Test
-  @DisplayName("What is no setting is an error that names the key")
+  @DisplayName("An unknown setting is an error that names the key")
   void unknown() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> ProcAgent.Options.from(new JsonObject().put("port", 80)))
@@ -61,7 +61,7 @@ class ProcAgentTest {
   }
 
   @Test
-  @DisplayName("A proc that nobody named is called after host, process and start")
+  @DisplayName("An unnamed proc is named after its host, process and start time")
   void name() {
     assertThat(ProcAgent.Options.from(new JsonObject()).proc())
         .contains("-" + ProcessHandle.current().pid() + "-");
@@ -71,7 +71,7 @@ class ProcAgentTest {
   }
 
   @Test
-  @DisplayName("The name of a proc is its own, until it ends")
+  @DisplayName("A proc's name is reserved until it stops")
   void taken() {
     try (TestCluster cluster = TestCluster.of(2)) {
       DeploymentOptions shop =

@@ -62,7 +62,7 @@ class ProcMainTest {
   private final ProcMain.Jvm jvm =
       new ProcMain.Jvm() {
         @Override
-        public void exitInOrder(int code, Duration limit) {
+        public void exitGracefully(int code, Duration limit) {
           ends.add("in order " + code);
         }
 
@@ -72,7 +72,7 @@ class ProcMainTest {
         }
 
         @Override
-        public void endGroup() {
+        public void killGroup() {
           ends.add("group");
         }
       };
@@ -91,7 +91,7 @@ class ProcMainTest {
   }
 
   @Test
-  @DisplayName("A proc says READY with its address, and ends with code 0 after a stop")
+  @DisplayName("A proc sends READY with its address, and exits with code 0 after a stop")
   void stops() throws Exception {
     begin(() -> Future.succeededFuture(vertx));
     assertThat(next(Verb.READY)).isEqualTo("mesh.proc.workers-1");
@@ -118,7 +118,7 @@ class ProcMainTest {
 
   @ParameterizedTest(name = "limit {0} ms: {1}")
   @CsvSource({"60000, hook ran", "300, ''"})
-  @DisplayName("An end in order runs the shutdown hooks of the JVM, for as long as it may")
+  @DisplayName("A graceful shutdown runs the JVM's shutdown hooks, within a time limit")
   void shutdownHooks(String limit, String printed) throws Exception {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     String classPath = System.getProperty("java.class.path");
@@ -142,7 +142,7 @@ class ProcMainTest {
                 System.out.println("hook ran");
               });
       Runtime.getRuntime().addShutdownHook(hook);
-      ProcMain.Jvm.own().exitInOrder(7, limit);
+      ProcMain.Jvm.own().exitGracefully(7, limit);
     }
   }
 
@@ -156,7 +156,7 @@ class ProcMainTest {
   }
 
   @Test
-  @DisplayName("A proc whose lifeline closes ends with its process group, and says so")
+  @DisplayName("A proc whose control socket closes reports that, and terminates its process group")
   void hostGone() throws Exception {
     try (LogLines log = LogLines.of(ProcMain.class)) {
       begin(() -> Future.succeededFuture(vertx));
@@ -171,7 +171,7 @@ class ProcMainTest {
   }
 
   @Test
-  @DisplayName("A proc whose lease lapses says so, in its log and to its host")
+  @DisplayName("A proc whose lease expires says so, in its log and to its host")
   void leaseLapses() throws Exception {
     lease = Duration.ofMillis(200);
     String reason =
@@ -186,7 +186,7 @@ class ProcMainTest {
   }
 
   @Test
-  @DisplayName("A proc whose lifeline closes while it joins the cluster ends as well")
+  @DisplayName("A proc exits if its control socket closes while it is joining the cluster")
   void hostGoneEarly() throws Exception {
     begin(() -> Promise.<Vertx>promise().future());
     next(Verb.HELLO);
@@ -195,7 +195,7 @@ class ProcMainTest {
   }
 
   @Test
-  @DisplayName("A proc whose host is gone before it begins ends at once")
+  @DisplayName("A proc exits at once if its host is already gone at startup")
   void hostNeverThere() throws Exception {
     host.close();
     worker(() -> Future.succeededFuture(vertx)).begin();
@@ -203,7 +203,7 @@ class ProcMainTest {
   }
 
   @Test
-  @DisplayName("A proc that cannot join the cluster says so, and ends with code 1")
+  @DisplayName("A proc that cannot join the cluster says so, and exits with code 1")
   void cannotJoin() throws Exception {
     begin(() -> Future.failedFuture(new IllegalStateException("no cluster")));
     assertThat(next(Verb.LAST_WORDS)).contains("no cluster");
@@ -211,7 +211,7 @@ class ProcMainTest {
   }
 
   @Test
-  @DisplayName("What its node and the host need of each other goes over the control socket")
+  @DisplayName("Cluster traffic between a proc and its host uses the control socket")
   void nodeAndHost() throws Exception {
     begin(() -> Promise.<Vertx>promise().future());
     assertThat(next(Verb.CLUSTER)).isEqualTo("let me in");

@@ -52,15 +52,15 @@ class SpawnTest {
   }
 
   @Test
-  @DisplayName("That ranks begin to start is said by the answer alone; that they run is told")
-  void told() {
+  @DisplayName("A spawn streams a report when its ranks run, but not when they begin to start")
+  void reportsOnlyRunning() {
     bench.running(ProcBench.spawn(Obedient.class, 2));
     Awaitility.await().until(() -> !bench.told(2).isEmpty());
     assertThat(bench.told(2)).containsExactly(Status.RUNNING);
   }
 
   @Test
-  @DisplayName("An actor knows its place from its configuration")
+  @DisplayName("An actor knows its position in the mesh from its configuration")
   void place() {
     bench.running(ProcBench.spawn(TestActors.Traditional.class, 2));
     AskReply reply =
@@ -95,7 +95,9 @@ class SpawnTest {
     "dev.vertxmesh.proc.TestActors$Demanding, no public constructor",
     "dev.vertxmesh.proc.TestActors$Broken, fails to load: java.lang.NumberFormatException",
   })
-  @DisplayName("What is no actor is refused with class and reason, and nothing is deployed")
+  @DisplayName(
+      "A class that cannot be an actor is refused with its name and the reason, and nothing is"
+          + " deployed")
   void unfit(String type, String reason) {
     assertThatThrownBy(
             () -> bench.spawned(ProcBench.spawn(type, 2, Threading.EVENT_LOOP, Duration.ZERO)))
@@ -142,8 +144,8 @@ class SpawnTest {
   }
 
   @Test
-  @DisplayName("A rank begins its next life once the last one has ended, and not before")
-  void nextLife() {
+  @DisplayName("A rank starts its next incarnation only after the previous one has terminated")
+  void nextIncarnation() {
     SpawnActors spawn = ProcBench.spawn(Obedient.class, 2);
     bench.running(spawn);
     SpawnActors next = withEpoch(spawn, 7, Ranks.of(3), 2);
@@ -186,7 +188,7 @@ class SpawnTest {
   }
 
   @Test
-  @DisplayName("Ranks that are no neighbours, or not in the extent, are refused")
+  @DisplayName("Ranks that are not consecutive, or not in the extent, are refused")
   void ranks() {
     SpawnActors spawn = ProcBench.spawn(Obedient.class, 2);
     assertRefused(withEpoch(spawn, 7, Ranks.of(0, 2), 1), ErrorCode.BAD_REQUEST, "not consecutive");

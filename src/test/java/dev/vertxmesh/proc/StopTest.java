@@ -60,7 +60,7 @@ class StopTest {
   }
 
   @Test
-  @DisplayName("A stream tells Running, Stopping, Stopped, with the reason, as one run")
+  @DisplayName("A stream reports Running, Stopping, Stopped, with the reason, as one run")
   void stream() {
     SpawnActors spawn = ProcBench.spawn(Obedient.class, 4);
     bench.running(spawn);
@@ -79,7 +79,7 @@ class StopTest {
   }
 
   @Test
-  @DisplayName("Killed actors are given up at once, also while they are stopping")
+  @DisplayName("Killed actors are given up at once, even while they are stopping")
   void kill() {
     bench.running(ProcBench.spawn(TestActors.Stubborn.class, 4));
     bench.stop(Ranks.of(4, 5), Duration.ofMinutes(5));
@@ -95,7 +95,7 @@ class StopTest {
   }
 
   @Test
-  @DisplayName("Stopping twice, and what is not here, changes nothing")
+  @DisplayName("Stopping twice, or stopping unknown ranks, changes nothing")
   void twice() {
     SpawnActors spawn = ProcBench.spawn(Obedient.class, 2);
     bench.running(spawn);
@@ -152,7 +152,7 @@ class StopTest {
   }
 
   @Test
-  @DisplayName("A foreign proc outlives stop-all, and takes actors again")
+  @DisplayName("An external proc survives stop-all, and accepts actors again")
   void foreign() {
     bench.close();
     bench = ProcBench.foreign();

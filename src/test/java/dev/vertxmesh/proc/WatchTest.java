@@ -36,7 +36,7 @@ class WatchTest {
   }
 
   @Test
-  @DisplayName("A new stream is answered with the present states, and told what changes")
+  @DisplayName("A new stream returns the current states, and then reports changes")
   void newStream() {
     bench.running(ProcBench.spawn(Obedient.class, 2));
     List<StateReport> told = new CopyOnWriteArrayList<>();
@@ -71,7 +71,7 @@ class WatchTest {
   }
 
   @Test
-  @DisplayName("A stream of a mesh that is not here says so, and registers nobody")
+  @DisplayName("A stream for an unknown mesh reports it as unknown, and registers no receiver")
   void unknownStream() {
     List<StateReport> told = new CopyOnWriteArrayList<>();
     listen("listener", told);
@@ -103,7 +103,7 @@ class WatchTest {
   }
 
   @Test
-  @DisplayName("A wait for an unknown mesh is answered so")
+  @DisplayName("A wait for an unknown mesh reports it as unknown")
   void unknown() {
     assertThat(get(await(Status.RUNNING)).known()).isFalse();
   }
@@ -119,7 +119,7 @@ class WatchTest {
   }
 
   @Test
-  @DisplayName("A rank that has ended otherwise does not keep a wait waiting")
+  @DisplayName("A wait completes if a rank terminates with a different status")
   void endedOtherwise() {
     bench.running(ProcBench.spawn(Obedient.class, 2));
     Future<StateReport> failed = await(Status.FAILED);

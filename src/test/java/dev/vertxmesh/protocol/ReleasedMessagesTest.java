@@ -98,9 +98,9 @@ class ReleasedMessagesTest {
   @MethodSource("orders")
   @DisplayName("a command is read even with extra fields, and is sent without new ones")
   void order(String name, Class<?> type, JsonObject then) {
-    Object read = Json.readOrder(type, then, Long.MAX_VALUE);
+    Object read = Json.readCommand(type, then, Long.MAX_VALUE);
     assertThat(Json.toJson(read)).isEqualTo(then);
-    assertThat((Object) Json.readOrder(type, later(then), Long.MAX_VALUE)).isEqualTo(read);
+    assertThat((Object) Json.readCommand(type, later(then), Long.MAX_VALUE)).isEqualTo(read);
   }
 
   @ParameterizedTest(name = "{0}")

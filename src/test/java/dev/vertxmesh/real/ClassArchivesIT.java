@@ -44,7 +44,8 @@ class ClassArchivesIT {
   }
 
   @Test
-  @DisplayName("an idle host makes one, the next procs use it, and a damaged one harms none")
+  @DisplayName(
+      "an idle host writes a class archive, later procs use it, and a damaged one is harmless")
   void archiveOfThisJava() throws IOException {
     archive(LocalHosts.JAVAS.get(0), "");
   }

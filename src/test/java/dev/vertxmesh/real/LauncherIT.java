@@ -108,7 +108,7 @@ class LauncherIT {
   }
 
   @Test
-  @DisplayName("a wrong setting ends the command line, which says why")
+  @DisplayName("an invalid setting makes the launcher exit with the reason")
   void mistakes() {
     eventually(() -> assertThat(misspelt.output()).contains("mesh.host.nmae", "mesh.host.name"));
     eventually(() -> assertThat(misspelt.isAlive()).isFalse());

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("what no controller vouches for any more ends")
+@DisplayName("ranks stop when their lease expires")
 class LeasesIT {
 
   /** Longer than a busy machine holds up a controller that lives. */
@@ -71,7 +71,8 @@ class LeasesIT {
   }
 
   @Test
-  @DisplayName("a lease of 2 s that nobody renews: all stopped; none: never reaped")
+  @DisplayName(
+      "ranks stop when an unrenewed lease of 2 s expires, and keep running without a lease")
   void leaseThatNobodyRenews() {
     await(agent(0).spawn("for-ever", 1, Obedient.class, NO_CONFIG, Duration.ZERO));
     await(agent(0).spawn("unrenewed", 3, Obedient.class, NO_CONFIG, Duration.ofSeconds(2)));
@@ -84,8 +85,8 @@ class LeasesIT {
 
   @Test
   @DisplayName(
-      "SIGKILL of a controller: its procs end, and its actors elsewhere, also those that it"
-          + " never polled; procs of another owner live; nothing is left of its meshes")
+      "killing a controller stops all its procs and actors, even unpolled ones, and spares those"
+          + " of other owners")
   void killedController() {
     Optional<Duration> lease = Optional.of(LEASE);
     RequestBarrier start = RequestBarrier.at(VERTX, "a9.start");
@@ -124,7 +125,7 @@ class LeasesIT {
   }
 
   @Test
-  @DisplayName("an owner that was killed comes back: its procs and actors begin anew, at once")
+  @DisplayName("a killed owner that restarts can spawn its procs and actors again at once")
   void ownerComesBack() {
     Optional<Duration> longLease = Optional.of(Duration.ofMinutes(5));
     List<ProcRecord> before;
@@ -172,7 +173,9 @@ class LeasesIT {
   }
 
   @Test
-  @DisplayName("a bus healed before the lease lapses: one 'out of reach', no failure; after: ends")
+  @DisplayName(
+      "a partition shorter than the lease only makes ranks unreachable, and a longer one stops"
+          + " them")
   @Tag("full")
   void partition() throws Exception {
     ClientNode client = CLUSTER.client();

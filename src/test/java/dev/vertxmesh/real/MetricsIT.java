@@ -51,7 +51,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-@DisplayName("a host as operators watch it: numbers, health, levels, and a quiet log")
+@DisplayName("host monitoring: metrics, health checks and logs")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MetricsIT {
 
@@ -96,7 +96,7 @@ class MetricsIT {
   }
 
   @Test
-  @DisplayName("after a kill the numbers are what happened; an ended mesh has none")
+  @DisplayName("metrics are accurate after a kill, and are removed when the mesh terminates")
   void numbers() {
     ProcMesh counted = procs(ProcSpec.named("counted-procs"));
     ActorMesh actors =
@@ -157,8 +157,8 @@ class MetricsIT {
 
   @Test
   @DisplayName(
-      "a host that the registry does not know, or whose cluster is not active, is not"
-          + " ready, and alive all the same; what was corrected is counted")
+      "an unregistered host, or one in an inactive cluster, is alive but not ready; repairs are"
+          + " counted")
   void health() {
     assertThat(host.get("/health/live").status()).isEqualTo(200);
     eventually(() -> assertThat(host.get("/health/ready").status()).isEqualTo(200));
@@ -217,7 +217,7 @@ class MetricsIT {
   }
 
   @Test
-  @DisplayName("a host whose agent's event loop is blocked is not alive, until it goes on")
+  @DisplayName("a host is not alive while its agent's event loop is blocked")
   void blocked() {
     Vertx vertx = host.node().vertx();
     CountDownLatch release = new CountDownLatch(1);
@@ -272,7 +272,7 @@ class MetricsIT {
   }
 
   @Test
-  @DisplayName("a quiet cluster logs nothing, neither its host nor its workers")
+  @DisplayName("a quiet cluster logs nothing, neither its host nor its procs")
   void quiet() {
     ActorMesh actors = await(procs.spawn(ActorSpec.of("quiet", Obedient.class)));
     await(actors.subscribe(failure -> {}));

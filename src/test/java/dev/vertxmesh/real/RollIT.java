@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("new versions and more ranks, while a client asks all the time")
+@DisplayName("rolling updates and scaling under continuous requests")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RollIT {
 
@@ -125,7 +125,7 @@ class RollIT {
   }
 
   @Test
-  @DisplayName("12 ranks get a new class, refuse a broken one, and go back; no ask fails")
+  @DisplayName("12 ranks get a new class, refuse a broken one, and roll back; no ask fails")
   void roll() {
     assertThat(await(procs.roll(new RollOptions().classPath("v2").atMost(2))).roll()).isEmpty();
     assertAllAnswer("v2");
@@ -151,7 +151,8 @@ class RollIT {
   }
 
   @Test
-  @DisplayName("a jar that another host was sent: its classes win; and back")
+  @DisplayName(
+      "an update uses the classes of a jar uploaded to another host, and can be rolled back")
   @Tag("full")
   void jar() throws IOException {
     Path classes = VersionedClass.compile(directory, "v3");

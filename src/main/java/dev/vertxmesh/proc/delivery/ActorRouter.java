@@ -57,7 +57,7 @@ public final class ActorRouter {
   /**
    * Where a message to some ranks goes; valid during the current event loop turn.
    *
-   * @param inbox how many messages may wait for each actor
+   * @param inbox the capacity of each actor's inbox
    * @param returned the outcomes for the ranks that take no messages
    */
   record Route(String mesh, int inbox, List<Actor> actors, List<Outcome> returned) {}

@@ -68,7 +68,10 @@ abstract class Delivery {
     }
   }
 
-  /** All actors were sent the message: what they returned is reported before any later message. */
+  /**
+   * Called once all actors have been sent the message, so that returned messages are reported
+   * before any later one.
+   */
   final Future<Void> sent() {
     reportGathered();
     return done.future();

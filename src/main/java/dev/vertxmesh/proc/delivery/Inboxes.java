@@ -24,17 +24,20 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counts the messages that wait for each actor: Vert.x says when one comes, and when its handler
- * begins. Only a Vertx that was built with it counts them; that of an application is not.
+ * Tracks the queue depth of each actor through the metrics SPI, which reports when a message
+ * arrives and when its handler begins. This works only in a Vertx instance that was built with this
+ * factory, so not in an application's own.
  */
 public final class Inboxes implements VertxMetricsFactory, Shareable {
 
   private static final String MAP = "dev.vertxmesh.agent";
   private static final int MANY = 10;
   private static final long LONG = 1_000_000_000;
-  private static final int MOST_TOLD = 20;
+  private static final int MAX_BACKLOGS = 20;
 
-  /** Decoded messages take several times their size on the wire, so they get an eighth. */
+  /**
+   * Decoded messages take several times their size on the wire, so they get an eighth of the heap.
+   */
   private static final long BYTE_LIMIT = Runtime.getRuntime().maxMemory() / 8;
 
   private static final int OVERHEAD_BYTES = 128;
@@ -47,7 +50,7 @@ public final class Inboxes implements VertxMetricsFactory, Shareable {
   private final LongAdder total = new LongAdder();
   private final LongAdder totalBytes = new LongAdder();
 
-  /** What waits for one consumer, and what others keep about it. */
+  /** The queue of one consumer, and the state that the delegate metrics keep for it. */
   private static final class Inbox<H> {
     private final AtomicInteger waiting = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
@@ -67,7 +70,7 @@ public final class Inboxes implements VertxMetricsFactory, Shareable {
     }
   }
 
-  /** Beside those counts, {@code others} count what they count. */
+  /** Also forwards all metrics calls to {@code others}. */
   public Inboxes(Optional<VertxMetricsFactory> others) {
     this.others = others;
   }
@@ -80,7 +83,7 @@ public final class Inboxes implements VertxMetricsFactory, Shareable {
     return vertx.sharedData().getLocalMap(MAP);
   }
 
-  /** How many messages wait for all consumers. */
+  /** The total queue depth of all consumers. */
   public long total() {
     return total.sum();
   }
@@ -112,7 +115,9 @@ public final class Inboxes implements VertxMetricsFactory, Shareable {
     return true;
   }
 
-  /** Releases the mean size of so many messages: Vert.x does not say which one was taken. */
+  /**
+   * Releases the mean size of the queued messages, because Vert.x does not say which one was taken.
+   */
   private void release(Inbox<?> inbox, int waiting) {
     if (inbox.bytes.get() > 0) {
       long before = inbox.bytes.getAndUpdate(bytes -> bytes - bytes / waiting);
@@ -120,12 +125,12 @@ public final class Inboxes implements VertxMetricsFactory, Shareable {
     }
   }
 
-  /** Actors did not get so many messages, because they are busy. */
+  /** Counts messages that were refused because of backpressure. */
   void refused(int messages) {
     refused.add(messages);
   }
 
-  /** How many messages busy actors did not get. */
+  /** The number of messages that were refused because of backpressure. */
   public long refused() {
     return refused.sum();
   }
@@ -141,7 +146,7 @@ public final class Inboxes implements VertxMetricsFactory, Shareable {
         .map(inbox -> inbox.backlog(now))
         .filter(one -> one.messages() >= MANY || one.idle().toNanos() >= LONG)
         .sorted(Comparator.comparingInt(Backlog::messages).reversed())
-        .limit(MOST_TOLD)
+        .limit(MAX_BACKLOGS)
         .toList();
   }
 
@@ -171,8 +176,8 @@ public final class Inboxes implements VertxMetricsFactory, Shareable {
   }
 
   /**
-   * Called by the event bus; hands everything on. A message that comes just as its consumer begins
-   * has no inbox yet.
+   * Receives the event bus's metrics calls, and forwards them. A message that arrives while its
+   * consumer is being registered has no inbox yet.
    */
   private final class Counting<H> implements EventBusMetrics<Inbox<H>> {
 

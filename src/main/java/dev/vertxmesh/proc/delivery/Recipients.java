@@ -12,10 +12,10 @@ public interface Recipients {
 
   StateReport report(Ranks ranks);
 
-  /** The address from which a rank that is here consumes what it is sent. */
+  /** The inbox address of a local rank. */
   String address(int rank);
 
-  /** How many messages may wait for each rank. */
+  /** The capacity of each rank's inbox. */
   int inbox();
 
   /** An actor has answered its last open ask. */

@@ -40,7 +40,8 @@ class CastTest {
   }
 
   @Test
-  @DisplayName("A cast reaches its ranks and names dead, unknown and deaf ones")
+  @DisplayName(
+      "A cast reaches its ranks, and lists those that are dead, unknown or without a consumer")
   void cast() {
     bench.running(ProcBench.spawn(Obedient.class, 4));
     bench.stop(Ranks.of(5), ProcBench.PATIENCE);
@@ -56,7 +57,7 @@ class CastTest {
   }
 
   @Test
-  @DisplayName("Ranks that do not consume from their inbox are told as such")
+  @DisplayName("Ranks that do not consume from their inbox are reported as such")
   void deaf() {
     bench.running(ProcBench.spawn(TestActors.Bare.class, 2));
     assertThat(cast(Ranks.range(2, 4), "hello").withoutConsumer()).isEqualTo(Ranks.range(2, 4));
@@ -73,7 +74,7 @@ class CastTest {
   }
 
   @Test
-  @DisplayName("An unknown mesh is answered for, rank by rank")
+  @DisplayName("A message for an unknown mesh gets an outcome for each rank")
   void unknownMesh() {
     assertThat(cast(Ranks.range(0, 2), "hello").ended())
         .singleElement()
@@ -81,7 +82,7 @@ class CastTest {
   }
 
   @Test
-  @DisplayName("Ask returns one answer per rank; equal answers are one; bodies are untouched")
+  @DisplayName("Ask returns one answer per rank; equal answers are merged; bodies are untouched")
   void ask() {
     bench.running(ProcBench.spawn(Obedient.class, 3));
     JsonObject body = new JsonObject().put("nested", new JsonObject().put("number", 7));
@@ -100,7 +101,7 @@ class CastTest {
   }
 
   @Test
-  @DisplayName("A refusal, an odd reply and silence are told with their reasons")
+  @DisplayName("A refusal, an unsupported reply and a timeout are each reported with a reason")
   void refused() {
     bench.running(ProcBench.spawn(Obedient.class, 2));
     assertThat(ask(Ranks.of(2), "refuse").refused())
@@ -138,7 +139,7 @@ class CastTest {
   }
 
   @Test
-  @DisplayName("A dead rank is answered for at once")
+  @DisplayName("A message to a dead rank fails at once")
   void dead() {
     bench.running(ProcBench.spawn(Obedient.class.getName(), 1, Threading.WORKER, Duration.ZERO));
     cast(Ranks.of(1), "throw");

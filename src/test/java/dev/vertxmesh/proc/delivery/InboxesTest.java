@@ -44,8 +44,7 @@ class InboxesTest {
   }
 
   @Test
-  @DisplayName(
-      "What waits for an actor is limited: more is refused at once, until it has caught up")
+  @DisplayName("A full inbox refuses messages at once, until the actor has caught up")
   void casts() {
     bench.running(limited(ProcBench.spawn(Blocking.class, 2)));
     Blocking.hold();
@@ -62,7 +61,7 @@ class InboxesTest {
   }
 
   @Test
-  @DisplayName("So are the asks that an actor has begun and not answered")
+  @DisplayName("Asks that an actor has begun but not answered are limited too")
   void asks() {
     bench.running(limited(ProcBench.spawn(Obedient.class, 2)));
     for (int open = 0; open < 3; open++) {
@@ -73,7 +72,7 @@ class InboxesTest {
   }
 
   @Test
-  @DisplayName("An actor that ends leaves nothing that waits")
+  @DisplayName("A terminated actor leaves no queued messages")
   void ended() {
     bench.running(limited(ProcBench.spawn(Blocking.class, 2)));
     Blocking.hold();
@@ -90,7 +89,9 @@ class InboxesTest {
   }
 
   @Test
-  @DisplayName("A message may come just before the event bus says that its consumer is there")
+  @DisplayName(
+      "A message that arrives just before its consumer is registered does not distort the queue"
+          + " depth")
   void early() {
     Inboxes inboxes = new Inboxes(Optional.empty());
     EventBusMetrics<?> bus = inboxes.metrics(new VertxOptions()).createEventBusMetrics();

@@ -62,7 +62,7 @@ class HandoverTest {
 
   @ParameterizedTest(name = "with keys: {0}")
   @ValueSource(booleans = {false, true})
-  @DisplayName("without a failed request, between procs and within one")
+  @DisplayName("a handover fails no request, between procs or within one")
   void noRequestFails(boolean keys, @TempDir Path directory) throws IOException {
     STOPPED.clear();
     try (TestCluster cluster =

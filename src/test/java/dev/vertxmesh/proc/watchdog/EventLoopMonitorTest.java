@@ -49,7 +49,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EventLoopMonitorTest {
 
   @Test
-  @DisplayName("a JVM that lacks memory is not just blocked")
+  @DisplayName("the report of a blocked loop names a full memory pool")
   void lackOfMemory() {
     MemoryUsage full = new MemoryUsage(0, 99, 99, 100);
     MemoryUsage half = new MemoryUsage(0, 50, 99, 100);
@@ -147,7 +147,8 @@ class EventLoopMonitorTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"message", "timer"})
-  @DisplayName("Who blocks its loop is Timeout, with the stack; the others are warned")
+  @DisplayName(
+      "An actor that blocks its event loop times out with its stack, and the others get a warning")
   void blockedLoop(String word) {
     SpawnActors spawn = spawn(Threading.EVENT_LOOP);
     bench.running(spawn);
@@ -203,7 +204,8 @@ class EventLoopMonitorTest {
   }
 
   @Test
-  @DisplayName("Whoever cannot stop because another blocks their event loop is told as held up")
+  @DisplayName(
+      "An actor that cannot stop because another blocks its event loop is reported as held up")
   void blockedStop() {
     bench.close();
     bench = ProcBench.foreign();
@@ -262,7 +264,7 @@ class EventLoopMonitorTest {
   }
 
   @Test
-  @DisplayName("A worker actor that holds its context is Timeout, and stalls nobody")
+  @DisplayName("A blocked worker actor times out without stalling other actors")
   void blockedWorker() {
     SpawnActors spawn = spawn(Threading.WORKER);
     bench.running(spawn);
@@ -276,7 +278,8 @@ class EventLoopMonitorTest {
 
   @ParameterizedTest
   @EnumSource(names = {"EVENT_LOOP", "WORKER"})
-  @DisplayName("Who works on many messages for longer than the hang timeout is not blocked")
+  @DisplayName(
+      "An actor that is busy with many messages beyond the hang timeout does not count as blocked")
   void busy(Threading threading) {
     bench.close();
     bench = ProcBench.watched(Map.of("mesh.hang-timeout", "2s"), hangs::add);
@@ -295,7 +298,7 @@ class EventLoopMonitorTest {
   }
 
   @Test
-  @DisplayName("An actor that blocks in its start is Timeout, and undeployed when it is up")
+  @DisplayName("An actor that blocks in start() times out, and is undeployed once that returns")
   void blockedStart() {
     SpawnActors spawn = ProcBench.spawn(Blocking.class, 1);
     spawn.config().put("at-start", true);
@@ -311,7 +314,7 @@ class EventLoopMonitorTest {
   }
 
   @Test
-  @DisplayName("When somebody else holds the loop, all actors there are warned, none ends")
+  @DisplayName("When other code blocks the event loop, its actors get a warning and keep running")
   void blockedBySomebodyElse() {
     SpawnActors spawn = spawn(Threading.EVENT_LOOP);
     bench.running(spawn);
@@ -358,7 +361,7 @@ class EventLoopMonitorTest {
 
   @ParameterizedTest
   @CsvSource({"report, false", "end-proc, true"})
-  @DisplayName("hang-action = end-proc asks the host once to end the worker")
+  @DisplayName("hang-action = end-proc asks the host once to kill the proc")
   void action(String action, boolean end) {
     bench.close();
     start(action);
@@ -375,7 +378,7 @@ class EventLoopMonitorTest {
   }
 
   @Test
-  @DisplayName("A foreign proc has no lifeline: its agent tells the controller over the bus")
+  @DisplayName("An external proc has no control socket, so it reports hangs over the event bus")
   void foreignProc() {
     bench.close();
     bench = ProcBench.foreign(Map.of("mesh.hang-timeout", "400ms"));
@@ -401,7 +404,7 @@ class EventLoopMonitorTest {
   }
 
   @Test
-  @DisplayName("Vert.x shows for whom a thread works")
+  @DisplayName("Finds the context that a blocked thread is running")
   void dispatching() {
     SpawnActors spawn = spawn(Threading.EVENT_LOOP);
     bench.running(spawn);

@@ -34,7 +34,7 @@ class PingsTest {
     "999, LATE",
     "1000, LATE",
   })
-  @DisplayName("An answer before the verdict costs nothing, or a warning if it is late")
+  @DisplayName("A ping that is answered before the timeout causes at most a warning")
   void answeredInTime(long at, LoopChange finding) {
     pings.pinged(ms(0));
     if (at >= 250) {
@@ -50,7 +50,7 @@ class PingsTest {
 
   @ParameterizedTest
   @CsvSource({"999, NOTHING", "1000, NOTHING", "1001, HANGS", "1240, HANGS"})
-  @DisplayName("The verdict falls once the ping has waited for more than the timeout")
+  @DisplayName("A hang is declared once a ping is unanswered for longer than the timeout")
   void verdict(long at, LoopChange finding) {
     pings.pinged(ms(0));
 
@@ -59,7 +59,7 @@ class PingsTest {
   }
 
   @Test
-  @DisplayName("The verdict falls once; then it answers again, and may hang again")
+  @DisplayName("Each hang is declared once, and another can follow a recovery")
   void onceForEachHang() {
     pings.pinged(ms(0));
     assertThat(lookUntil(1100)).isEqualTo(new Verdict(LoopChange.HANGS, ms(1100)));
@@ -76,7 +76,7 @@ class PingsTest {
   }
 
   @Test
-  @DisplayName("Who may have stood still itself excuses the silence: the ping waits anew")
+  @DisplayName("A stall of the monitor itself restarts the ping's timeout")
   void excused() {
     pings.pinged(ms(0));
     pings.check(ms(250));
@@ -90,7 +90,7 @@ class PingsTest {
   }
 
   @Test
-  @DisplayName("A verdict that has fallen is not excused, nor is anything without a ping")
+  @DisplayName("A stall of the monitor has no effect after a declared hang, or without a ping")
   void tooLateToExcuse() {
     pings.excuse(ms(0));
     assertThat(pings.isPingDue()).isTrue();
