@@ -134,7 +134,7 @@ class ActorMeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("every ask after a stop has the same answer: the stop, with its reason")
+  @DisplayName("every ask after a stop returns the stop and its reason")
   void askAfterStop() {
     ActorMesh actors = actors("scores");
     await(actors.stop("for repairs"));
@@ -235,7 +235,7 @@ class ActorMeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("an ask that the bus cannot carry fails")
+  @DisplayName("an ask fails if its body has no codec")
   void noCodec() {
     assertThatThrownBy(() -> await(actors("scores").ask(new Object())))
         .isInstanceOf(IllegalArgumentException.class)

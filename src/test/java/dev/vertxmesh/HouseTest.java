@@ -369,7 +369,7 @@ class HouseTest {
   }
 
   @Test
-  @DisplayName("the Javadoc of each internal package says so")
+  @DisplayName("the Javadoc of each internal package marks it as internal")
   void internalPackagesAreMarked() throws IOException {
     Path root = SOURCES.resolve(ROOT.replace('.', '/'));
     List<Path> api = List.of(root, root.resolve("model"), root.resolve("testing"));

@@ -150,7 +150,7 @@ class LogReaderTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("Following ends when it is cancelled, and asks no more")
+  @DisplayName("Following stops sending requests when it is cancelled")
   void cancel() {
     parts.add(new LogPart("one\n", 4, 4, true));
     parts.add(new LogPart("", 4, 4, true));
@@ -179,7 +179,7 @@ class LogReaderTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("a proc that no host started has no log here, and no host is asked")
+  @DisplayName("an external proc has no log, and no host is queried for it")
   void foreign() {
     ProcRecord foreign =
         new ProcRecord("shop", "", 0, 1, "", "node", "mesh.proc.shop", 1, Instant.now());

@@ -62,7 +62,7 @@ class MeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("settings are given once for a Vertx")
+  @DisplayName("settings can be supplied only once per Vertx instance")
   void settingsOnce() {
     Mesh.create(vertx, new MeshOptions().set("mesh.ask.timeout", "7s"));
     assertThat(Mesh.create(vertx).client().settings().get(MeshSettings.ASK_TIMEOUT))
@@ -171,7 +171,7 @@ class MeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("a label in both shapes, and a taken name, are refused before anything is spawned")
+  @DisplayName("a duplicate dimension label or mesh name is refused before anything is spawned")
   void refused() {
     ProcMesh procs = procs("workers");
     int before = spawner.requests().size();
@@ -283,7 +283,7 @@ class MeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("a mesh whose controller is gone says so")
+  @DisplayName("a call fails with a clear error if the mesh's controller is gone")
   void controllerGone() {
     ActorMesh actors = actors("scores");
     spawner.controller("scores").close();

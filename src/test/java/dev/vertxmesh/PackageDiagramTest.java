@@ -25,13 +25,13 @@ class PackageDiagramTest {
           """);
 
   @Test
-  @DisplayName("a package may use lower layers, and what a path of arrows leads to")
+  @DisplayName("a package may use lower layers, and packages reachable by arrows")
   void allowed() {
     assertThat(diagram.differences(graph("a>c b>c c>c.part a>c.part b>d"))).isEmpty();
   }
 
   @Test
-  @DisplayName("a use upwards, sideways or against an arrow is named")
+  @DisplayName("a dependency upwards, sideways or against an arrow is reported")
   void forbidden() {
     assertThat(diagram.differences(graph("a>c b>c c>c.part d>a a>b c.part>c")))
         .containsExactly(
@@ -41,7 +41,7 @@ class PackageDiagramTest {
   }
 
   @Test
-  @DisplayName("a missing package, and a package or arrow that has gone, are named")
+  @DisplayName("packages missing from the diagram, and obsolete packages and arrows, are reported")
   void stale() {
     assertThat(diagram.differences(graph("a>c c>c.part b>e")))
         .containsExactly(

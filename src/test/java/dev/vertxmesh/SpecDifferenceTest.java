@@ -31,12 +31,12 @@ class SpecDifferenceTest {
         "'jvm-options':'big'",
         "'fast-failover':true"
       })
-  void operatorChangesDoNotCount(String change) {
+  void changesByAnOperatorAreNotAConflict(String change) {
     assertThat(between(PROCS, PROCS + "," + change).keys()).isEmpty();
   }
 
   @Test
-  void uploadedJarDoesNotCountButAnotherEntryDoes() {
+  void uploadedJarIsNotAConflictButAnotherClassPathEntryIs() {
     String rolled = PROCS + ",'class-path':['app.jar@0123456789abcdef','app']";
     assertThat(between(PROCS + ",'class-path':['app']", rolled).keys()).isEmpty();
     assertThat(between(PROCS + ",'class-path':['v2']", rolled).keys())

@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Knows until when some host may follow the quorum rule of the first two releases. */
+/** Tracks how long some host may still follow the quorum rule of the first two releases. */
 public final class QuorumUpgrade {
 
   private static final Logger LOG = LoggerFactory.getLogger(QuorumUpgrade.class);

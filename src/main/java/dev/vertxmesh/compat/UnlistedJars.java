@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** Finds the uploaded jars of a record without a list of them, wherever its state names one. */
+/**
+ * Finds the uploaded jars of an older record that does not list them, by searching its state for
+ * jar names.
+ */
 public final class UnlistedJars {
 
   private static final Pattern WORD = Pattern.compile("[\\w.@-]+");

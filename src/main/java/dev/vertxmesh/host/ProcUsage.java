@@ -62,7 +62,7 @@ final class ProcUsage {
     }
   }
 
-  /** For procs of the machine whose {@code /proc} is below {@code machine}. */
+  /** Reads {@code /proc} relative to the root directory {@code machine}. */
   ProcUsage(Vertx vertx, Procs procs, Path machine) {
     this.vertx = vertx;
     this.procs = procs;

@@ -15,7 +15,10 @@ import java.util.stream.Stream;
 /** The roster that one host has adopted, and which of its voters that host can reach. */
 final class LocalRoster {
 
-  /** A host that is lost after this many timeouts in the list does not count as flapping. */
+  /**
+   * A host that has been a voter for this many timeouts before it is lost does not count as
+   * flapping.
+   */
   private static final int STABLE_TIMEOUTS = 20;
 
   private static final int MAX_FORMER = 8;
@@ -97,7 +100,8 @@ final class LocalRoster {
               removed.removals = wasStable ? 1 : removed.removals + 1;
             });
     if (!next.settled().equals(previous.settled())) {
-      // Until now a majority of the dropped lists could vote, and it need not overlap a new one.
+      // Treat every voter as just confirmed: until now, the dropped lists could form a majority
+      // that does not overlap one of the new list.
       next.listed().forEach(voter -> peers.peer(voter.node()).votedAt = peers.now());
     }
   }

@@ -22,7 +22,7 @@ class ClassVersionTest {
   }
 
   @Test
-  void theVerticleCountsAndALibraryDoesNot() throws IOException {
+  void usesTheClassVersionOfTheVerticleAndIgnoresLibraries() throws IOException {
     String manifest = Jars.manifest("Main-Class: Launcher", "Main-Verticle: Shop");
     assertThat(
             versionOf(

@@ -204,7 +204,7 @@ class ProgramTest {
   }
 
   @Test
-  void deploymentsOfOneJarDoNotCloseItForEachOther() throws IOException {
+  void concurrentDeploymentsOfOneJarDoNotCloseEachOthersJarFile() throws IOException {
     Path jar = Jars.write(uploads.resolve("shop.jar"), EXECUTABLE, MAIN);
     try (URLClassLoader loader = Program.loader(List.of(jar));
         InputStream reading = loader.getResourceAsStream(MAIN)) {

@@ -387,7 +387,7 @@ class SharedDataTest {
   }
 
   @Test
-  @DisplayName("a merge names the locks that a proc has lost in it")
+  @DisplayName("a cluster merge reports the locks that a proc has lost")
   void lostInAMerge() {
     Lock held = await(lock(proc));
     try (LogLines log = LogLines.ofLogger("dev.vertxmesh.attach.ProcLocks")) {

@@ -53,7 +53,7 @@ final class CliReferenceTest {
   }
 
   @Test
-  @DisplayName("docs/deploying-services.md explains the options of a service instead")
+  @DisplayName("the options of a service are documented in docs/deploying-services.md")
   void serviceOptions() throws IOException {
     assertThat(Files.readString(Path.of("docs", "deploying-services.md")))
         .contains(

@@ -86,7 +86,7 @@ final class ClientCommandsTest {
   }
 
   @Test
-  @DisplayName("hosts says how to regain quorum, and forget warns of a second one")
+  @DisplayName("hosts says how to regain quorum, and forget warns of a second quorum")
   void lostQuorum() {
     JsonObject cluster =
         new JsonObject(api.answered("cluster"))
@@ -510,7 +510,7 @@ final class ClientCommandsTest {
     "UTF-8,\ufeff",
     "UTF-16LE,\ufeff",
   })
-  @DisplayName("JSON in a file arrives as JSON, however it was saved")
+  @DisplayName("a JSON file is sent as JSON, whatever its encoding")
   void savedJson(String charset, String mark, @TempDir Path directory) throws IOException {
     String text = mark + "\r\n{\"language\": \"Z\u00fcrich\"}\r\n";
     Path file = Files.write(directory.resolve("m.json"), text.getBytes(Charset.forName(charset)));

@@ -145,7 +145,7 @@ class LauncherTest {
   }
 
   @Test
-  @DisplayName("only a host that came up leaves an archive")
+  @DisplayName("only a host that started successfully writes a class archive")
   void hostArchive() throws Exception {
     installJvm("17.0.1");
     archived("up", "Refused");
@@ -155,7 +155,7 @@ class LauncherTest {
   }
 
   @Test
-  @DisplayName("another jar, Java or JVM option gets another archive, and six are kept")
+  @DisplayName("a different jar, Java or JVM option gets its own class archive, and six are kept")
   void staleArchive() throws Exception {
     installJvm("17.0.1");
     archived("hosts", "A");

@@ -93,7 +93,7 @@ final class LocalCommandsTest {
   }
 
   @Test
-  @DisplayName("where logs are JSON, every line of a host is")
+  @DisplayName("with JSON logging, every line that a host prints is JSON")
   void jsonLog() {
     String[] up = {"up", "--set=mesh.cluster.keys=missing", "--set=mesh.log.format="};
     try {
@@ -208,7 +208,7 @@ final class LocalCommandsTest {
           mesh.cluster.config=%s                 | start +FAIL: Cannot listen on .127.9.9.9.
           mesh.host.directory=/proc/version      | start +ok: a host can listen at 127.0.0.1:5\\d+
           """)
-  @DisplayName("doctor fails where a host would not start, and reads the file of the cluster")
+  @DisplayName("doctor detects settings and cluster files that would prevent a host from starting")
   void doctorOfSettings(String setting, String finding, @TempDir Path folder) throws IOException {
     Path file =
         Files.writeString(

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class NotMeasuredTest {
 
   @Test
-  void aRateIsALowerBoundAndNeverZero() {
+  void unmeasuredTrafficShowsItsRateAsALowerBoundAndNeverZero() {
     JsonObject traffic = Json.toJson(new Served(5, 0, Optional.of(0L), 40).over(1_000));
     JsonObject row =
         ServiceSummary.cells(ServiceSummary.of("shop", JsonObject.of("traffic", traffic)));

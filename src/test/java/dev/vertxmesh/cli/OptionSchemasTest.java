@@ -79,7 +79,7 @@ class OptionSchemasTest {
   }
 
   @Test
-  void descriptionHasEachOptionThatItShows() throws IOException {
+  void descriptionSchemaHasEveryDisplayedOption() throws IOException {
     Stream<ServiceOption<?>> shown =
         OptionTable.all().stream()
             .filter(option -> option.scope() != Scope.DEPLOYMENT && option.shown() != Shown.NOTHING)

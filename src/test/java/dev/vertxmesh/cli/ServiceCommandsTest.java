@@ -142,7 +142,7 @@ final class ServiceCommandsTest {
     "shop.jar, shop.jar, to version 1 (shop.jar), version 1 version 3",
     "shop-1.0-SNAPSHOT-fat.jar, shop-v2.tar.gz, to shop-1.0-SNAPSHOT-fat.jar, 1.0-SNAPSHOT 2"
   })
-  void versionsAreToldApart(String before, String after, String target, String titles) {
+  void versionsAreDistinguishable(String before, String after, String target, String titles) {
     rolledBack(before, after, ITEMS);
     assertThat(api.run("deploy", "--name=shop")).isEqualTo(1);
     assertThat(api.stderr().replaceAll(" +", " ")).contains(target + ":", "\n " + titles + "\n");

@@ -173,7 +173,7 @@ class ServiceFileTest {
     "A, null, '', is empty",
     "UNSET_SECRET, '', '', is empty"
   })
-  void aDoubtfulVariableGetsAWarning(String name, String typed, String value, String warning)
+  void aSuspiciousVariableGetsAWarning(String name, String typed, String value, String warning)
       throws IOException {
     Files.writeString(file, SHOP + "    env:\n      " + name + ": " + typed);
 
@@ -293,7 +293,7 @@ class ServiceFileTest {
   }
 
   @Test
-  void optionsPrecedeTheEnvironmentAndThatPrecedesTheFile() throws IOException {
+  void optionsOverrideTheEnvironmentWhichOverridesTheFile() throws IOException {
     assertThat(address(ClusterAddress.NONE, Map.of())).isEmpty();
     Files.writeString(file, ALL);
     String written = " --api https://prod.example:7080 --certificate api.pem";
@@ -315,7 +315,7 @@ class ServiceFileTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"null", "~", ""})
-  void aKeyOfTheClusterWithoutAValueIsAbsent(String word) throws IOException {
+  void aClusterKeyWithoutAValueCountsAsAbsent(String word) throws IOException {
     String cluster =
         "cluster:\n  api: https://prod.example\n  token-file: %s\n  certificate: %<s\n";
     Files.writeString(file, cluster.formatted(word) + SHOP);
@@ -329,7 +329,7 @@ class ServiceFileTest {
   }
 
   @Test
-  void aMarkdownFenceIsNamed() {
+  void aPastedMarkdownFenceIsReported() {
     assertThatThrownBy(() -> read("```yaml\n" + SHOP + "```\n")).hasMessageContaining("Markdown");
   }
 

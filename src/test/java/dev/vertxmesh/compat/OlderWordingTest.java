@@ -26,7 +26,7 @@ class OlderWordingTest {
   }
 
   @Test
-  void sameWordsFromAnApplicationMeanNothing() {
+  void sameWordingFromAnApplicationIsNotInterpreted() {
     assertThat(OlderWording.outcome("start() failed: the update was rolled back")).isEmpty();
     assertThat(OlderWording.outcome("start() failed: proc x takes no actors: full")).isEmpty();
     assertThat(OlderWording.interrupted(cause("IOException: 3 requests were interrupted")))

@@ -53,7 +53,7 @@ class ProcMeshTest {
   }
 
   @Test
-  @DisplayName("no host, too few hosts: refused, saying how many there are")
+  @DisplayName("a spawn with too few hosts is refused, stating how many there are")
   void hostsAreMissing() {
     assertRefusal(
         mesh.spawnFails(Order.procs("crew")), ErrorCode.UNAVAILABLE, "no host in the cluster");

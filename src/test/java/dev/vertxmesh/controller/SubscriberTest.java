@@ -56,7 +56,7 @@ class SubscriberTest {
   }
 
   @Test
-  @DisplayName("subscribe to a healthy mesh: a replay with nothing in it")
+  @DisplayName("subscribing to a healthy mesh gives an empty replay")
   void healthy() {
     Notice present = mesh.plain().subscribesTo("scores");
 

@@ -120,7 +120,7 @@ class KubernetesTest {
   }
 
   @Test
-  @DisplayName("kubectl port-forward reaches the dashboard, which has a password")
+  @DisplayName("kubectl port-forward reaches the dashboard, which requires a password")
   void dashboard() throws IOException {
     assertThat(variable("MESH_ADMIN_INTERFACE").path("value").asText()).isEqualTo("0.0.0.0");
     assertThat(variable("MESH_ADMIN_TOKEN").at("/valueFrom/secretKeyRef/key").asText())
@@ -193,7 +193,7 @@ class KubernetesTest {
   }
 
   @Test
-  @DisplayName("the heaps of the host and of its procs, and a quarter more, fit into the pod")
+  @DisplayName("the heaps of the host and its procs, plus 25 %, fit into the pod's memory")
   void memory() throws IOException {
     Map<String, String> environment = new TreeMap<>();
     host()

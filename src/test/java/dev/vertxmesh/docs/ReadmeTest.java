@@ -121,7 +121,7 @@ class ReadmeTest {
     "mutual TLS, security",
     "cluster singleton, supervision"
   })
-  @DisplayName("a standard term leads from the README to its page")
+  @DisplayName("the README links each standard term to its page")
   void terms(String term, String name) {
     String page = "docs/" + name + ".md";
     assertThat(read(README).lines())

@@ -139,7 +139,7 @@ class HostAgentTest {
   }
 
   @Test
-  @DisplayName("A name that is taken: the start fails and says by whom")
+  @DisplayName("A host fails to start if its name is taken, and names the holder")
   void nameIsTaken() {
     host.start();
 
@@ -498,7 +498,7 @@ class HostAgentTest {
   }
 
   @Test
-  @DisplayName("A host that cannot start procs says so, and why, until it can")
+  @DisplayName("A host reports why it cannot start procs, until it recovers")
   void cannotStartProcs() throws IOException {
     host.start();
     assertThat(get(host.agent.refusal())).isEmpty();

@@ -86,7 +86,7 @@ class HostLogsTest {
   }
 
   @Test
-  @DisplayName("A log is there after the host has forgotten the proc, and after its restart")
+  @DisplayName("A log stays readable after the host has forgotten the proc or has restarted")
   void outlivesItsProc() {
     host.running("/bin/sh", "-c", "echo last wish >&2; exit 3")
         .start("mesh.ended.retention", "1ms");

@@ -180,7 +180,8 @@ class LogFileTest {
   }
 
   @Test
-  @DisplayName("A position beyond the end gives nothing; after a restart the copy counts as before")
+  @DisplayName(
+      "Reading beyond the end returns nothing, and the rotated copy is still used after a restart")
   void beyond() throws IOException {
     write("one\n");
     assertThat(read(99)).isEqualTo(new LogPart("", 4, 4, true));

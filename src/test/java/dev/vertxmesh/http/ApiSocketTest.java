@@ -229,7 +229,7 @@ final class ApiSocketTest {
   }
 
   @Test
-  @DisplayName("long and strange names give short paths of their own")
+  @DisplayName("long and unusual names get short, distinct socket paths")
   void names() {
     String name = "a/b ü".repeat(30);
     Path path = ApiSocket.of(name, name + "1");

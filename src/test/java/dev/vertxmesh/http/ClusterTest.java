@@ -102,7 +102,8 @@ class ClusterTest {
   }
 
   @Test
-  @DisplayName("the controller of a service reports its traffic, also to an earlier host")
+  @DisplayName(
+      "the controller of a service reports its traffic, also to a host of an earlier release")
   void asksForTraffic() {
     try (TestCluster nodes = TestCluster.of(1)) {
       Vertx vertx = nodes.node(0);

@@ -127,7 +127,7 @@ final class HttpApiTest {
           HEAD   | /api/v1/meshes/scores/stop | POST
           POST   | /                          | GET, HEAD
           """)
-  @DisplayName("a refusal of a method names those that work")
+  @DisplayName("a 405 response lists the allowed methods")
   void allowed(String method, String path, String methods) {
     Answer answer = api.send(api.options(HttpMethod.valueOf(method), path), "");
     assertThat(answer.status()).isEqualTo(405);
@@ -626,7 +626,7 @@ final class HttpApiTest {
   }
 
   @Test
-  @DisplayName("what JVM options give to system properties and agents is not shown")
+  @DisplayName("the values of system properties and agent arguments in JVM options are masked")
   void optionsAreSecret() {
     Map<String, String> given =
         Map.of(
@@ -768,7 +768,7 @@ final class HttpApiTest {
   }
 
   @Test
-  @DisplayName("a log without lines is followed as well: the answer begins at once")
+  @DisplayName("following an empty log sends the response headers at once")
   void followSilentLog() {
     Future<?> asked =
         api.client()

@@ -56,7 +56,7 @@ class MetricsRelayTest {
     "text/html, text/plain;",
     "application/openmetrics-text, application/openmetrics-text;"
   })
-  void servesOnlyTheTypesOfMetrics(String given, String served) {
+  void servesOnlyMetricsContentTypes(String given, String served) {
     answer.complete(ApplicationMetrics.of(given, "up 1\n"));
     ApiFixture.Answer relayed = api.get(PATH);
     assertThat(relayed.headers().get("Content-Type")).startsWith(served);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class ExceptionReporterTest {
 
   @Test
-  @DisplayName("Exceptions from one place are one report, which says how many there were")
+  @DisplayName("Exceptions from one code location are combined into one report with a count")
   void grouped() {
     List<String> reports = new ArrayList<>();
     ExceptionReporter reporter = new ExceptionReporter(cause -> reports.add(cause.message()));

@@ -40,7 +40,7 @@ class ReadinessTest {
   }
 
   @Test
-  @DisplayName("A port is waited for if one is expected; one that the kernel chose will do")
+  @DisplayName("Readiness waits for an expected port, and accepts an ephemeral one")
   void expectedPort() {
     Readiness readiness = new Readiness(true, false);
     assertThat(after(readiness, 600, "")).isEqualTo(Verdict.WAITING);

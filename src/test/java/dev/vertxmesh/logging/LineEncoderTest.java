@@ -53,7 +53,7 @@ class LineEncoderTest {
   }
 
   @Test
-  @DisplayName("as text: time, level, logger, and a message without breaks")
+  @DisplayName("the text format has time, level, logger, and the message on one line")
   void text() {
     assertThat(write(null))
         .matches(
@@ -64,7 +64,7 @@ class LineEncoderTest {
   }
 
   @Test
-  @DisplayName("as text: only a stack has lines of its own")
+  @DisplayName("in the text format, only a stack trace adds further lines")
   void stack() {
     List<String> lines = write(new IllegalStateException("broken")).lines().toList();
     assertThat(lines.get(0)).endsWith("at home");
@@ -73,7 +73,7 @@ class LineEncoderTest {
   }
 
   @Test
-  @DisplayName("as JSON: one object on one line, its stack within")
+  @DisplayName("the JSON format is one object per line, including the stack trace")
   void json() {
     LineEncoder.writeJson(true);
     String line = write(new IllegalStateException("broken"));

@@ -187,7 +187,8 @@ class ActorMessengerTest extends MessagingFixture {
 
   @Test
   @DisplayName(
-      "asks that an exiting proc never read go to its successor, though no event comes and find-ranks is lost")
+      "asks that an exiting proc never read go to its successor, even if the event and find-ranks"
+          + " are lost")
   void exitingProc() {
     rank.startElsewhere();
     rank.questionsToLose.set(1);
@@ -225,7 +226,9 @@ class ActorMessengerTest extends MessagingFixture {
   }
 
   @Test
-  @DisplayName("a proc that confirms nothing is sent one window; the rest times out at the sender")
+  @DisplayName(
+      "an unresponsive proc receives only one window of messages, and the rest time out at the"
+          + " sender")
   void window() {
     AtomicInteger written = new AtomicInteger();
     dropBatches(batch -> written.addAndGet(batch.requests().size()) >= 0);

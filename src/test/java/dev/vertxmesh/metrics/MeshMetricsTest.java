@@ -248,7 +248,7 @@ class MeshMetricsTest {
   }
 
   @Test
-  @DisplayName("clients cannot make series of their own")
+  @DisplayName("clients cannot create new time series")
   void invented() {
     VertxOptions options = new VertxOptions();
     Vertx counted = Vertx.builder().withMetrics(metrics.countVertx(options)).with(options).build();
@@ -295,7 +295,7 @@ class MeshMetricsTest {
   }
 
   @Test
-  @DisplayName("an application counts in its own registry")
+  @DisplayName("an application can record metrics in its own registry")
   void ownRegistry() {
     SimpleMeterRegistry own = new SimpleMeterRegistry();
     MeshMetrics.install(vertx, own);

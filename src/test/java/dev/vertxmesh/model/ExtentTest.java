@@ -70,7 +70,7 @@ class ExtentTest {
   }
 
   @Test
-  @DisplayName("a rank, coordinate or label that does not exist is refused, naming what does")
+  @DisplayName("an unknown rank, coordinate or label is refused, listing the valid ones")
   void refusesWhatDoesNotExist() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> grid.coordinates(6))

@@ -56,7 +56,7 @@ class RankHistoryTest {
   }
 
   @Test
-  @DisplayName("an event counts once for each rank; ranks that run again have none")
+  @DisplayName("an event is recorded once per rank, and cleared when the rank runs again")
   void once() {
     MeshEvent end = event(Kind.FAILED, Status.FAILED, Ranks.of(0, 1), "one cause");
     assertThat(history.add(end)).isPresent();

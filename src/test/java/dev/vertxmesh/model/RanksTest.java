@@ -68,7 +68,7 @@ class RanksTest {
   }
 
   @Test
-  @DisplayName("none is empty, equal to every other empty set, and has no first rank")
+  @DisplayName("the empty set equals every other empty set, and has no first rank")
   void noneIsEmpty() {
     assertThat(Ranks.none().isEmpty()).isTrue();
     assertThat(Ranks.none().size()).isZero();

@@ -64,7 +64,7 @@ class SecretsTest {
   }
 
   @Test
-  void masksWhatATruncationHasLeft() {
+  void masksTheRemainderOfATruncatedSecret() {
     String start = "x".repeat(190) + " ";
     assertThat(of("TOKEN", "abcdefgh12345678").mask(start + "abcdefgh1"))
         .isEqualTo(start + "(masked:TOKEN)");

@@ -22,7 +22,7 @@ class StatusTest {
     "TIMEOUT,      true,  true,  true",
     "UNKNOWN,      false, false, false"
   })
-  @DisplayName("which statuses are terminating, terminated, failures")
+  @DisplayName("each status is classified as terminating, terminated or failed correctly")
   void kinds(Status status, boolean terminating, boolean terminated, boolean failure) {
     assertThat(status.isTerminating()).isEqualTo(terminating);
     assertThat(status.isTerminated()).isEqualTo(terminated);

@@ -63,7 +63,8 @@ class ClusterConfigFilesTest {
   }
 
   @Test
-  @DisplayName("The default cluster carries the user's name: two users of a machine do not meet")
+  @DisplayName(
+      "The default cluster name includes the user name, which separates the users of a machine")
   void clusterNameOfTheUser() {
     assertThat(HazelcastConfigs.load(new ClusterOptions()).getClusterName())
         .isEqualTo("vertx-mesh-" + System.getProperty("user.name"));
@@ -129,7 +130,7 @@ class ClusterConfigFilesTest {
   }
 
   @Test
-  @DisplayName("Hazelcast's own defaults are all warned of")
+  @DisplayName("Each unsafe Hazelcast default causes a warning")
   void hazelcastDefaultsAreWarnedOf() {
     assertThat(String.join("\n", HazelcastConfigs.warnings(new Config())))
         .contains(
@@ -182,8 +183,7 @@ class ClusterConfigFilesTest {
   }
 
   @Test
-  @DisplayName(
-      "With an ephemeral port of its own a node still tries the file's ports at its members")
+  @DisplayName("A node on an ephemeral port still looks for members on the configured ports")
   void ephemeralPortKeepsMemberPorts() {
     Config config = HazelcastConfigs.load(new ClusterOptions().ephemeralPort());
 
@@ -231,7 +231,7 @@ class ClusterConfigFilesTest {
     "UTF-16LE,'',UTF-8",
     "ISO-8859-1,'',ISO-8859-1"
   })
-  @DisplayName("A file is read however it was saved, and whatever its name says")
+  @DisplayName("A configuration file is read regardless of its encoding and name")
   void charsets(String charset, String mark, String declared, @TempDir Path folder)
       throws IOException {
     String xml =

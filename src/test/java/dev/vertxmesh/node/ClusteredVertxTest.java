@@ -101,7 +101,7 @@ class ClusteredVertxTest {
 
   @Test
   @DisplayName(
-      "A host that counts up from the file's port is found by a lite node that knows no port")
+      "A lite node without a configured port finds a host that has auto-incremented its port")
   void fileAsItIs() {
     String name = "test-" + UUID.randomUUID();
     Vertx host = await(ClusteredVertx.start(new ClusterOptions().clusterName(name)));
@@ -224,7 +224,7 @@ class ClusteredVertxTest {
   }
 
   @Test
-  @DisplayName("A member that serves members alone does not count as unresponsive")
+  @DisplayName("A member without a client endpoint does not count as unresponsive")
   void memberAnswers() {
     try (TestCluster cluster = TestCluster.of(1, 0)) {
       Config config = HazelcastConfigs.load(cluster.options(true));

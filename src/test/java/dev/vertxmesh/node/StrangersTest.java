@@ -202,7 +202,7 @@ class StrangersTest {
   }
 
   @Test
-  @DisplayName("a member of another user does not join; a plain one of this user does")
+  @DisplayName("another user's member cannot join, but this user's plain member can")
   void members() throws IOException {
     assumeTrue(Relay.canBeStranger(), "only root can start processes of others");
     assertThat(join(local.name(), memberPort(local))).isEqualTo(2);

@@ -53,7 +53,7 @@ class ReportedClusterTest {
   }
 
   @Test
-  void theOthersStaySilentEvenIfTheFirstIsLostLater() {
+  void otherHostsDoNotReportEvenIfTheFirstIsLostLater() {
     during(1, true, false);
     assertThat(during(10, false, false)).isEmpty();
     assertThat(during(600, false, true)).isEmpty();

@@ -106,7 +106,7 @@ class ReportedServiceTest {
   }
 
   @Test
-  void aRollbackSaysThatBeforeUpdateStays() {
+  void aRollbackReportsThatBeforeUpdateIsNotUndone() {
     during(1);
     beforeUpdate = Optional.of(new BeforeUpdateRun(4, Optional.empty()));
     cause = "it failed";
@@ -207,7 +207,7 @@ class ReportedServiceTest {
   }
 
   @Test
-  void aProgramThatKeepsExitingIsInALoop() {
+  void aProgramThatKeepsExitingIsInACrashLoop() {
     during(1);
     end(0, Status.STOPPED, DetectedBy.PROCESS_EXIT);
     end(0, Status.STOPPED, DetectedBy.PROCESS_EXIT);

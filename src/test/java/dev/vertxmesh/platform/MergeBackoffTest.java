@@ -29,7 +29,7 @@ class MergeBackoffTest {
   }
 
   @Test
-  void periodsGrowUpToALimitAndEndWithAStableMinute() {
+  void backoffGrowsUpToALimitAndResetsAfterAStableMinute() {
     assertThat(Stream.generate(() -> exclusionAfter(25)).limit(6))
         .containsExactly(15L, 30L, 60L, 120L, 240L, 240L);
     assertThat(exclusionAfter(60)).isZero();

@@ -130,7 +130,7 @@ class SpawnTest {
 
   @Test
   @DisplayName(
-      "The same spawn again changes nothing; an older term is refused; a later one begins anew")
+      "A repeated spawn changes nothing, an older epoch is refused, and a newer one starts afresh")
   void again() {
     SpawnActors spawn = ProcBench.spawn(Obedient.class, 2);
     bench.running(spawn);

@@ -89,7 +89,7 @@ class ActionConsumerTest {
   }
 
   @Test
-  @DisplayName("the reply comes in the form of the request")
+  @DisplayName("the reply uses the same encoding as the request")
   void replyForm() throws Exception {
     open(query -> Future.succeededFuture(new SubscriberCount(3)));
     JsonObject expected = new JsonObject().put("count", 3);

@@ -81,7 +81,7 @@ class ActorAddressTest {
   @ParameterizedTest
   @NullSource
   @MethodSource("bodies")
-  @DisplayName("an answer arrives as the actor replied it, by bytes and by JSON object")
+  @DisplayName("an actor's reply arrives unchanged, whether encoded as bytes or as a JSON object")
   void replies(Object body) {
     AskReply reply = new AskReply(List.of(Reply.of(2, body)), null, null, null);
     AskReply fromBytes = Json.read(AskReply.class, Json.toBuffer(reply));

@@ -27,7 +27,7 @@ class DeferredFieldsTest {
   }
 
   @Test
-  void isEncodedOnceAndNotForAKnownField() {
+  void isEncodedOnceAndNotWhenAKnownFieldIsRead() {
     assertThat(deferred.getInteger("format")).isEqualTo(2);
     assertThat(encodings).hasValue(0);
 

@@ -25,7 +25,7 @@ class DescribeProcTest {
   }
 
   @Test
-  void evidenceTravels() {
+  void evidenceSurvivesSerialization() {
     Evidence evidence =
         new Evidence(
             5,

@@ -24,7 +24,7 @@ class GoldenMessagesTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("examples")
-  @DisplayName("each message is what its golden file says (-Dgolden.update=true writes it)")
+  @DisplayName("each message matches its golden file (-Dgolden.update=true writes it)")
   void golden(MessageExamples.Example example) throws IOException {
     String text = Json.toJson(example.message()).encodePrettily() + "\n";
     Path file = FOLDER.resolve(example.name() + ".json");

@@ -150,7 +150,7 @@ class JsonTest {
   }
 
   @Test
-  @DisplayName("a deep answer is sent on a quarter of the stack that a thread has by default")
+  @DisplayName("a deeply nested answer is encoded within a quarter of the default thread stack")
   void deepNesting() throws InterruptedException {
     JsonArray deep = new JsonArray("[".repeat(990) + "]".repeat(990)).copy();
     AskReply reply = new AskReply(List.of(AskReply.Reply.of(0, deep)), null, null, null);

@@ -87,7 +87,7 @@ class ReleasedMessagesTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("requests")
-  @DisplayName("a request is read, and sent without new fields; one more field is refused")
+  @DisplayName("a request is read, and sent without new fields; an unknown field is refused")
   void request(String name, Class<?> type, JsonObject then) {
     assertThat(Json.toJson(Json.read(type, then))).isEqualTo(then);
     assertThatThrownBy(() -> Json.read(type, then.copy().put("later", 1)))

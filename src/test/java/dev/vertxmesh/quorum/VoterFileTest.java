@@ -119,7 +119,7 @@ class VoterFileTest {
   }
 
   @Test
-  @DisplayName("a released lock proves death on the same machine only")
+  @DisplayName("a released lock proves that a host is dead, but only on the same machine")
   void lock() {
     VoterFile first = open("alpha", MACHINE);
     VoterFile neighbour = open("beta", MACHINE);

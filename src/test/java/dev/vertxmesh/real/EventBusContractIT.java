@@ -43,7 +43,7 @@ class EventBusContractIT {
   }
 
   @Test
-  @DisplayName("the node and its test name no class of ours")
+  @DisplayName("the node and its test use no vertx-mesh class")
   void nothingOfOurs() throws IOException {
     String folder = "src/test/java/dev/vertxmesh/real/";
     assertThat(Files.readString(Path.of(folder, "PlainNode.java")).lines().skip(1))

@@ -277,7 +277,8 @@ class PartitionIT {
   }
 
   @Test
-  @DisplayName("two hosts lose each other, and both see the third: one stays out, all ranks run")
+  @DisplayName(
+      "if two hosts reach only the third and not each other, one is excluded and all ranks run")
   @Tag("full")
   void halfConnectedHost() {
     assumeTrue(Lan.hasFirewall(), "needs the command nft");

@@ -24,7 +24,7 @@ class DeploymentTest {
   private final MeshFixture service = MeshFixture.procs(Restart.always(), "a", "b").startFirst();
 
   @Test
-  void theVersionComesFirstAndTheActorsLast() {
+  void updatesTheVersionFirstAndTheActorsLast() {
     deploy();
     service.stepUntil(() -> stage() != Stage.UPDATING);
     assertThat(versions()).containsOnly(2);

@@ -106,7 +106,7 @@ class ObservationsTest {
   }
 
   @Test
-  @DisplayName("a report of one rank allocates hardly more among 1,000,000 runs than among 10,000")
+  @DisplayName("the allocation for a one-rank report barely grows from 10,000 to 1,000,000 runs")
   void independentOfOtherRanks() {
     assertThat(bytesOfOneChange(1_000_000)).isLessThan(2 * bytesOfOneChange(10_000));
   }

@@ -165,7 +165,7 @@ class RolloutTest {
   }
 
   @Test
-  @DisplayName("a lost host says nothing about the version: the update continues")
+  @DisplayName("losing a host does not count against the version, so the update continues")
   void lostHost() {
     mesh = Variant.PROCS.spawn().startFirst();
     updateFirstRank(2);
@@ -241,7 +241,7 @@ class RolloutTest {
   }
 
   @Test
-  @DisplayName("an update after a halt takes the ranks of both versions along")
+  @DisplayName("an update after a halt replaces the ranks of both versions")
   void afterHalt() {
     breakVersion(2, 2);
     update(2);

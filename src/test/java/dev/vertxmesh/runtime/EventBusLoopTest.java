@@ -106,7 +106,8 @@ class EventBusLoopTest {
   }
 
   @Test
-  @DisplayName("a verticle that may block runs elsewhere, unless there is no other event loop")
+  @DisplayName(
+      "a verticle that may block avoids the event-bus loop, unless there is no other event loop")
   void avoid(Vertx vertx) {
     ContextInternal agents = (ContextInternal) Contexts.eventBus(vertx);
     ContextInternal other = (ContextInternal) Contexts.avoidEventBus(agents);

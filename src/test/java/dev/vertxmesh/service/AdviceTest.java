@@ -47,7 +47,7 @@ class AdviceTest {
   }
 
   @Test
-  void aWrapperWithoutAMessageGivesWayToItsRootCause() {
+  void aWrapperExceptionWithoutAMessageIsReportedByItsRootCause() {
     Throwable root = new IllegalStateException("no database");
     Cause cause =
         Cause.thrown(

@@ -70,7 +70,7 @@ class TargetTest {
   }
 
   @Test
-  void aReplacementResetsWhatItLeavesOut() {
+  void aReplacingDeploymentResetsOmittedOptions() {
     SpawnMesh slow = standalone(Optional.of(running), "\"min-healthy-ms\": 60000").spec();
     assertThat(standalone(Optional.of(slow), "").spec()).isEqualTo(slow);
     assertThat(standalone(Optional.of(slow), "\"replace\": true").spec())

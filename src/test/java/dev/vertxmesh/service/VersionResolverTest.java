@@ -173,7 +173,7 @@ class VersionResolverTest {
   }
 
   @Test
-  void aCodecForOneJvmRunsStandaloneWithSeveralReplicas() throws IOException {
+  void aLocalOnlyCodecSelectsStandaloneForSeveralReplicas() throws IOException {
     Path jar = generated(entry(LocalCodec.class));
     assertThat(isStandalone(jar, "'replicas': 2")).isTrue();
     assertThat(isStandalone(jar, "")).isFalse();

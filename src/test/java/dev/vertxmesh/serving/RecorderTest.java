@@ -54,7 +54,7 @@ class RecorderTest {
     "/feeds/:name, true, GET /feeds/:name, true",
     "/, false, GET /feeds/a@example.com, false"
   })
-  void aRouteGivesItsPatternUnlessItTakesAllPaths(
+  void aRouteIsNamedByItsPatternUnlessItMatchesAllPaths(
       String path, boolean exact, String name, boolean declared) {
     Call call = recorder.request("GET", "/feeds/a@example.com");
     call.routed(null, path, exact);
@@ -154,7 +154,7 @@ class RecorderTest {
   }
 
   @Test
-  void exceptionsAndHoldsAreBounded() {
+  void recordedExceptionsAndEventLoopBlocksAreBounded() {
     for (int line = 1; line <= 1000; line++) {
       Exception cause = new IllegalStateException("x".repeat(1000));
       cause.setStackTrace(

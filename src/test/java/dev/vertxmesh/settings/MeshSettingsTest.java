@@ -24,7 +24,7 @@ class MeshSettingsTest {
   }
 
   @Test
-  @DisplayName("no setting looks like an entry of a family, in its name or variable")
+  @DisplayName("no setting's name or variable collides with a prefix setting")
   void familiesAreApart() {
     for (PrefixSetting family : MeshSettings.prefixes()) {
       String variables = Setting.environmentName(family.prefix());
@@ -84,7 +84,7 @@ class MeshSettingsTest {
     "mesh.host.classpath,mesh.host.classpath.<entry>",
     "mesh.host.classpath.,mesh.host.classpath.<entry>",
   })
-  @DisplayName("the nearest known name is the one that was meant")
+  @DisplayName("the suggestion for a mistyped name is the intended setting")
   void nearest(String typed, String meant) {
     assertThat(SettingsLayer.nearest(typed)).isEqualTo(meant);
   }

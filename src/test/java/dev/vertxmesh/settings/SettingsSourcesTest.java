@@ -99,7 +99,7 @@ class SettingsSourcesTest {
   }
 
   @Test
-  void variablesOfOthersAreIgnored() {
+  void unrelatedVariablesAreIgnored() {
     SettingsLayer layer = SettingsLayer.environment(Map.of("PATH", "/bin", "MESHED_X", "1"));
     assertThat(Settings.of(layer).warnings()).isEmpty();
   }
@@ -204,7 +204,9 @@ class SettingsSourcesTest {
   }
 
   @Test
-  @DisplayName("quotes, blanks and comments around a value are left out if it has none of its own")
+  @DisplayName(
+      "surrounding quotes, whitespace and comments are stripped from values that cannot contain"
+          + " them")
   void quotesAndComments() {
     String text =
         """

@@ -175,7 +175,7 @@ class FailoverScenariosTest extends Scenario {
 
   @ParameterizedTest
   @ValueSource(ints = {20, 35, 45})
-  void renewalThatWaitedDuringAFreezeDoesNotOutlastTheWaitForTheLease(int seconds) {
+  void renewalDelayedByAFreezeDoesNotOutlastTheControllersLeaseWait(int seconds) {
     deploy(Spec.pool(3));
     Proc frozen = instance(POOL, hostsOf(POOL).indexOf("c")).proc;
     world.run(ofSeconds(5));
@@ -212,7 +212,7 @@ class FailoverScenariosTest extends Scenario {
   }
 
   @Test
-  void restartedHostAndOneThatWasCutOffWaitForTheHostThatKnowsMore() {
+  void restartedAndPartitionedHostsWaitForTheHostWithNewerState() {
     world.start("a", "b", "c");
     world.spawn("b", Spec.pool(0).with("replicas", 1));
     world.spawn("b", Spec.actors(SHOP));
@@ -295,7 +295,7 @@ class FailoverScenariosTest extends Scenario {
   }
 
   @Test
-  void replacementThatItsProcHasForgottenDoesNotStartWithTheSameToken() {
+  void replacementForgottenByItsProcDoesNotReuseItsFencingToken() {
     world.start("a", "b", "c");
     world.spawn("a", Spec.pool(1).startFirst());
     world.spawn("b", Spec.actors(SHOP).startFirst());

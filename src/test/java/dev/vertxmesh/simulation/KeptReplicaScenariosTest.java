@@ -116,7 +116,7 @@ class KeptReplicaScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void standInThatIsNotKnownAsReadyIsNotKilledByTheNextStart() {
+  void nextStartDoesNotKillAStandInWhoseReadinessIsUnknown() {
     Instance failed = loseFirstOfTwoHosts(STANDALONE);
     faults.kill(failed.proc);
     world.await("the stand-in", () -> !world.instances.live(PROCS, failed.rank).isEmpty());

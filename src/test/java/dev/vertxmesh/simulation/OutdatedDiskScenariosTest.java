@@ -240,7 +240,7 @@ class OutdatedDiskScenariosTest extends Scenario {
   }
 
   @Test
-  void updateReturnsWithForgottenHosts() {
+  void updateIsRestoredWhenForgottenHostsReturn() {
     world.start("a", "b", "c");
     deploy("a", V1);
     faults.failDisk(world.machine("a"), Fault.READ_ONLY, ofMinutes(3));

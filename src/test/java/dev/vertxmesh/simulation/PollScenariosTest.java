@@ -63,7 +63,7 @@ class PollScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void leaseIsRenewedThreeTimesInItsLengthWhateverThePollInterval() {
+  void leaseIsRenewedThreeTimesPerPeriodWhateverThePollInterval() {
     spawn(actors("quick").with("lease-ms", 600).with("poll-ms", 60_000));
     int before = polls(proc(0), "quick").size();
 

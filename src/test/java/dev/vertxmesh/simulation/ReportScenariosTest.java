@@ -116,7 +116,7 @@ class ReportScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void ranksOnASliceAreThoseOfTheView() {
+  void ranksOnASliceAreNumberedRelativeToTheSlice() {
     spawn(actors("tail").with("slice", "1+hosts=1/3,procs=2/1").ownedBy(owner));
     Inbox tail = subscribe("tail");
     assertThat(spawns(proc(0))).hasSize(1);

@@ -68,7 +68,7 @@ class RollbackScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void theDefaultSkipsAVersionThatWasLeftByARollback() {
+  void defaultRollbackSkipsAVersionThatWasRolledBack() {
     result(deploy(Version.good(2)));
     assertReturns(RollMesh.EARLIER, 1);
     result(deploy(Version.good(3)));

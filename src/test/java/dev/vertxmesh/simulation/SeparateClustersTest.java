@@ -209,7 +209,7 @@ class SeparateClustersTest extends Scenario {
   }
 
   @Test
-  void serviceThatAHostWithoutQuorumKnowsAsReplacedIsKept() {
+  void replacedServiceIsKeptEvenByAHostWithoutQuorum() {
     world.start("a", "b", "c");
     Deployments service = new Deployments(world);
     world.await(

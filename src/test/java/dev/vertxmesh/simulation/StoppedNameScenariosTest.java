@@ -157,7 +157,7 @@ class StoppedNameScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void startFirstMeshStartsAtOnceAndPassesTheWaitOn() {
+  void startFirstMeshStartsAtOnceAndTheNextMeshInheritsTheWait() {
     spawnOnA(Spec.pool(1));
     cutOffA(ofMinutes(10));
     stopThroughB(POOL);
@@ -179,7 +179,7 @@ class StoppedNameScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void timeSinceTheStopCounts() {
+  void timeSinceTheStopShortensTheWait() {
     spawnOnA(Spec.pool(1));
     cutOffA(ofMinutes(10));
     stopThroughB(POOL);

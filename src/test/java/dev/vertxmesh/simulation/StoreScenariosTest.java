@@ -106,7 +106,7 @@ class StoreScenariosTest extends Scenario {
 
   @ParameterizedTest(name = "the shutdown follows after {0} ms")
   @ValueSource(ints = {0, 10, 100, 400})
-  void stopThatIsStoredWhileItsControllerHandsOverIsReferredToTheSuccessor(int delay) {
+  void stopStoredDuringAHandoverIsReferredToTheSuccessor(int delay) {
     world.start("a", "b", "c");
     world.spawn("b", Spec.pool(0).with("replicas", 1).persistent());
     world.run(ofMinutes(2));
@@ -264,7 +264,7 @@ class StoreScenariosTest extends Scenario {
   }
 
   @Test
-  void stoppedMeshStaysStoppedAlthoughOneDiskMissedThat() {
+  void stoppedMeshStaysStoppedAlthoughOneDiskMissedTheStop() {
     deployPersistent("a", "b", "c");
     faults.powerOff(world.host("c"));
     succeeds(operator.terminate(SHOP));
@@ -349,7 +349,7 @@ class StoreScenariosTest extends Scenario {
   }
 
   @Test
-  void actorsOutlastARegistryThatLacksTheMeshOfTheirProcs() {
+  void actorsSurviveWhileTheRegistryLacksTheirProcMesh() {
     world.start("a", "b", "c");
     world.spawn("a", Spec.pool(3));
     world.spawn("c", Spec.actors(SHOP));

@@ -82,7 +82,7 @@ class MeshFilesTest {
   }
 
   @Test
-  void otherMeshesAreNotWrittenButDeleteTheirPredecessor() throws IOException {
+  void nonPersistentMeshIsNotWrittenButDeletesItsPredecessor() throws IOException {
     StoredMesh successor = StoredMesh.tombstone("pool", Samples.EPOCH + 1, false);
     save(successor);
     assertThat(directory).isEmptyDirectory();

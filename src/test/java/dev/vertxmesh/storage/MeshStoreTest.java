@@ -184,7 +184,7 @@ class MeshStoreTest {
   }
 
   @Test
-  void recordsThatMergeBringsBackAreRemoved() {
+  void staleRecordsRestoredByAMergeAreRemoved() {
     ControllerRecord resident = controller(name, false, 1);
     put(0, resident);
     await(registry(0).controllerMap().remove(resident));

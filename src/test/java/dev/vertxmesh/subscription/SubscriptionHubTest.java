@@ -200,7 +200,7 @@ class SubscriptionHubTest {
   }
 
   @Test
-  @DisplayName("the end of the mesh closes the watchdog, and unsubscribes")
+  @DisplayName("the termination of the mesh stops the watchdog, and unsubscribes")
   void ended() {
     ReceivedEvents heard = new ReceivedEvents();
     Subscription subscription = await(hub.subscribe("scores", Ranks.none(), PATIENT, heard));

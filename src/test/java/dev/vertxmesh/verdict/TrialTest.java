@@ -68,7 +68,7 @@ class TrialTest {
 
   @ParameterizedTest(name = "{1} of the requests fail at {0} a second")
   @CsvSource({"5, 1.0", "100, 0.15", "1000, 0.04", "5, 0.5", "100, 0.05", "1000, 0.03"})
-  void smallestRegressions(double rate, double share) {
+  void detectsTheSmallestRegressions(double rate, double share) {
     assertThat(outcomes(seed -> new SyntheticShop(seed, 1, rate, 25).update(GOOD, failing(share))))
         .filteredOn(outcome -> outcome.verdict().result() == Result.WORSE)
         .hasSizeGreaterThanOrEqualTo(SEEDS * 9 / 10);
@@ -371,7 +371,7 @@ class TrialTest {
   }
 
   @Test
-  void findsAFailingHealthPathUnlessTheOldVersionHasOneToo() {
+  void findsAFailingHealthPathUnlessItAlsoFailsInTheOldVersion() {
     Sample healthy = sample("old", List.of(), List.of(), Evidence.NONE);
     assertThat(judge(Accepted.NOTHING, healthy, unhealthy("new")).findings())
         .containsExactly(new Finding("health path", "passes", "503"));

@@ -22,7 +22,7 @@ public record JavaRequirement(int version, boolean exact) {
         : installed.isEmpty() || installed.stream().anyMatch(one -> one == 0 || one >= version);
   }
 
-  /** As "host alpha has 17, 21". */
+  /** Describes the installed versions, as in "host alpha has 17, 21". */
   public static String describe(String host, List<Integer> installed) {
     return installed.stream()
         .map(one -> one == 0 ? "an unknown version" : one.toString())

@@ -56,7 +56,7 @@ class EventLogTest {
   }
 
   @Test
-  @DisplayName("one replay: each cause with all its ranks")
+  @DisplayName("a replay lists each cause once, with all its ranks")
   void replayWithTwoCauses() {
     log.record(told(CRASH, 2), START);
     log.record(told(OTHER_CRASH, 0), START);
@@ -65,7 +65,7 @@ class EventLogTest {
   }
 
   @Test
-  @DisplayName("after a crash, a stop is replayed as one of the whole mesh")
+  @DisplayName("after a crash, a stop is replayed as a stop of the whole mesh")
   void stopIsMeshWide() {
     log.record(told(CRASH, 2), START);
     log.record(told(STOP), START);

@@ -89,7 +89,7 @@ class ReplicaArchiveTest {
   }
 
   @Test
-  void writerGetsWholeLinesAndOnlyTheOptionsOfTheLayout() throws IOException {
+  void archiveWriterGetsCompleteLinesAndOnlyObjectLayoutOptions() throws IOException {
     ReplicaArchive archive = archive("-Xmx40g", "-Xlog:gc:file=gc.log", "-Dpassword=secret");
     Files.writeString(archive.list(), "Shop\n@cp Shop 1\nPlugin id: 2 source: gone.jar\nUnfinis");
 
@@ -115,7 +115,7 @@ class ReplicaArchiveTest {
   }
 
   @Test
-  void uploadKeepsThreeArchivesAndNoList() throws IOException {
+  void uploadKeepsThreeArchivesAndNoClassList() throws IOException {
     for (int heap = 1; heap <= 5; heap++) {
       assertThat(write(archive("-Xmx" + heap + "g")).toFile().setLastModified(heap)).isTrue();
     }

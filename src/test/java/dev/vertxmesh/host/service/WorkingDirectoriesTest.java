@@ -47,7 +47,7 @@ class WorkingDirectoriesTest {
   }
 
   @Test
-  void whatTheApplicationWritesReachesAllItsVersionsAndNoOtherService() throws IOException {
+  void filesWrittenByTheApplicationReachAllItsVersionsAndNoOtherService() throws IOException {
     Files.writeString(Files.createDirectory(prepare("").resolve("data")).resolve("orders"), "1");
     Files.writeString(prepare("one").resolve("conf/node.id"), "7");
     Files.writeString(prepare("two").resolve("data/orders"), "2");
@@ -68,7 +68,7 @@ class WorkingDirectoriesTest {
   }
 
   @Test
-  void aFileReplacesThatOfAnArchiveButNotThatOfTheApplication() throws IOException {
+  void shippedFileReplacesAnArchivedFileButNotOneWrittenByTheApplication() throws IOException {
     Files.createDirectory(root.resolve("conf"));
     Path file = Files.writeString(root.resolve(FILE), "packaged");
     WorkingDirectories.ship(version("one"), root);

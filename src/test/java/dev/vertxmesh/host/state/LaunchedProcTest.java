@@ -82,7 +82,7 @@ class LaunchedProcTest {
   }
 
   @Test
-  @DisplayName("an exit that was not asked for carries code, output and verdict")
+  @DisplayName("an unrequested exit carries its code, output and classification")
   void unaskedExit() {
     MeshEvent event = exited(STARTING, 1).orElseThrow().state().event().orElseThrow();
     assertThat(event)

@@ -82,7 +82,7 @@ class Http1ParserTest {
   }
 
   @Test
-  void aWordIsTakenUpToItsFirstControlCharacter() {
+  void wordScanStopsAtTheFirstControlCharacter() {
     Http1Parser parser = new Http1Parser(true);
     for (int at = 0; at < Long.BYTES; at++) {
       for (int value = 0; value < 256; value++) {

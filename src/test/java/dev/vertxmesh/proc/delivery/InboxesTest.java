@@ -100,7 +100,9 @@ class InboxesTest {
   }
 
   @Test
-  @DisplayName("Queued casts are limited in bytes; other actors keep their share, and room returns")
+  @DisplayName(
+      "Queued casts are limited in bytes, other actors keep their share, and capacity is released"
+          + " again")
   void bytes() {
     Inboxes inboxes = new Inboxes(Optional.empty());
     EventBusMetrics<?> bus = inboxes.metrics(new VertxOptions()).createEventBusMetrics();

@@ -137,7 +137,7 @@ class PlainVerticlesTest {
   }
 
   @Test
-  @DisplayName("restart and overlap although they register a default codec")
+  @DisplayName("verticles can restart and overlap even if they register a default codec")
   void defaultCodec() {
     given(
         ProcBench.foreign(),
@@ -155,7 +155,7 @@ class PlainVerticlesTest {
   }
 
   @Test
-  @DisplayName("map the config of a service to a class, in each instance")
+  @DisplayName("each instance of a service can map its config to a class")
   void configMapTo() {
     given(
         service(3, Optional.empty(), Map.of()),
@@ -179,7 +179,8 @@ class PlainVerticlesTest {
   }
 
   @Test
-  @DisplayName("are subject to mesh.spawn.allow as services, and need a factory for a prefix")
+  @DisplayName(
+      "service verticles are subject to mesh.spawn.allow, and a prefixed name needs a factory")
   void refusals() {
     bench = service(1, Optional.empty(), Map.of("mesh.spawn.allow", "guice:com.example."));
     assertThatThrownBy(() -> bench.spawned(spawn(ServiceDefinition.ACTOR_TYPE, 1)))
@@ -189,7 +190,7 @@ class PlainVerticlesTest {
   }
 
   @Test
-  @DisplayName("run on virtual threads, or say that their JVM has none")
+  @DisplayName("verticles run on virtual threads, or report that their JVM has none")
   void virtualThreads() {
     given(
         ProcBench.foreign(),
@@ -209,8 +210,7 @@ class PlainVerticlesTest {
   }
 
   @Test
-  @DisplayName(
-      "fail if a listen() fails that start() does not await, unless they find another port")
+  @DisplayName("verticles fail if an unawaited listen() fails, unless they bind another port")
   void unawaitedListen() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       given(
@@ -228,7 +228,8 @@ class PlainVerticlesTest {
   }
 
   @Test
-  @DisplayName("run once their health path passes, and report when it fails again")
+  @DisplayName(
+      "verticles count as running once their health path passes, and report when it fails again")
   void health() {
     given(service(1, Optional.of("/health"), Map.of()), (vertx, context) -> listen(vertx, 0));
     bench.spawned(spawn(ServiceDefinition.ACTOR_TYPE, 1));
@@ -245,7 +246,7 @@ class PlainVerticlesTest {
   }
 
   @Test
-  @DisplayName("fail with the reason if their health path never passes")
+  @DisplayName("verticles fail with the reason if their health path never passes")
   void neverHealthy() {
     given(
         service(1, Optional.of("/health"), Map.of("mesh.actor.spawn-max-idle", "200ms")),
@@ -255,7 +256,7 @@ class PlainVerticlesTest {
   }
 
   @Test
-  @DisplayName("have each 5xx, failed message and exception counted once")
+  @DisplayName("each 5xx response, failed message and exception is counted once")
   void traffic() {
     given(
         ProcBench.foreign(),
@@ -292,7 +293,8 @@ class PlainVerticlesTest {
   }
 
   @Test
-  @DisplayName("are replaced once, stay if their successor fails, and never appear stopped")
+  @DisplayName(
+      "verticles are replaced once, stay if their successor fails, and never appear stopped")
   void replace() {
     given(
         ProcBench.foreign(),
@@ -315,7 +317,9 @@ class PlainVerticlesTest {
 
   @ParameterizedTest(name = "replaced: {0}")
   @ValueSource(booleans = {false, true})
-  @DisplayName("answer an ask within the deadline of the request, whatever the proc's own timeouts")
+  @DisplayName(
+      "verticles answer an ask within the deadline of the request, whatever the proc's own"
+          + " timeouts")
   void longDeadline(boolean replaced) {
     given(
         ProcBench.worker(
@@ -344,7 +348,7 @@ class PlainVerticlesTest {
   }
 
   @Test
-  @DisplayName("stop within the deadline although a request is never answered")
+  @DisplayName("verticles stop within the deadline although a request is never answered")
   void neverAnswered() {
     given(
         ProcBench.foreign(),

@@ -129,7 +129,7 @@ class ServiceServersTest {
   }
 
   @Test
-  void areScrapedAgainAfterAFailureAndCountNoRequest() {
+  void canBeScrapedAfterAFailureAndDoNotCountScrapesAsRequests() {
     spawn(Web.class, new JsonObject(), Optional.empty());
     bench.awaitStatus(0, Status.RUNNING);
     status = 404;
