@@ -107,6 +107,8 @@ public final class ClassArchive implements BeforeAllCallback {
             "-XX:TieredStopAtLevel=1 -Xlog:cds=off '-XX:ArchiveClassesAtExit=" + unfinished + "'");
     try {
       Process host = command.redirectErrorStream(true).redirectOutput(output.toFile()).start();
+      // A short test run may finish before the host is up.
+      Runtime.getRuntime().addShutdownHook(new Thread(host::destroyForcibly));
       Awaitility.await("a host that is up")
           .atMost(RealCluster.GENEROUS)
           .until(() -> !host.isAlive() || Files.readString(output).contains("Ctrl-C"));
