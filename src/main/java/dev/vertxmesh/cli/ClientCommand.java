@@ -74,7 +74,16 @@ abstract class ClientCommand extends MeshCommand {
   /** Prints the result of a command that has succeeded: as JSON, or in a sentence. */
   ExitCode answer(JsonObject result, String sentence) {
     console.line(json ? Json.encode(result, true) : sentence);
+    warnOfDroppedCasts(result);
     return ExitCode.OK;
+  }
+
+  void warnOfDroppedCasts(JsonObject result) {
+    if (result.containsKey("dropped-casts")) {
+      console.remark(
+          "Warning: %s, because actors stopped before they had emptied their inboxes. A longer deadline gives them more time."
+              .formatted(Vocabulary.dropped(result.getLong("dropped-casts"))));
+    }
   }
 
   /** Names the hosts that have not confirmed the stop of some members of {@code what}. */

@@ -110,6 +110,7 @@ final class EndCommands {
       Target what = named.among(meshes);
       meshes.removeIf(mesh -> !what.mesh().equals(mesh.getString("on")) || hasEnded(mesh));
       JsonObject result = end(session, what, "stop");
+      warnOfDroppedCasts(result);
       String forced = result.getString("forced");
       if (json) {
         console.json(result);

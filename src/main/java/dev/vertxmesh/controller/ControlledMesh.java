@@ -141,6 +141,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
         new MeshRequests(
             mesh,
             new MeshStatus(mesh, members, publisher, events, watch),
+            events,
             commands,
             deployments,
             members

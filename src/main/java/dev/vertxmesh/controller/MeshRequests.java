@@ -1,5 +1,6 @@
 package dev.vertxmesh.controller;
 
+import dev.vertxmesh.controller.event.RankEvents;
 import dev.vertxmesh.controller.loop.CurrentMesh;
 import dev.vertxmesh.controller.loop.DeploymentCommands;
 import dev.vertxmesh.controller.loop.MeshCommands;
@@ -31,6 +32,7 @@ import java.util.function.Supplier;
 record MeshRequests(
     CurrentMesh mesh,
     MeshStatus status,
+    RankEvents events,
     MeshCommands commands,
     DeploymentCommands deployments,
     Optional<ServiceFollower> follower) {
@@ -106,7 +108,10 @@ record MeshRequests(
   }
 
   private Future<MeshState> confirmed(Future<?> command) {
-    return command.compose(done -> confirmedState());
+    long before = events.droppedCasts();
+    return command
+        .compose(done -> confirmedState())
+        .map(state -> state.withDroppedCasts(events.droppedCasts() - before));
   }
 
   /** The outcome of a command is only final if it was stored on the side of the majority. */

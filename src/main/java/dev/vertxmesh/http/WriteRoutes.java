@@ -173,18 +173,21 @@ record WriteRoutes(
   }
 
   private static JsonObject shape(MeshState state) {
-    return unconfirmed(state)
+    return warnings(state)
         .put("mesh", state.mesh())
         .put("kind", UserText.of(state.kind()))
         .put("extent", state.extent().toString())
         .put("ranks", MeshSummary.isScaledToZero(state) ? 0 : state.extent().ranks());
   }
 
-  /** The hosts that may still run what was stopped. The object is empty if there are none. */
-  private static JsonObject unconfirmed(MeshState state) {
-    return state.unconfirmed().isEmpty()
-        ? new JsonObject()
-        : JsonObject.of("unconfirmed", ClusterJson.list(state.unconfirmed(), Json::toJson));
+  /** The hosts that may still run what was stopped, and the dropped casts, if there are any. */
+  private static JsonObject warnings(MeshState state) {
+    JsonObject warnings = new JsonObject();
+    if (!state.unconfirmed().isEmpty()) {
+      warnings.put("unconfirmed", ClusterJson.list(state.unconfirmed(), Json::toJson));
+    }
+    state.droppedCasts().ifPresent(casts -> warnings.put("dropped-casts", casts));
+    return warnings;
   }
 
   /** Answered once the new ranks run, or the surplus ranks have stopped. */
@@ -267,7 +270,7 @@ record WriteRoutes(
         .stop(order.mesh(), order.ranks(), order.reason(), order.deadline(mesh, DEADLINE))
         .map(
             state ->
-                unconfirmed(state)
+                warnings(state)
                     .put("left", state.left().intersect(ranks).toString())
                     .put("forced", state.forced().intersect(ranks).toString()));
   }
@@ -277,7 +280,7 @@ record WriteRoutes(
     return cluster
         .restart(
             order.mesh(), order.ranks(), order.reason(), order.deadline(mesh, RESTART_DEADLINE))
-        .map(state -> unconfirmed(state).put("away", ranks.minus(state.running()).toString()));
+        .map(state -> warnings(state).put("away", ranks.minus(state.running()).toString()));
   }
 
   /** Answered once all ranks have the new version, or after the deadline. */
@@ -303,6 +306,7 @@ record WriteRoutes(
     JsonObject result =
         Json.toJson(
             state.roll().orElseGet(() -> new MeshState.Roll(all, Ranks.none(), false, complete)));
+    state.droppedCasts().ifPresent(casts -> result.put("dropped-casts", casts));
     if (order.version().isPresent()) {
       state.desired().ifPresent(desired -> result.put("version", desired.version()));
     }
@@ -354,7 +358,7 @@ record WriteRoutes(
                     ? Future.succeededFuture(answer)
                     : cluster
                         .kill(mesh, running, order.reason(), order.deadline().orElse(DEADLINE))
-                        .onSuccess(state -> answer.mergeIn(unconfirmed(state)))
+                        .onSuccess(state -> answer.mergeIn(warnings(state)))
                         .map(state -> state.left().intersect(running).toString())
                         .map(left -> answer.put("left", left)));
   }

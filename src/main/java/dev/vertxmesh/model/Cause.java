@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param trace the W3C {@code traceparent} of the trace in which an exception was thrown
  * @param interrupted how many requests a stop has interrupted; absent if none
  * @param abandoned true if a replacement was given up, so that the old instance stays
+ * @param dropped how many confirmed casts no actor has processed; absent if none
  */
 public record Cause(
     DetectedBy learned,
@@ -25,7 +26,8 @@ public record Cause(
     Optional<ExitEvidence> postMortem,
     Optional<String> trace,
     Optional<Integer> interrupted,
-    Optional<Boolean> abandoned) {
+    Optional<Boolean> abandoned,
+    Optional<Integer> dropped) {
 
   /** How a failure or stop was detected. */
   public enum DetectedBy {
@@ -57,6 +59,31 @@ public record Cause(
     trace = trace == null ? Optional.empty() : trace;
     interrupted = interrupted == null ? Optional.empty() : interrupted;
     abandoned = abandoned == null ? Optional.empty() : abandoned;
+    dropped = dropped == null ? Optional.empty() : dropped;
+  }
+
+  /** Creates a cause without dropped casts. */
+  public Cause(
+      DetectedBy learned,
+      String message,
+      Optional<ExceptionInfo> thrown,
+      Optional<Exit> exit,
+      List<String> output,
+      Optional<ExitEvidence> postMortem,
+      Optional<String> trace,
+      Optional<Integer> interrupted,
+      Optional<Boolean> abandoned) {
+    this(
+        learned,
+        message,
+        thrown,
+        exit,
+        output,
+        postMortem,
+        trace,
+        interrupted,
+        abandoned,
+        Optional.empty());
   }
 
   /** Creates a cause without interrupted requests or an abandoned replacement. */
@@ -101,7 +128,16 @@ public record Cause(
     Optional<ExceptionInfo> named =
         thrown.map(full -> new ExceptionInfo(full.type, full.message, List.of(), List.of()));
     return new Cause(
-        learned, message, named, exit, List.of(), Optional.empty(), trace, interrupted, abandoned);
+        learned,
+        message,
+        named,
+        exit,
+        List.of(),
+        Optional.empty(),
+        trace,
+        interrupted,
+        abandoned,
+        dropped);
   }
 
   /** A cause that is an exception. A wrapper without a message is described by its root cause. */
@@ -124,13 +160,13 @@ public record Cause(
   /** Returns a copy with the given trace. */
   public Cause in(Optional<String> other) {
     return new Cause(
-        learned, message, thrown, exit, output, postMortem, other, interrupted, abandoned);
+        learned, message, thrown, exit, output, postMortem, other, interrupted, abandoned, dropped);
   }
 
   /** Returns a copy with the given message. */
   public Cause says(String other) {
     return new Cause(
-        learned, other, thrown, exit, output, postMortem, trace, interrupted, abandoned);
+        learned, other, thrown, exit, output, postMortem, trace, interrupted, abandoned, dropped);
   }
 
   /** Returns a copy with the given process exit. */
@@ -144,19 +180,29 @@ public record Cause(
         postMortem,
         trace,
         interrupted,
-        abandoned);
+        abandoned,
+        dropped);
   }
 
   /** Returns a copy with the last lines that the process printed. */
   public Cause printed(List<String> lines) {
     return new Cause(
-        learned, message, thrown, exit, lines, postMortem, trace, interrupted, abandoned);
+        learned, message, thrown, exit, lines, postMortem, trace, interrupted, abandoned, dropped);
   }
 
   /** Returns a copy with post-mortem details of the process. */
   public Cause found(ExitEvidence found) {
     return new Cause(
-        learned, message, thrown, exit, output, Optional.of(found), trace, interrupted, abandoned);
+        learned,
+        message,
+        thrown,
+        exit,
+        output,
+        Optional.of(found),
+        trace,
+        interrupted,
+        abandoned,
+        dropped);
   }
 
   /** Returns a copy that records, also in its message, how many requests a stop interrupted. */
@@ -173,13 +219,38 @@ public record Cause(
             postMortem,
             trace,
             Optional.of(requests),
-            abandoned);
+            abandoned,
+            dropped);
   }
 
   /** Returns a copy for a replacement that was given up. */
   public Cause abandoning() {
     return new Cause(
-        learned, message, thrown, exit, output, postMortem, trace, interrupted, Optional.of(true));
+        learned,
+        message,
+        thrown,
+        exit,
+        output,
+        postMortem,
+        trace,
+        interrupted,
+        Optional.of(true),
+        dropped);
+  }
+
+  /** Returns a copy that counts dropped casts, in {@link #dropped} and in its message. */
+  public Cause dropping(int casts) {
+    return new Cause(
+        learned,
+        Vocabulary.dropped(casts) + " (" + message + ")",
+        thrown,
+        exit,
+        output,
+        postMortem,
+        trace,
+        interrupted,
+        abandoned,
+        Optional.of(casts));
   }
 
   /** Returns a copy without the secrets that an application may have printed or thrown. */
@@ -203,7 +274,8 @@ public record Cause(
                     found.endedAt())),
         trace,
         interrupted,
-        abandoned);
+        abandoned,
+        dropped);
   }
 
   /**

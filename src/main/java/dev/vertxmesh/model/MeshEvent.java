@@ -78,7 +78,11 @@ public record MeshEvent(
     CONTROLLER_LOST,
     /** No host of the cluster is left. */
     CLUSTER_LOST,
-    /** A kind that only a later version knows; never a failure or stop. The cause describes it. */
+    /**
+     * Any other event, which is never a failure or stop: {@linkplain Cause#dropped dropped casts},
+     * an instance that was {@linkplain MeshEvent#isForced abandoned}, or a kind that only a later
+     * version knows. The cause describes it.
+     */
     OTHER
   }
 

@@ -56,4 +56,9 @@ public enum Vocabulary {
     int end = failure.endsWith("`") ? failure.lastIndexOf(SEE_LOG) : -1;
     return end < 0 ? failure : failure.substring(0, end);
   }
+
+  /** Says that confirmed casts were not processed. */
+  public static String dropped(long casts) {
+    return casts + (casts == 1 ? " confirmed cast was" : " confirmed casts were") + " dropped";
+  }
 }

@@ -7,6 +7,7 @@ import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.ContextInternal;
 import java.lang.invoke.VarHandle;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -19,6 +20,20 @@ public final class CloseHooks {
   private static final VarHandle HOOKS = PrivateMembers.handle(CloseFuture.class, "children");
 
   private CloseHooks() {}
+
+  /** Returns the hooks that {@code context} has now. */
+  static List<Closeable> of(Context context) {
+    CloseFuture owner = ((ContextInternal) context).closeFuture();
+    synchronized (owner) {
+      Map<Closeable, CloseFuture> present = (Map<Closeable, CloseFuture>) HOOKS.get(owner);
+      return present == null ? List.of() : List.copyOf(present.keySet());
+    }
+  }
+
+  /** Makes the undeployment of the verticle of {@code context} wait for {@code step}. */
+  static void delayClose(Context context, Future<Void> step) {
+    ((ContextInternal) context).closeFuture().add(closed -> step.onComplete(closed));
+  }
 
   /** Adds a hook to the verticle of {@code context}; returns false if that is undeployed. */
   public static boolean add(Context context, Closeable hook) {

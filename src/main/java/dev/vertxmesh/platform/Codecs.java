@@ -20,6 +20,11 @@ public final class Codecs {
 
   private final CodecManager manager;
 
+  /** What is sent in place of a body. Consumers and interceptors see only the body. */
+  public interface Wrapper {
+    Object body();
+  }
+
   public Codecs(EventBus bus) {
     manager = (CodecManager) MANAGER.get((EventBusImpl) bus);
   }
@@ -44,6 +49,11 @@ public final class Codecs {
   /** The codec that sends {@code body} to another node; throws if there is none. */
   public MessageCodec<?, ?> defaultFor(Object body) {
     return manager.lookupCodec(body, null, false);
+  }
+
+  /** The codec that copies {@code body} for a local consumer; throws if there is none. */
+  public MessageCodec<?, ?> localFor(Object body) {
+    return manager.lookupCodec(body, null, true);
   }
 
   public static MessageCodec<?, ?> of(Message<?> message) {

@@ -11,6 +11,8 @@ import io.vertx.core.eventbus.impl.MessageImpl;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -31,6 +33,9 @@ public final class Interceptors {
   private static final Field REPLIED_ADDRESS =
       PrivateMembers.field(replyHandlerClass(), "repliedAddress");
   private static final VarHandle ELEMENT = MethodHandles.arrayElementVarHandle(Object[].class);
+
+  /** Called by reflection, because a proxy has no generic type. */
+  private static final Method HANDLE = PrivateMembers.method(Handler.class, "handle", Object.class);
 
   private Interceptors() {}
 
@@ -96,9 +101,22 @@ public final class Interceptors {
     public void handle(DeliveryContext<T> delivery) {
       if (hidden.test(delivery.message())) {
         delivery.next();
+      } else if (delivery.body() instanceof Codecs.Wrapper sent) {
+        PrivateMembers.call(HANDLE, interceptor, withBody(delivery, sent.body()));
       } else {
         interceptor.handle(delivery);
       }
+    }
+
+    /** A proxy, because the methods of {@link DeliveryContext} differ between versions. */
+    private static Object withBody(DeliveryContext<?> delivery, Object body) {
+      return Proxy.newProxyInstance(
+          DeliveryContext.class.getClassLoader(),
+          new Class<?>[] {DeliveryContext.class},
+          (proxy, method, arguments) ->
+              method.getName().equals("body")
+                  ? body
+                  : PrivateMembers.call(method, delivery, arguments));
     }
 
     /** Vert.x removes an interceptor by asking each one whether it equals the given one. */

@@ -31,6 +31,7 @@ public final class Platform {
           "Registrations",
           "RoutedRequest",
           "Servers",
+          "Timers",
           "VertxStartHook",
           "VertxThreads");
 

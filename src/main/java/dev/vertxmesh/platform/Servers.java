@@ -1,12 +1,16 @@
 package dev.vertxmesh.platform;
 
 import io.netty.channel.Channel;
+import io.vertx.core.Closeable;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.impl.HttpServerConnection;
 import io.vertx.core.internal.http.HttpServerRequestInternal;
 import io.vertx.core.internal.http.HttpServerRequestWrapper;
 import io.vertx.core.internal.net.NetSocketInternal;
+import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.impl.ShutdownEvent;
 import java.lang.reflect.Method;
@@ -36,6 +40,29 @@ public final class Servers {
       PrivateMembers.optionalMethod(ShutdownEvent.class, "timeUnit");
 
   private Servers() {}
+
+  /** Closes the servers that listen on {@code context}, as its undeployment would do later. */
+  public static void closeAll(Context context) {
+    for (Closeable hook : CloseHooks.of(context)) {
+      if (closesServer(hook)) {
+        CloseHooks.delayClose(context, Future.future(hook::close));
+      }
+    }
+  }
+
+  /**
+   * Before Vert.x 5.2, a server is its own hook. Since then, the hook holds a lambda of the class
+   * that manages every bound socket, including those for UDP and QUIC.
+   */
+  private static boolean closesServer(Closeable hook) {
+    if (!hook.getClass().getName().equals("io.vertx.core.impl.ResourceHook")) {
+      return hook instanceof HttpServer || hook instanceof NetServer;
+    }
+    return PrivateMembers.optionalMethod(hook.getClass(), "get")
+        .map(get -> PrivateMembers.call(get, hook).getClass().getNestHost().getName())
+        .filter("io.vertx.core.internal.ServiceResource"::equals)
+        .isPresent();
+  }
 
   /** Whether an HttpServer or a NetServer is closed. */
   public static boolean isClosed(Object server) {

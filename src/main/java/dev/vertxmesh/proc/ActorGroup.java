@@ -4,11 +4,16 @@ import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.proc.delivery.ActorRouter;
+import dev.vertxmesh.proc.delivery.Envelope;
 import dev.vertxmesh.proc.delivery.Recipients;
 import dev.vertxmesh.proc.intercept.ActorType;
 import dev.vertxmesh.proc.intercept.SpawnEndpoints;
+import dev.vertxmesh.proc.lifecycle.Handover;
+import dev.vertxmesh.proc.lifecycle.Lifecycle;
+import dev.vertxmesh.proc.lifecycle.Lifecycle.Unprocessed;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.AgentMessages.StopRanks;
@@ -23,11 +28,13 @@ import dev.vertxmesh.runtime.StateReporter;
 import dev.vertxmesh.runtime.StatusWaiters;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -46,6 +53,12 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   private final List<Replacement> replacements = new ArrayList<>();
   private final StateReporter reporter;
   private final StatusWaiters waiters;
+  private final Handover<Envelope> handover;
+  private final Map<Promise<Void>, Ranks> awaitingRelease = new LinkedHashMap<>();
+
+  /** Whether all actors were stopped, so that no inbox waits for a successor. */
+  private boolean closed;
+
   private Optional<Ranks.Builder> changes = Optional.empty();
   private int inbox = SpawnActors.LARGEST_INBOX;
   private boolean settled;
@@ -58,8 +71,11 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     /** Whether the actors that stop are to start on another proc. */
     boolean isMigrating();
 
-    /** Ranks have terminated; {@code end} is empty if they had been replaced before. */
-    void onEnd(Optional<MeshEvent> end);
+    /** Ranks have terminated that had not been replaced before. */
+    void onEnd(MeshEvent end);
+
+    /** A group {@linkplain #isDone is done}. */
+    void onDone();
 
     /** Every rank has terminated, and that was reported. */
     void onSettled(ActorGroup group);
@@ -77,6 +93,9 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
             agent.settings().get(MeshSettings.NOTICE_TIMEOUT),
             agent.settings().get(MeshSettings.NOTICE_MISSES),
             (name, ranks) -> report(ranks));
+    this.handover =
+        new Handover<>(
+            Scheduler.of(agent.vertx()), agent.controller(), () -> onChange(Ranks.none()));
     this.waiters = new StatusWaiters(Scheduler.of(agent.vertx()), name -> report(ranks()));
   }
 
@@ -102,7 +121,28 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     if (listener.isMigrating()) {
       states.replaceAll(RankReport::moving);
     }
-    return new StateReport(mesh, agent.proc(), Optional.of(epoch), true, states);
+    return new StateReport(mesh, agent.proc(), Optional.of(epoch), true, states)
+        .withUnreleased(blockingRanks().intersect(ranks));
+  }
+
+  private Ranks blockingRanks() {
+    return collect(spawn -> spawn.blockingRanks().intersect(spawn.current()));
+  }
+
+  /** Completes once no terminated instance keeps a successor of {@code ranks} from starting. */
+  Future<Void> released(Ranks ranks) {
+    return blockingRanks().intersects(ranks)
+        ? Future.future(promise -> awaitingRelease.put(promise, ranks))
+        : Future.succeededFuture();
+  }
+
+  /** Whether waiting longer for its actors to stop would not help. */
+  boolean isDone() {
+    return spawns.stream().allMatch(spawn -> spawn.isAllReleased() || spawn.gates().isStuck());
+  }
+
+  private boolean isAllReleased() {
+    return spawns.stream().allMatch(SpawnedActors::isAllReleased);
   }
 
   boolean isAllTerminated() {
@@ -144,11 +184,26 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
 
   @Override
   public String address(int rank) {
-    return spawns.stream()
-        .filter(spawn -> spawn.current().contains(rank))
-        .findFirst()
-        .orElseThrow()
-        .address(rank);
+    return spawnOf(rank).address(rank);
+  }
+
+  @Override
+  public Lifecycle<Envelope> lifecycle(int rank) {
+    return spawnOf(rank).gate(rank).lifecycle();
+  }
+
+  @Override
+  public Ranks inheriting() {
+    return handover.ranks();
+  }
+
+  private SpawnedActors spawnOf(int rank) {
+    for (SpawnedActors spawn : spawns) {
+      if (spawn.current().contains(rank)) {
+        return spawn;
+      }
+    }
+    throw new NoSuchElementException("rank " + rank + " of " + mesh + " is not on this proc");
   }
 
   // Commands
@@ -177,6 +232,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   private void promote(SpawnedActors successor, SpawnActors request) {
     spawns.forEach(spawn -> spawn.replace(request.ranks()));
     successor.promote();
+    closed = false;
     prune();
     inbox = request.inbox().orElse(SpawnActors.LARGEST_INBOX);
     settled = false;
@@ -184,7 +240,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   }
 
   private void prune() {
-    spawns.removeIf(spawn -> spawn.current().isEmpty() && spawn.isAllTerminated());
+    spawns.removeIf(spawn -> spawn.current().isEmpty() && spawn.isAllReleased());
   }
 
   /**
@@ -278,7 +334,14 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     return spawns.stream().filter(spawn -> request.covers(epoch, spawn.incarnation())).toList();
   }
 
+  /** Gives up the inboxes that wait for successors, and those of ranks that terminate later. */
+  Future<?> discardInboxes() {
+    closed = true;
+    return handover.discardAll();
+  }
+
   void stopAll(Stop stop) {
+    discardInboxes();
     stop(List.copyOf(spawns), collect(SpawnedActors::ranks), stop);
   }
 
@@ -288,6 +351,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   }
 
   void killAll(Cause cause) {
+    discardInboxes();
     List.copyOf(spawns).forEach(spawn -> spawn.kill(spawn.ranks(), cause));
   }
 
@@ -330,11 +394,43 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   // Changes
 
   @Override
-  public void onEnd(Ranks ended, MeshEvent event, long incarnation) {
-    listener.onEnd(
-        ended.isEmpty()
-            ? Optional.empty()
-            : Optional.of(new MeshEvent(mesh, ended, event).ofIncarnation(incarnation)));
+  public void onEnd(SpawnedActors spawn, Ranks ended, MeshEvent event) {
+    MeshEvent end = new MeshEvent(mesh, ended, event).ofIncarnation(spawn.incarnation());
+    Ranks replaced = ended.minus(spawn.current());
+    if (!replaced.equals(ended)) {
+      listener.onEnd(end.withRanks(ended.minus(replaced)));
+    }
+    Map<Integer, Unprocessed<Envelope>> inboxes =
+        router.onEnd(end, rank -> spawn.gate(rank).lifecycle());
+    if (!inboxes.isEmpty()) {
+      spawn
+          .gates()
+          .holdUntil(
+              Handover.ranksOf(inboxes),
+              handover.accept(spawn.spawn().request(), end, inboxes, replaced, !closed));
+    }
+  }
+
+  /** Gives the successors that have just started the inboxes of their predecessors. */
+  private void handOver(Ranks changed) {
+    for (RankReport report : report(changed.intersect(handover.ranks())).states()) {
+      if (report.state().status() == Status.RUNNING) {
+        handover.handOver(report.ranks(), this::redeliver);
+      }
+    }
+  }
+
+  private void redeliver(int rank, List<Envelope> inherited) {
+    Spawn spawn = spawnOf(rank).spawn();
+    Ranks ranks = Ranks.of(rank);
+    String reason = "its start() has registered no consumer for the inbox of its predecessor";
+    router
+        .redeliver(mesh, this, rank, inherited)
+        .onSuccess(
+            lost ->
+                agent
+                    .controller()
+                    .reportDropped(spawn.request(), ranks, spawn.subject(ranks), reason, lost));
   }
 
   @Override
@@ -345,6 +441,9 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
       agent.context().runOnContext(turn -> reportChanges());
     }
     changes.get().addAll(changed);
+    if (!handover.isEmpty()) {
+      handOver(changed);
+    }
   }
 
   private void reportChanges() {
@@ -355,12 +454,19 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     if (!changed.isEmpty()) {
       reporter.changed(mesh, changed);
     }
-    if (isAllTerminated()) {
+    for (Promise<Void> waiting : List.copyOf(awaitingRelease.keySet())) {
+      if (!blockingRanks().intersects(awaitingRelease.get(waiting))) {
+        awaitingRelease.remove(waiting);
+        waiting.complete();
+      }
+    }
+    if (isDone()) {
+      listener.onDone();
       reporter
           .quiet()
           .onSuccess(
               told -> {
-                if (!settled && changes.isEmpty() && isAllTerminated()) {
+                if (!settled && changes.isEmpty() && isAllReleased() && handover.isEmpty()) {
                   settled = true;
                   listener.onSettled(this);
                 }

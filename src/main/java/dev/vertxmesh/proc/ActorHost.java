@@ -144,7 +144,10 @@ final class ActorHost implements ActorGroup.Listener {
       return Future.succeededFuture(repeated(spawn));
     }
     requireAllowed(spawn);
-    Future<ActorType> loaded = stopEarlier(spawn).compose(ended -> load(spawn));
+    Future<ActorType> loaded =
+        stopEarlier(spawn)
+            .compose(ended -> predecessorsReleased(spawn))
+            .compose(released -> load(spawn));
     return pending
         .until(spawn.mesh(), spawn.epoch(), spawn.incarnation(), spawn.ranks(), loaded)
         .compose(
@@ -166,6 +169,13 @@ final class ActorHost implements ActorGroup.Listener {
     ActorGroup group = earlier.get();
     group.stopAll(Stop.atOnce(Stop.requested(SPAWNED_AGAIN), deadline));
     return group.await(new WaitStatus(spawn.mesh(), Status.STOPPED, deadline.multipliedBy(2)));
+  }
+
+  /** The controller of a new epoch, or of an earlier release, has not waited for this. */
+  private Future<Void> predecessorsReleased(SpawnActors spawn) {
+    return find(spawn.mesh())
+        .map(group -> group.released(spawn.ranks()))
+        .orElseGet(Future::succeededFuture);
   }
 
   private Future<ActorType> load(SpawnActors spawn) {
@@ -332,15 +342,21 @@ final class ActorHost implements ActorGroup.Listener {
    *     passed
    */
   Future<Void> stopAll(Stop stop) {
+    Future<?> discarded = discardInboxes();
     List.copyOf(groups.values()).forEach(group -> group.stopAll(stop));
     Promise<Void> end = Promise.promise();
     awaitingEnd.add(end);
     checkEnd();
-    return end.future().compose(ended -> reported());
+    return Future.join(discarded, end.future()).compose(ended -> reported());
+  }
+
+  /** Gives up the inboxes that wait for successors. Completes once that is reported. */
+  Future<?> discardInboxes() {
+    return Future.join(groups.values().stream().map(ActorGroup::discardInboxes).toList());
   }
 
   private void checkEnd() {
-    if (!awaitingEnd.isEmpty() && groups.values().stream().allMatch(ActorGroup::isAllTerminated)) {
+    if (!awaitingEnd.isEmpty() && groups.values().stream().allMatch(ActorGroup::isDone)) {
       List<Promise<Void>> ended = List.copyOf(awaitingEnd);
       awaitingEnd.clear();
       ended.forEach(Promise::complete);
@@ -362,13 +378,12 @@ final class ActorHost implements ActorGroup.Listener {
   }
 
   @Override
-  public void onEnd(Optional<MeshEvent> end) {
-    end.ifPresent(this::noteFailure);
-    end.ifPresent(router::onEnd);
+  public void onDone() {
     checkEnd();
   }
 
-  private void noteFailure(MeshEvent end) {
+  @Override
+  public void onEnd(MeshEvent end) {
     boolean failed = end.isFailure();
     // A restart in place has not helped, so a service gets a fresh JVM.
     boolean again = anyFailed && service.isPresent();

@@ -1,12 +1,15 @@
 package dev.vertxmesh.proc;
 
 import dev.vertxmesh.proc.intercept.SupervisedVertx;
+import dev.vertxmesh.proc.lifecycle.ControllerCalls;
 import dev.vertxmesh.proc.watchdog.EventLoopMonitor;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * What the parts of one agent share.
@@ -15,6 +18,7 @@ import io.vertx.core.Vertx;
  * @param context owns the state of the agent
  * @param loops watches the event loops that carry actors
  * @param fatalError completed with a description of the error that has made this JVM unreliable
+ * @param killProc exits this JVM at once, with a reason; present on a proc with fast failover
  */
 record AgentContext(
     Vertx vertx,
@@ -24,4 +28,6 @@ record AgentContext(
     String proc,
     EventBusClient client,
     EventLoopMonitor loops,
-    Promise<String> fatalError) {}
+    Promise<String> fatalError,
+    ControllerCalls controller,
+    Optional<Consumer<String>> killProc) {}

@@ -14,7 +14,10 @@ import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.proc.delivery.InboundLinks;
 import dev.vertxmesh.proc.delivery.Inboxes;
 import dev.vertxmesh.proc.delivery.JsonDelivery;
+import dev.vertxmesh.proc.intercept.Caller;
 import dev.vertxmesh.proc.intercept.SupervisedVertx;
+import dev.vertxmesh.proc.lifecycle.ControllerCalls;
+import dev.vertxmesh.proc.lifecycle.Lifecycle;
 import dev.vertxmesh.proc.watchdog.EventLoopMonitor;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer;
@@ -43,6 +46,7 @@ import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ProcMessages.ResizeActors;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.runtime.HeldLeases.Lease;
 import dev.vertxmesh.runtime.LeaseMonitor;
 import dev.vertxmesh.runtime.OrphanCleaner;
@@ -196,7 +200,16 @@ public final class ProcAgent extends AgentVerticle {
             proc(),
             client,
             loops,
-            fatalError);
+            fatalError,
+            new ControllerCalls(
+                client,
+                settings.get(MeshSettings.NOTICE_TIMEOUT),
+                proc(),
+                options.bootstrap().map(ProcBootstrap::controller)),
+            options
+                .bootstrap()
+                .filter(own -> own.fastFailover().orElse(false))
+                .map(own -> this::kill));
     leases =
         new LeaseMonitor(
             Scheduler.of(vertx, Ticker.sinceBoot()), settings, proc(), this::onLeaseExpired);
@@ -212,13 +225,7 @@ public final class ProcAgent extends AgentVerticle {
       Duration limit = settings.get(MeshSettings.ACTOR_STOP_TIMEOUT);
       fatalError.future().onSuccess(error -> endSilently(error, limit));
     }
-    ignoreFailures =
-        ActorFailures.of(vertx)
-            .listen(
-                (address, failure) -> {
-                  ActorAddress actor = ActorAddress.parse(address);
-                  context.runOnContext(turn -> actors.onReportedFailure(actor, failure));
-                });
+    ignoreFailures = ActorFailures.of(vertx).listen(this::onReportedFailure);
     Contexts.onClose(vertx, this::onClose);
     links = new InboundLinks(vertx, actors.router());
     Duration askTimeout = settings.get(MeshSettings.ASK_TIMEOUT);
@@ -268,6 +275,18 @@ public final class ProcAgent extends AgentVerticle {
               registration.get().begin();
               LOG.info("proc {}: starting → running: takes actors at {}", proc(), address());
             });
+  }
+
+  /**
+   * Runs on the thread that reports the failure. If that is the actor's, its next task is refused.
+   */
+  private void onReportedFailure(String address, Throwable failure) {
+    ActorAddress actor = ActorAddress.parse(address);
+    if (Caller.current().orElse(null) instanceof SupervisedActor caller
+        && caller.address().equals(address)) {
+      caller.gate().close();
+    }
+    context.runOnContext(turn -> actors.onReportedFailure(actor, failure));
   }
 
   private RegistrationKeeper registrationKeeper() {
@@ -473,6 +492,17 @@ public final class ProcAgent extends AgentVerticle {
             actors.reopen();
           }
         });
+  }
+
+  /** Exits without waiting for any actor, once the fate of their queued messages is reported. */
+  private void kill(String reason) {
+    LOG.error("proc {} exits: {}", proc(), reason);
+    Duration timeout = options.settings().get(MeshSettings.NOTICE_TIMEOUT);
+    endCause = Optional.of(Cause.of(DetectedBy.SELF, reason));
+    actors.close(reason);
+    Future<?> reported = actors.discardInboxes().eventually(() -> links.close(timeout));
+    Deadlines.within(vertx, Lifecycle.GRACE, "the last reports", reported)
+        .onComplete(done -> ended.tryComplete(1));
   }
 
   /** Completes when the last answers of the actors have arrived as well. */

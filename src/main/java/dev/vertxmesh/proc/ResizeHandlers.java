@@ -2,6 +2,7 @@ package dev.vertxmesh.proc;
 
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.platform.CloseHooks;
+import dev.vertxmesh.proc.intercept.Caller;
 import dev.vertxmesh.protocol.ProcMessages.ResizeActors;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -60,7 +61,7 @@ public final class ResizeHandlers implements Shareable {
       context.runOnContext(
           turn -> {
             try {
-              if (latest == null || request.follows(latest)) {
+              if (admitsWork() && (latest == null || request.follows(latest))) {
                 latest = request;
                 handler.handle(request.extent());
               }
@@ -69,6 +70,10 @@ public final class ResizeHandlers implements Shareable {
             }
           });
       return called.future();
+    }
+
+    private boolean admitsWork() {
+      return Caller.of(context).map(actor -> actor.gate().lifecycle().admitsWork()).orElse(true);
     }
   }
 }

@@ -2,7 +2,6 @@ package dev.vertxmesh.proc;
 
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Ranks;
-import dev.vertxmesh.model.UpdateOrder;
 import dev.vertxmesh.proc.intercept.ActorType;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ActorAddress.ActorAddresses;
@@ -31,7 +30,7 @@ record Spawn(SpawnActors request, ActorType type, ActorAddresses addresses) {
   }
 
   boolean startsFirst() {
-    return request.updateOrder().orElse(UpdateOrder.STOP_FIRST) == UpdateOrder.START_FIRST;
+    return request.startsFirst();
   }
 
   DeploymentOptions options(int rank) {

@@ -11,6 +11,7 @@ import dev.vertxmesh.model.Secrets;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.model.Vocabulary;
 import dev.vertxmesh.proc.intercept.Drain;
+import dev.vertxmesh.proc.intercept.Gate;
 import dev.vertxmesh.proc.intercept.SpawnEndpoints;
 import dev.vertxmesh.proc.watchdog.EventLoopMonitor;
 import dev.vertxmesh.protocol.ErrorCode;
@@ -29,12 +30,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.slf4j.Logger;
 
 /**
@@ -47,12 +44,6 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   private static final Set<String> UNDEPLOYED_ALREADY =
       Set.of("Unknown deployment", "Already undeployed");
 
-  /** Marks a start or stop that is no longer awaited. */
-  private static final Promise<Object> ABANDONED = Promise.promise();
-
-  private static final String GIVEN_UP =
-      "the actor has terminated, so its result is no longer awaited";
-
   private final AgentContext agent;
   private final Spawn spawn;
   private final Listener listener;
@@ -62,15 +53,13 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   private final EscapeReporter escapes;
   private final SpawnEndpoints endpoints;
   private final Drain drain;
+  private final Gates gates;
   private final Promise<Void> allRunning = Promise.promise();
   private final int first;
   private final String[] deployments;
 
   /** The undeployments that were begun here; all others were begun by the actors. */
   private final boolean[] undeployments;
-
-  /** The starts and stops that Vert.x waits for, and {@link #ABANDONED}. */
-  private final AtomicReferenceArray<Promise<Object>> awaited;
 
   private final List<Long> timers = new ArrayList<>();
   private StopRequest[] stopRequests = new StopRequest[0];
@@ -104,8 +93,10 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   interface Listener {
     void onChange(Ranks changed);
 
-    /** These ranks, which may be none, have terminated; {@link #onChange} was called before. */
-    void onEnd(Ranks ended, MeshEvent event, long incarnation);
+    /**
+     * Ranks have terminated, also those that were replaced; {@link #onChange} was called before.
+     */
+    void onEnd(SpawnedActors spawn, Ranks ended, MeshEvent event);
   }
 
   SpawnedActors(AgentContext agent, Spawn spawn, Listener listener) {
@@ -120,7 +111,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     this.first = ranks().first();
     this.deployments = new String[ranks().size()];
     this.undeployments = new boolean[deployments.length];
-    this.awaited = new AtomicReferenceArray<>(deployments.length);
+    this.gates = new Gates(agent, spawn, this::onReleased);
     this.states = new ActorStates(first, deployments.length, incarnation());
     this.escapes = new EscapeReporter(agent, spawn);
     this.endpoints =
@@ -181,6 +172,28 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     return states.isAllTerminated();
   }
 
+  /** The ranks that have terminated, and whose stop-first successors must wait. */
+  Ranks blockingRanks() {
+    return spawn.startsFirst() ? Ranks.none() : gates.unreleased();
+  }
+
+  boolean isAllReleased() {
+    return isAllTerminated() && gates.unreleased().isEmpty();
+  }
+
+  Spawn spawn() {
+    return spawn;
+  }
+
+  Gates gates() {
+    return gates;
+  }
+
+  @Override
+  public Gate gate(int rank) {
+    return gates.of(rank);
+  }
+
   /** The inbox address of an actor. */
   String address(int rank) {
     return spawn.addresses().address(rank);
@@ -217,6 +230,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
         loops.release(Ranks.of(rank));
       }
       if (outcome.failure() != null) {
+        gates.onUndeployed(Ranks.of(rank));
         fail(rank, thrown(DetectedBy.START, outcome.failure()), outcome.failure());
         continue;
       }
@@ -269,6 +283,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
    * Fails an actor that blocks its event loop, and undeploys it once the loop is free. Thread-safe.
    */
   private void onHang(int rank, MeshEvent timeout) {
+    gate(rank).close();
     onAgent(
         () -> {
           Ranks hung = Ranks.of(rank);
@@ -281,10 +296,13 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
 
   @Override
   public void onEscape(int rank, Throwable failure) {
-    endpoints.recorder().uncaught(failure);
-    Cause cause = thrown(DetectedBy.ESCAPE, failure).in(Traces.current());
     EscapeAction action =
         spawn.request().onEscape().orElseGet(() -> agent.settings().get(MeshSettings.ON_ESCAPE));
+    if (action == EscapeAction.FAIL) {
+      gate(rank).close();
+    }
+    endpoints.recorder().uncaught(failure);
+    Cause cause = thrown(DetectedBy.ESCAPE, failure).in(Traces.current());
     if (action == EscapeAction.FAIL) {
       onAgent(() -> fail(rank, cause, failure));
       return;
@@ -356,12 +374,17 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
             .map(requested::forRequests)
             .orElse(requested);
     Ranks live = live(ranks);
-    if (live.isEmpty()) {
+    Ranks deployed = live.union(gates.unreleased().intersect(ranks));
+    if (deployed.isEmpty()) {
       return;
     }
     Ranks moved = states.move(live, Status.STOPPING);
     order(moved, stop.cause());
     change(moved);
+    if (stop.cause().learned() != DetectedBy.REQUEST) {
+      // The lease or the host is lost, so a successor may soon start elsewhere.
+      live.stream().forEach(rank -> gate(rank).close());
+    }
     answering = answering.union(moved.intersect(asked));
     endpoints.stopProbes(moved);
     if (stop.forAnswers().toMillis() > 0) {
@@ -370,10 +393,10 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     undeploy(moved.minus(busy()));
     if (stop.forAnswers().toMillis() < 1) {
       stopWaiting(live);
-    } else if (!busy().isEmpty()) {
+    } else {
       after(stop.forAnswers(), () -> stopWaiting(live));
     }
-    after(stop.deadline(), () -> giveUp(live, stop));
+    after(stop.deadline(), () -> giveUp(deployed, stop));
   }
 
   /** Takes the consumers and servers out of service; the actors run until they are stopped. */
@@ -394,6 +417,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
       order(live, cause);
       end(live, MeshEvent.ended(spawn.subject(live), Status.STOPPED, cause, Instant.now()));
       undeploy(live);
+      gates.force(live);
     }
   }
 
@@ -414,6 +438,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   }
 
   private void stopWaiting(Ranks ranks) {
+    ranks.stream().forEach(rank -> gate(rank).lifecycle().closeInbox());
     Ranks over = busy().intersect(ranks);
     int interrupted = drain.inFlight(over);
     if (interrupted > 0) {
@@ -453,48 +478,12 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
               end(
                   ranks,
                   MeshEvent.ended(spawn.subject(ranks), Status.TIMEOUT, cause, Instant.now()));
-              abandon(ranks);
             });
+    gates.expire(ordered);
   }
 
-  /**
-   * Stops waiting for the start or stop of these ranks. Vert.x closes an actor's consumers and
-   * timers only after those complete, so a stuck actor would keep running beside its successor.
-   */
-  private void abandon(Ranks ranks) {
-    ranks.stream()
-        .mapToObj(rank -> awaited.getAndSet(rank - first, ABANDONED))
-        .filter(Objects::nonNull)
-        .forEach(late -> late.tryFail(GIVEN_UP));
-  }
-
-  @Override
-  public Future<?> untilAbandoned(int rank, Future<?> called) {
-    if (called.isComplete()) {
-      return called;
-    }
-    Promise<Object> result = Promise.promise();
-    if (!awaited.compareAndSet(rank - first, null, result)) {
-      return Future.failedFuture(GIVEN_UP);
-    }
-    called.onComplete(
-        done -> {
-          awaited.compareAndSet(rank - first, result, null);
-          if (done.succeeded()) {
-            result.tryComplete();
-          } else {
-            result.tryFail(done.cause());
-          }
-        });
-    return result.future();
-  }
-
-  /**
-   * Undeploys the ranks. Those that have already terminated get limited time to finish their start
-   * or stop; {@link #giveUp} limits the others.
-   */
   private void undeploy(Ranks ranks) {
-    abandonLater(ranks.minus(live(ranks)));
+    disconnect(ranks.intersect(gates.unreleased()));
     Ranks.Builder deployed = Ranks.builder();
     ranks.stream()
         .filter(rank -> deployments[rank - first] != null)
@@ -510,34 +499,46 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
         this::onUndeployed);
   }
 
-  /** Works even after the agent has stopped, because closing Vertx waits for these actors. */
-  private void abandonLater(Ranks ranks) {
-    if (!ranks.isEmpty()) {
-      long limit = agent.settings().get(MeshSettings.ACTOR_STOP_TIMEOUT).toMillis();
-      // With two cores or fewer, the default executor would start a thread for each task.
-      CompletableFuture.delayedExecutor(limit, TimeUnit.MILLISECONDS, Runnable::run)
-          .execute(() -> abandon(ranks));
+  /** Takes terminated actors out of service, which Vert.x would do only after their stop(). */
+  private void disconnect(Ranks terminated) {
+    drain.withdrawConsumers(terminated);
+    for (int rank : terminated.stream().toArray()) {
+      Gate gate = gate(rank);
+      gate.closeServers();
+      if (deployments[rank - first] == null && !gate.lifecycle().awaitsStart()) {
+        gate.stopWaiting();
+      }
     }
   }
 
   private void onUndeployed(List<Batch.Outcome<Void>> outcomes) {
     Map<StopRequest, Ranks.Builder> stopped = new HashMap<>();
-    Ranks.Builder byOthers = Ranks.builder();
+    Ranks.Builder undeployed = Ranks.builder();
     for (Batch.Outcome<Void> outcome : outcomes) {
       int rank = outcome.rank();
+      if (outcome.failure() == null) {
+        undeployed.add(rank);
+      } else {
+        awaitUndeployment(rank);
+      }
       if (states.status(rank).isTerminated()) {
         LOG.debug("{}[{}] is undeployed", spawn.request().mesh(), rank, outcome.failure());
       } else if (outcome.failure() == null || isUndeployedAlready(outcome.failure())) {
-        if (outcome.failure() != null) {
-          byOthers.add(rank);
-        }
+
         stopped.computeIfAbsent(stopRequests[rank - first], order -> Ranks.builder()).add(rank);
       } else {
         failStop(rank, outcome.failure());
       }
     }
+    gates.onUndeployed(undeployed.build());
     stopped.forEach((order, ranks) -> end(ranks.build(), order.stopped()));
-    abandonLater(byOthers.build());
+  }
+
+  /** Waits for an undeployment that has failed, or that somebody else has begun. */
+  private void awaitUndeployment(int rank) {
+    gate(rank)
+        .contextClosed()
+        .onComplete(closed -> onAgent(() -> gates.onUndeployed(Ranks.of(rank))));
   }
 
   /** The messages of Vert.x for a deployment that has undeployed itself. */
@@ -548,6 +549,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
 
   @Override
   public void onStop(int rank) {
+    gate(rank).lifecycle().closeInbox();
     loops.stopping(rank);
   }
 
@@ -567,6 +569,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
       stopped.onSuccess(done -> onAgent(() -> end(self, stopRequests[rank - first].stopped())));
     }
     stopped.onFailure(failure -> onAgent(() -> failStop(rank, failure)));
+    awaitUndeployment(rank);
   }
 
   private void failStop(int rank, Throwable failure) {
@@ -582,22 +585,32 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
 
   private void end(Ranks ranks, MeshEvent event) {
     Ranks ended = states.end(ranks, event);
+    gates.close(ended);
     loops.release(ended);
     drain.cancel(ended);
     endpoints.stopProbes(ended);
     answering = answering.minus(ended);
-    if (states.isAllTerminated()) {
-      timers.forEach(agent.vertx()::cancelTimer);
-      timers.clear();
-    }
+    cancelTimersIfDone();
     if (!ended.isEmpty()) {
       change(ended);
-      listener.onEnd(ended.intersect(current), event, incarnation());
+      listener.onEnd(this, ended, event);
       if (!allRunning.future().isComplete()) {
         allRunning.fail(
             ErrorCode.FAILED.because(
                 spawn.name(ended) + " did not start: " + event.cause().message()));
       }
+    }
+  }
+
+  private void onReleased(Ranks released) {
+    cancelTimersIfDone();
+    listener.onChange(spawn.startsFirst() ? Ranks.none() : released.intersect(current));
+  }
+
+  private void cancelTimersIfDone() {
+    if (isAllReleased()) {
+      timers.forEach(agent.vertx()::cancelTimer);
+      timers.clear();
     }
   }
 

@@ -4,6 +4,7 @@ import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.proc.intercept.Caller;
 import dev.vertxmesh.proc.intercept.Endpoints;
+import dev.vertxmesh.proc.intercept.Gate;
 import dev.vertxmesh.proc.intercept.Listeners;
 import dev.vertxmesh.proc.intercept.SpawnEndpoints;
 import dev.vertxmesh.proc.intercept.SupervisedVertx;
@@ -53,8 +54,7 @@ final class SupervisedActor implements Deployable, Caller {
 
     void onStopCalled(int rank, Future<?> stopped);
 
-    /** The result of a start or stop that was called, or a failure once the actor is abandoned. */
-    Future<?> untilAbandoned(int rank, Future<?> called);
+    Gate gate(int rank);
   }
 
   SupervisedActor(AgentContext agent, Spawn spawn, int rank, Supervisor supervisor) {
@@ -70,6 +70,11 @@ final class SupervisedActor implements Deployable, Caller {
             && actor.agent.context() == agent
         ? actor.supervisor.recorder()
         : Optional.empty();
+  }
+
+  @Override
+  public Gate gate() {
+    return supervisor.gate(rank);
   }
 
   @Override
@@ -119,7 +124,7 @@ final class SupervisedActor implements Deployable, Caller {
     }
   }
 
-  private String address() {
+  String address() {
     return spawn.addresses().address(rank);
   }
 
@@ -130,6 +135,10 @@ final class SupervisedActor implements Deployable, Caller {
   }
 
   private Future<?> start() throws Exception {
+    if (!gate().lifecycle().admitsWork()) {
+      return Future.failedFuture("the actor was killed before its start");
+    }
+    gate().onStart(context);
     context.exceptionHandler(this::onException);
     adopt(context);
     spawn
@@ -142,7 +151,8 @@ final class SupervisedActor implements Deployable, Caller {
     if (started == null) {
       return returnedNull("start");
     }
-    Future<?> awaited = supervisor.untilAbandoned(rank, withOtherInstances(started));
+    Future<?> awaited = gate().awaitStart(withOtherInstances(started));
+    awaited.onFailure(failure -> gate().close());
     // If it starts although Vert.x has given the deployment up, nobody else would stop it.
     awaited.onFailure(givenUp -> started.onSuccess(up -> context.runOnContext(late -> stop())));
     return awaited;
@@ -205,7 +215,7 @@ final class SupervisedActor implements Deployable, Caller {
     Future<?> outcome = stopped == null ? returnedNull("stop") : stopped;
     supervisor.onStopCalled(rank, outcome);
     meters().ifPresent(meters -> outcome.onComplete(done -> meters.actorStopped(address())));
-    return supervisor.untilAbandoned(rank, outcome);
+    return gate().awaitStop(outcome);
   }
 
   private Optional<AgentMetrics> meters() {

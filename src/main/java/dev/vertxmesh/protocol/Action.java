@@ -75,6 +75,8 @@ public enum Action {
   GET_INCIDENTS,
   REVIEW_REPLICAS,
   GET_TRAFFIC,
+  FIND_SUCCESSORS,
+  REPORT_INCIDENT,
   // to spawn services
   SPAWN_MESH,
   TAKE_OVER,

@@ -94,6 +94,8 @@ public final class AgentMessages {
    * @param states the states of the ranks; an unsolicited report has only the changes
    * @param others from a host, further procs of these ranks: one that runs beside the proc in
    *     {@code states}, or did; absent if there are none
+   * @param unreleased from a proc, those stop-first ranks in {@code states} that have terminated,
+   *     but are not undeployed yet; absent if there are none
    */
   public record StateReport(
       String mesh,
@@ -101,12 +103,24 @@ public final class AgentMessages {
       Optional<Long> epoch,
       boolean known,
       List<RankReport> states,
-      Optional<List<RankReport>> others) {
+      Optional<List<RankReport>> others,
+      Optional<Ranks> unreleased) {
 
     public StateReport {
       NameRules.require("mesh", mesh);
       agent = Checks.require("agent", agent);
       states = List.copyOf(Checks.orElse(states, List.of()));
+    }
+
+    /** A report in which no terminated instance is still deployed. */
+    public StateReport(
+        String mesh,
+        String agent,
+        Optional<Long> epoch,
+        boolean known,
+        List<RankReport> states,
+        Optional<List<RankReport>> others) {
+      this(mesh, agent, epoch, known, states, others, Optional.empty());
     }
 
     /** A report with one instance for each rank. */
@@ -140,7 +154,14 @@ public final class AgentMessages {
           epoch,
           known,
           without(states, ranks),
-          others.map(all -> without(all, ranks)));
+          others.map(all -> without(all, ranks)),
+          unreleased);
+    }
+
+    public StateReport withUnreleased(Ranks ranks) {
+      return ranks.isEmpty()
+          ? this
+          : new StateReport(mesh, agent, epoch, known, states, others, Optional.of(ranks));
     }
 
     private static List<RankReport> without(List<RankReport> reports, Ranks ranks) {

@@ -15,12 +15,7 @@ record BatchCodec<T>(
       List.of(
           new BatchCodec<>(Batches.REQUESTS_CODEC, BatchWriter::requests, BatchReader::requests),
           new BatchCodec<>(Batches.RESULTS_CODEC, BatchWriter::results, BatchReader::results),
-          new BatchCodec<Object>(
-              Batches.DECODED_CODEC, (out, body) -> localOnly(), in -> localOnly()));
-
-  private static Object localOnly() {
-    throw new UnsupportedOperationException(Batches.DECODED_CODEC + " is for local delivery only");
-  }
+          new DecodedCodec());
 
   @Override
   public void encodeToWire(Buffer buffer, T batch) {

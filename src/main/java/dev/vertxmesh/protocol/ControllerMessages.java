@@ -585,7 +585,18 @@ public final class ControllerMessages {
           inbox,
           updateOrder,
           stopDeadline,
-          maxWorkerExecuteTime);
+          maxWorkerExecuteTime,
+          Optional.of(true).filter(yes -> describesSingleton(wholeMesh)));
+    }
+
+    /** No field marks a singleton, so that those which earlier releases have stored count too. */
+    private boolean describesSingleton(Extent wholeMesh) {
+      return wholeMesh.ranks() == 1
+          && !startsFirst()
+          && !type.equals(ServiceDefinition.ACTOR_TYPE)
+          && restart
+              .filter(policy -> policy.when() == Restart.When.ALWAYS && policy.isForever())
+              .isPresent();
     }
 
     /** The same mesh with another update order. */

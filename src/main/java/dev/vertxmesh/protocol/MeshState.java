@@ -35,6 +35,8 @@ import java.util.Optional;
  * @param roll the progress of a rolling update; absent if all ranks have the same version
  * @param desired what the mesh converges on; absent from controllers of earlier versions
  * @param keyMapping how keys map to ranks; absent for the default
+ * @param droppedCasts in the answer to a command, how many confirmed casts the actors of this mesh,
+ *     or on these procs, have dropped while it ran; absent if none
  */
 public record MeshState(
     String mesh,
@@ -56,7 +58,8 @@ public record MeshState(
     Optional<Restarts> restarts,
     Optional<Roll> roll,
     Optional<DesiredState> desired,
-    Optional<KeyMapping> keyMapping) {
+    Optional<KeyMapping> keyMapping,
+    Optional<Long> droppedCasts) {
 
   /**
    * Ranks and the agent that holds them.
@@ -91,6 +94,53 @@ public record MeshState(
     roll = Checks.orElse(roll, Optional.empty());
     desired = Checks.orElse(desired, Optional.empty());
     keyMapping = Checks.orElse(keyMapping, Optional.empty());
+    droppedCasts = Checks.orElse(droppedCasts, Optional.empty());
+  }
+
+  /** Creates a state without dropped casts. */
+  public MeshState(
+      String mesh,
+      MeshKind kind,
+      long epoch,
+      Extent extent,
+      List<Place> agents,
+      Status status,
+      String message,
+      List<StatusRun> statuses,
+      Ranks outOfReach,
+      Ranks stalled,
+      Ranks forced,
+      int subscribers,
+      long stalls,
+      List<MeshEvent> failures,
+      Long forgotten,
+      Optional<LeaseStatus> lease,
+      Optional<Restarts> restarts,
+      Optional<Roll> roll,
+      Optional<DesiredState> desired,
+      Optional<KeyMapping> keyMapping) {
+    this(
+        mesh,
+        kind,
+        epoch,
+        extent,
+        agents,
+        status,
+        message,
+        statuses,
+        outOfReach,
+        stalled,
+        forced,
+        subscribers,
+        stalls,
+        failures,
+        forgotten,
+        lease,
+        restarts,
+        roll,
+        desired,
+        keyMapping,
+        Optional.empty());
   }
 
   /** Creates a state that does not include the desired state. */
@@ -438,5 +488,33 @@ public record MeshState(
       lease = Checks.require("lease-ms", lease);
       left = List.copyOf(Checks.orElse(left, List.of()));
     }
+  }
+
+  /** Returns a copy for the answer to a command during which that many casts were dropped. */
+  public MeshState withDroppedCasts(long casts) {
+    return casts == 0
+        ? this
+        : new MeshState(
+            mesh,
+            kind,
+            epoch,
+            extent,
+            agents,
+            status,
+            message,
+            statuses,
+            outOfReach,
+            stalled,
+            forced,
+            subscribers,
+            stalls,
+            failures,
+            forgotten,
+            lease,
+            restarts,
+            roll,
+            desired,
+            keyMapping,
+            Optional.of(casts));
   }
 }

@@ -138,6 +138,16 @@ public final class Payloads {
     }
   }
 
+  /** The copy of {@code body} that a local consumer would get. */
+  public Object copy(Object body) {
+    MessageCodec<?, ?> codec = codecs.localFor(body);
+    try {
+      return body == null ? null : TRANSFORM.invoke(codec, body);
+    } catch (Throwable failure) {
+      throw codecFailed(codec, failure);
+    }
+  }
+
   private MessageCodec<?, ?> named(String name) {
     MessageCodec<?, ?> codec = codecs.named(name);
     if (codec == null) {

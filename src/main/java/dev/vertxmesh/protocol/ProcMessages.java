@@ -380,6 +380,7 @@ public final class ProcMessages {
    * @param stopDeadline for {@code replace-actors}: how long the predecessors may take to stop; the
    *     proc's setting if absent
    * @param maxWorkerExecuteTime how long a handler on a worker or virtual thread may run
+   * @param singleton true for a cluster singleton, which is never abandoned
    */
   public record SpawnActors(
       String mesh,
@@ -396,7 +397,8 @@ public final class ProcMessages {
       Optional<Integer> inbox,
       Optional<UpdateOrder> updateOrder,
       @JsonProperty("stop-deadline-ms") Optional<Duration> stopDeadline,
-      @JsonProperty("max-worker-execute-time-ms") Optional<Duration> maxWorkerExecuteTime)
+      @JsonProperty("max-worker-execute-time-ms") Optional<Duration> maxWorkerExecuteTime,
+      Optional<Boolean> singleton)
       implements Order {
 
     /** The default inbox capacity, which a healthy application never reaches. */
@@ -419,12 +421,56 @@ public final class ProcMessages {
       threading = Checks.orElse(threading, Threading.EVENT_LOOP);
     }
 
+    /** Creates a request for actors that are no singleton. */
+    public SpawnActors(
+        String mesh,
+        long epoch,
+        String controller,
+        Duration lease,
+        Extent extent,
+        Ranks ranks,
+        long incarnation,
+        String type,
+        JsonObject config,
+        Threading threading,
+        Optional<EscapeAction> onEscape,
+        Optional<Integer> inbox,
+        Optional<UpdateOrder> updateOrder,
+        Optional<Duration> stopDeadline,
+        Optional<Duration> maxWorkerExecuteTime) {
+      this(
+          mesh,
+          epoch,
+          controller,
+          lease,
+          extent,
+          ranks,
+          incarnation,
+          type,
+          config,
+          threading,
+          onEscape,
+          inbox,
+          updateOrder,
+          stopDeadline,
+          maxWorkerExecuteTime,
+          Optional.empty());
+    }
+
     /**
      * A number above that of every earlier incarnation of these ranks, even in earlier meshes of
      * the same name.
      */
     public long fencingToken() {
       return epoch * 1_000 + incarnation;
+    }
+
+    public boolean startsFirst() {
+      return updateOrder.equals(Optional.of(UpdateOrder.START_FIRST));
+    }
+
+    public boolean runsSingleton() {
+      return singleton.orElse(false);
     }
   }
 

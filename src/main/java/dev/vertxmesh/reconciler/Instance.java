@@ -15,6 +15,10 @@ public record Instance(
   /** Stands in for the instance of a rank that was never started. */
   static final Instance NONE = new Instance(Member.NONE, 0, 0, Status.STOPPED, Optional.empty());
 
+  /** The stop of an instance that its proc undeploys without being asked. */
+  private static final Optional<Stop> UNRELEASED =
+      Optional.of(Stop.graceful("it has terminated", 0));
+
   /** Whether it runs, or may be about to. */
   public boolean isAlive() {
     return !status.isTerminated();
@@ -31,6 +35,15 @@ public record Instance(
   /** The same instance, after a later run of its host has adopted it. */
   public Instance on(Member successor) {
     return new Instance(successor, version, incarnation, status, stop);
+  }
+
+  /** The same instance after its termination, while its proc is undeploying it. */
+  Instance unreleased() {
+    return new Instance(member, version, incarnation, Status.STOPPING, UNRELEASED);
+  }
+
+  boolean isUnreleased() {
+    return stop.equals(UNRELEASED);
   }
 
   Instance with(Status observed) {

@@ -200,6 +200,7 @@ final class Observations {
 
   private static boolean hasTerminated(Report report) {
     return report.status().isTerminated()
+        && report.evidence() != Evidence.UNRELEASED
         && report.evidence() != Evidence.LOST
         && report.evidence() != Evidence.UNCONFIRMED;
   }
@@ -235,6 +236,9 @@ final class Observations {
   private void suspect(Ranks ranks, Instance instance, Report report) {
     if (report.evidence() == Evidence.UNCONFIRMED) {
       draft.retire(ranks, instance, Stop.killed("it did not start in time"));
+    } else if (report.evidence() == Evidence.UNRELEASED) {
+      // This need not be stored first: a successor that lacks it also lacks the termination.
+      draft.leftovers.add(new Placed(ranks, instance.unreleased()));
     } else if (report.evidence() == Evidence.LOST) {
       // A start that was not acknowledged is not sent again: a poll shows what became of it.
       boolean unsent = kept.covers(instance) && instance.status() == Status.NOT_EXIST;

@@ -51,7 +51,23 @@ public record Observed(
       long incarnation,
       Status status,
       Optional<MeshEvent> end,
-      Evidence evidence) {}
+      Evidence evidence) {
+
+    /** Marks the termination of those of its ranks that are {@code unreleased} as such. */
+    public List<Report> splitAt(Ranks unreleased) {
+      if (!status.isTerminated() || !ranks.intersects(unreleased)) {
+        return List.of(this);
+      }
+      Report held =
+          new Report(
+              ranks.intersect(unreleased), member, incarnation, status, end, Evidence.UNRELEASED);
+      return held.ranks.equals(ranks)
+          ? List.of(held)
+          : List.of(
+              held,
+              new Report(ranks.minus(unreleased), member, incarnation, status, end, evidence));
+    }
+  }
 
   /** How much a report proves. */
   public enum Evidence {
@@ -61,6 +77,8 @@ public record Observed(
      * As {@link #REPORTED}, but newer than the assignments, so an unknown instance really exists.
      */
     CURRENT,
+    /** The actor has terminated, and its proc is still undeploying it. */
+    UNRELEASED,
     /** The member has refused the start. */
     REFUSED,
     /** The member cannot start anything at present. */

@@ -56,6 +56,7 @@ public record Plan(
    */
   public List<Placed> steps() {
     return assignments.instances().stream()
+        .filter(placed -> !placed.instance().isUnreleased())
         .filter(
             placed ->
                 placed.instance().stop().isPresent()

@@ -187,10 +187,14 @@ final class Starts {
 
   /** Ranks that are restarted together all stop before the first one starts. */
   private boolean isLockStepped() {
-    return draft.policy.restart().scope() == Restart.Scope.ALL
-        && !draft
-            .ranks(slot -> slot.is(Reason.FAILURE) && isWaiting(slot) && slot.current().isAlive())
-            .isEmpty();
+    if (draft.policy.restart().scope() != Restart.Scope.ALL) {
+      return false;
+    }
+    Ranks stopping =
+        draft
+            .ranks(slot -> slot.current().isAlive())
+            .union(draft.leftoverRanks(Instance::isUnreleased));
+    return draft.ranks(slot -> slot.is(Reason.FAILURE) && isWaiting(slot)).intersects(stopping);
   }
 
   /** A proc that is shutting down has no actors left; one on a lost host may have. */

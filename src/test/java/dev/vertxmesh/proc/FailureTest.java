@@ -336,6 +336,7 @@ class FailureTest {
         .flatMap(report -> report.states().stream())
         .map(RankReport::state)
         .filter(state -> state.status().isTerminated())
+        .distinct()
         .toList();
   }
 

@@ -10,14 +10,16 @@ import java.time.Duration;
  *
  * @param forAnswers how long they may spend on open requests
  */
-record ActorStop(Cause cause, Duration forAnswers) {
+record ActorStop(Cause cause, Duration deadline, Duration forAnswers) {
 
   static ActorStop graceful(String reason, Duration deadline) {
     return new ActorStop(
-        Cause.of(DetectedBy.REQUEST, "asked to stop: " + reason), Deadlines.forAnswers(deadline));
+        Cause.of(DetectedBy.REQUEST, "asked to stop: " + reason),
+        deadline,
+        Deadlines.forAnswers(deadline));
   }
 
   static ActorStop atOnce(Cause cause) {
-    return new ActorStop(cause, Duration.ZERO);
+    return new ActorStop(cause, FakeActor.STOP_TIMEOUT, Duration.ZERO);
   }
 }

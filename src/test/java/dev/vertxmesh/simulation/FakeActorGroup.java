@@ -2,6 +2,8 @@ package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.proc.lifecycle.Handover;
+import dev.vertxmesh.proc.lifecycle.Lifecycle.Unprocessed;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.AgentMessages.StopRanks;
 import dev.vertxmesh.protocol.ErrorCode;
@@ -10,6 +12,7 @@ import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.runtime.StateReporter;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.simulation.WorkCheck.Cast;
 import dev.vertxmesh.verdict.Evidence;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -32,6 +35,8 @@ final class FakeActorGroup {
   private final Consumer<FakeActorGroup> onSettled;
   private final StateReporter reporter;
   private final List<FakeActor> live = new ArrayList<>();
+  private final List<FakeActor> unreleased = new ArrayList<>();
+  private final Handover<Cast> handover;
   private final List<Replacement> replacements = new ArrayList<>();
 
   /** The actors that are reported, by rank. */
@@ -41,6 +46,7 @@ final class FakeActorGroup {
   private boolean reportDue;
   private boolean settled;
   private boolean failed;
+  private boolean closed;
 
   private record Replacement(Ranks ranks, long incarnation, Future<Void> outcome) {}
 
@@ -51,6 +57,7 @@ final class FakeActorGroup {
     this.mesh = mesh;
     this.epoch = epoch;
     this.onSettled = onSettled;
+    this.handover = new Handover<>(proc.jvm, proc.agent.controller, this::reportSoon);
     this.reporter =
         new StateReporter(
             proc.transport,
@@ -61,6 +68,15 @@ final class FakeActorGroup {
 
   List<FakeActor> live() {
     return List.copyOf(live);
+  }
+
+  /** Completes once no terminated instance keeps a successor of {@code ranks} from starting. */
+  Future<?> released(Ranks ranks) {
+    return Future.join(
+        unreleased.stream()
+            .filter(actor -> actor.blocksSuccessor() && ranks.contains(actor.instance.rank))
+            .map(FakeActor::released)
+            .toList());
   }
 
   boolean isSettled() {
@@ -108,6 +124,9 @@ final class FakeActorGroup {
             .mapToObj(rank -> new FakeActor(proc, spawn, rank, this::onChange))
             .toList();
     live.addAll(actors);
+    unreleased.addAll(actors);
+    actors.forEach(actor -> actor.released().onSuccess(done -> unreleased.remove(actor)));
+    closed = false;
     settled = false;
     return actors;
   }
@@ -161,6 +180,15 @@ final class FakeActorGroup {
     covered(request).forEach(actor -> actor.stop(stop));
   }
 
+  /** Completes when all actors are released, and their inboxes are accounted for. */
+  Future<?> stopAll(ActorStop stop) {
+    closed = true;
+    List<FakeActor> actors = List.copyOf(unreleased);
+    actors.forEach(actor -> actor.stop(stop));
+    return Future.join(
+        handover.discardAll(), Future.join(actors.stream().map(FakeActor::released).toList()));
+  }
+
   void kill(StopRanks request) {
     covered(request).forEach(actor -> actor.kill(request.reason()));
   }
@@ -180,7 +208,13 @@ final class FakeActorGroup {
             .filter(actor -> wanted.test(actor.instance.rank))
             .map(FakeActor::report)
             .map(report -> proc.agent.isMigrating() ? report.moving() : report);
-    return new StateReport(mesh, proc.id, Optional.of(epoch), true, RankReport.together(states));
+    int[] blocking =
+        current.keySet().stream()
+            .mapToInt(rank -> rank)
+            .filter(rank -> wanted.test(rank) && current.get(rank).blocksSuccessor())
+            .toArray();
+    return new StateReport(mesh, proc.id, Optional.of(epoch), true, RankReport.together(states))
+        .withUnreleased(Ranks.of(blocking));
   }
 
   Traffic traffic(boolean withEvidence) {
@@ -217,13 +251,37 @@ final class FakeActorGroup {
 
   private void onChange(FakeActor actor) {
     Instance instance = actor.instance;
-    if (!instance.isLive()) {
-      live.remove(actor);
+    if (!instance.isLive() && live.remove(actor)) {
+      keepInbox(actor);
     }
     if (current.get(instance.rank) == actor) {
       unreported = unreported.union(Ranks.of(instance.rank));
       failed |= instance.status().isFailure();
+      if (instance.isRunning()) {
+        handover.handOver(
+            Ranks.of(instance.rank),
+            (rank, inbox) -> inbox.forEach(cast -> actor.deliver(new Cast(cast.number))));
+      }
     }
+    reportSoon();
+  }
+
+  private void keepInbox(FakeActor actor) {
+    Unprocessed<Cast> rest = actor.lifecycle.reclaimInbox();
+    if (!rest.isEmpty()) {
+      int rank = actor.instance.rank;
+      Ranks replaced = current.get(rank) == actor ? Ranks.none() : Ranks.of(rank);
+      actor.holdUntil(
+          handover.accept(
+              actor.spawn,
+              actor.report().state().event().orElseThrow(),
+              Map.of(rank, rest),
+              replaced,
+              !closed));
+    }
+  }
+
+  private void reportSoon() {
     settled = false;
     if (!reportDue) {
       reportDue = true;
@@ -238,13 +296,13 @@ final class FakeActorGroup {
     if (!changed.isEmpty()) {
       reporter.changed(mesh, changed);
     }
-    if (live.isEmpty()) {
+    if (unreleased.isEmpty()) {
       reporter.quiet().onSuccess(reported -> settle());
     }
   }
 
   private void settle() {
-    if (!settled && !reportDue && live.isEmpty()) {
+    if (!settled && !reportDue && unreleased.isEmpty() && handover.isEmpty()) {
       settled = true;
       onSettled.accept(this);
     }

@@ -6,6 +6,7 @@ import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.proc.lifecycle.ControllerCalls;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.GetStates;
@@ -42,6 +43,7 @@ import java.util.function.Function;
 final class FakeProcAgent {
 
   final LeaseMonitor leases;
+  final ControllerCalls controller;
 
   private final Proc proc;
   private final SpawnProcs own;
@@ -55,6 +57,12 @@ final class FakeProcAgent {
   FakeProcAgent(Proc proc) {
     this.proc = proc;
     this.own = proc.request;
+    this.controller =
+        new ControllerCalls(
+            proc.transport,
+            proc.world.settings.get(MeshSettings.NOTICE_TIMEOUT),
+            proc.id,
+            Optional.of(own.controller()));
     this.leases =
         new LeaseMonitor(proc.jvm, proc.world.settingsWith(own.settings()), proc.id, this::onLapse);
     this.endpoint =
@@ -107,7 +115,11 @@ final class FakeProcAgent {
           "ranks " + spawn.ranks() + " are not consecutive ranks of " + spawn.extent());
     }
     Promise<Void> loaded = Promise.promise();
-    proc.jvm.after(proc.world.timeline.between(1, 30), loaded::complete);
+    find(spawn.mesh())
+        .<Future<?>>map(group -> group.released(spawn.ranks()))
+        .orElseGet(Future::succeededFuture)
+        .onSuccess(
+            released -> proc.jvm.after(proc.world.timeline.between(1, 30), loaded::complete));
     return pending
         .until(spawn.mesh(), spawn.epoch(), spawn.incarnation(), spawn.ranks(), loaded.future())
         .compose(type -> isRepeated(spawn) ? Future.succeededFuture() : start.apply(spawn));
@@ -234,8 +246,7 @@ final class FakeProcAgent {
     if (lease.mesh().equals(own.mesh())) {
       stopSilently(cause);
     } else {
-      find(lease.mesh())
-          .ifPresent(group -> group.live().forEach(actor -> actor.stop(ActorStop.atOnce(cause))));
+      find(lease.mesh()).ifPresent(group -> group.stopAll(ActorStop.atOnce(cause)));
     }
   }
 
@@ -255,16 +266,18 @@ final class FakeProcAgent {
     proc.instance.isOrphaned |= !stopping && !requested;
     stopping = true;
     proc.instance.enter(Status.STOPPING);
-    List<FakeActor> actors = liveActors();
-    actors.forEach(actor -> actor.stop(stop));
+
     Duration patience = proc.world.settings.get(MeshSettings.NOTICE_TIMEOUT);
-    Future.join(actors.stream().map(FakeActor::terminated).toList())
+    Future.join(groups.values().stream().map(group -> group.stopAll(stop)).toList())
         .compose(stopped -> proc.jvm.within(patience, "the last reports", reported()))
         .onComplete(
             reported ->
                 proc.jvm.after(
                     proc.world.timeline.between(20, 300),
-                    () -> proc.exit(requested && !hasFailedActors() ? 0 : 1)));
+                    () -> {
+                      proc.world.work.onGracefulExit(proc);
+                      proc.exit(requested && !hasFailedActors() ? 0 : 1);
+                    }));
   }
 
   private Future<?> reported() {

@@ -44,6 +44,12 @@ final class Instance {
   /** Of a proc: whether it has given up on a host that is gone. */
   boolean endsWithHost;
 
+  /** Of an actor: whether it was killed, or its proc has announced that it may still run. */
+  boolean isAbandoned;
+
+  /** Of an actor: how long its blocked handlers and its stop() can delay its undeployment. */
+  long slowMillis;
+
   private Status status = Status.NOT_EXIST;
   private long readyAt = NEVER;
   private long endedAt = NEVER;

@@ -106,12 +106,17 @@ final class InstanceCheck {
     }
   }
 
-  /** A frozen process counts from one lease check after it resumes. */
+  static boolean bothCount(Instance one, Instance other) {
+    return Math.max(countsFrom(one), countsFrom(other)) <= one.proc.world.timeline.now();
+  }
+
+  /** A frozen process counts from one lease check and one stop after it resumes. */
   private static long countsFrom(Instance instance) {
     Proc proc = instance.proc;
     return proc.jvm.resumesAt()
         + HeldLeases.interval(proc.request.lease()).toMillis()
-        + STOP_MILLIS;
+        + STOP_MILLIS
+        + instance.slowMillis;
   }
 
   private void checkToken(Instance instance, long time) {

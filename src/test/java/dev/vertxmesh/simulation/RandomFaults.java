@@ -52,6 +52,26 @@ final class RandomFaults {
     }
   }
 
+  /** Gives an actor a slow stop, a full inbox or a blocked handler, and may let it throw. */
+  void burdenActor() {
+    any(
+        world.actors().stream().filter(actor -> actor.instance.isRunning()).toList(),
+        actor -> {
+          Duration stop = timeline.between(0, timeline.pick(List.of(1, 4_000, 15_000)));
+          Duration block = timeline.between(0, timeline.pick(List.of(1, 1, 8_000, 40_000)));
+          int casts = timeline.pick(List.of(0, 10, 150));
+          world.history.step(
+              "%s blocks for %s, has %s casts, and takes %s to stop"
+                  .formatted(actor.instance, block, casts, stop));
+          actor.slowDownStop(stop);
+          actor.block(block);
+          actor.flood(casts);
+          if (timeline.chance(0.4)) {
+            faults.fail(actor);
+          }
+        });
+  }
+
   /** A fault that keeps hosts or procs from reaching each other. */
   void injectSevere() {
     Machine machine = timeline.pick(world.machines());

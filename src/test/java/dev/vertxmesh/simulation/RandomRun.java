@@ -19,13 +19,17 @@ import java.util.function.Supplier;
 /**
  * One seed: a random setup, random commands and faults, a recovery, convergence, and a last
  * failover. Of twenty seeds, eleven command meshes, six deploy a service, two reuse a stopped name,
- * and one has owned meshes.
+ * and one has owned meshes. In four of the eleven the actors are slow, and in two of those the mesh
+ * is a singleton.
  */
 final class RandomRun {
 
   private static final int MOST_STEPS = 10;
   private static final double DISK_LOSS = 0.1;
   private static final double OUTDATED_DISK = 0.25;
+
+  private static final int SLOW_ACTORS = 4;
+  private static final int SLOW_SINGLETON = 6;
 
   final World world;
   private final Timeline timeline;
@@ -45,7 +49,7 @@ final class RandomRun {
         case 0, 5, 7 -> deployService();
         case 3 -> reuseName();
         case 9 -> {
-          if (Math.floorMod(seed, 20) == 9) {
+          if (Math.floorMod(seed, 20) == 19) {
             ownMeshes();
           } else {
             commandMeshes();
@@ -60,7 +64,7 @@ final class RandomRun {
   }
 
   private void commandMeshes() {
-    new RandomSetup(world).apply();
+    new RandomSetup(world, Math.floorMod(seed, 10) == SLOW_SINGLETON).apply();
     boolean persistent = world.intent(Spec.POOL).isPersistent();
     RandomFaults faults = new RandomFaults(world, persistent, this::spawnAgain);
     RandomCommands commands = new RandomCommands(world);
@@ -69,7 +73,9 @@ final class RandomRun {
       faults.startFromOutdatedDisk();
     }
     faults.recover(DISK_LOSS);
+    world.await("idle actors", () -> world.actors().stream().allMatch(FakeActor::isIdle));
     Convergence.await(world);
+    world.await("every cast to be processed or counted", world.work::isSettled);
 
     boolean anyFailed = false;
     for (Intent intent : world.intents()) {
@@ -248,6 +254,9 @@ final class RandomRun {
       world.becomeReliable();
     }
     for (int steps = timeline.random.nextInt(2, MOST_STEPS + 1); steps > 0; steps--) {
+      if (List.of(SLOW_ACTORS, SLOW_SINGLETON).contains(Math.floorMod(seed, 10))) {
+        faults.burdenActor();
+      }
       if (!timeline.chance(faultShare)) {
         BooleanSupplier answered = command.get();
         if (!timeline.chance(overlap)) {

@@ -22,7 +22,7 @@ class RandomRunsTest {
 
   @Test
   void invariantsHoldForOneSeedOfEachKind() {
-    Batch batch = Batch.of(LongStream.rangeClosed(1, 10).toArray());
+    Batch batch = Batch.of(LongStream.rangeClosed(10, 19).toArray());
 
     assertThat(batch.hasFailures()).withFailMessage(batch::report).isFalse();
   }

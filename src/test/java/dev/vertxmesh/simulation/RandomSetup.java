@@ -14,8 +14,10 @@ final class RandomSetup {
   private final Timeline timeline;
   private final long leaseMillis;
   private final boolean persistent;
+  private final boolean singleton;
 
-  RandomSetup(World world) {
+  RandomSetup(World world, boolean singleton) {
+    this.singleton = singleton;
     this.world = world;
     this.timeline = world.timeline;
     this.persistent = timeline.chance(0.5);
@@ -29,6 +31,17 @@ final class RandomSetup {
     if (timeline.chance(0.25)) {
       world.startApplication();
     }
+    if (singleton) {
+      spawn(Spec.pool(0).with("replicas", 1).fastFailover().forever());
+      spawn(Spec.actors("shop").forever());
+    } else {
+      spawnMeshes(grows);
+    }
+    world.snapshots.take();
+    HOSTS.stream().filter(name -> world.host(name) == null).forEach(world::start);
+  }
+
+  private void spawnMeshes(boolean grows) {
     boolean allStartFirst = timeline.chance(0.2);
     Spec pool = grows ? Spec.pool(0).with("replicas", timeline.random.nextInt(2, 4)) : pool();
     spawn(allStartFirst && timeline.chance(0.5) ? pool.startFirst() : pool);
@@ -36,8 +49,6 @@ final class RandomSetup {
     if (timeline.chance(0.3)) {
       spawn(actors("cart", allStartFirst));
     }
-    world.snapshots.take();
-    HOSTS.stream().filter(name -> world.host(name) == null).forEach(world::start);
   }
 
   private void limit(Machine machine) {

@@ -1,5 +1,6 @@
 package dev.vertxmesh.simulation;
 
+import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.Json;
 import io.vertx.core.json.JsonArray;
@@ -69,6 +70,11 @@ final class Spec {
 
   Spec ownedBy(Inbox owner) {
     return ownedBy(owner, 0);
+  }
+
+  /** The restart policy of a singleton. */
+  Spec forever() {
+    return with("restart", Restart.always().forever().toString());
   }
 
   Spec startFirst() {

@@ -7,7 +7,7 @@ final class Violation extends AssertionError {
   private static final long serialVersionUID = 1L;
 
   enum Invariant {
-    SINGLE_INSTANCE("1. A stop-first rank never has two live instances"),
+    SINGLE_INSTANCE("1. A stop-first rank never has two instances that work"),
     RISING_TOKENS("2. Each new instance has a higher fencing token"),
     STAYS_STOPPED("3. A stopped rank stays stopped, and nothing runs outside the extent"),
     TRUE_SUCCESS("4. What a successful command reports is true"),
@@ -18,6 +18,7 @@ final class Violation extends AssertionError {
     KEEPS_SERVING(
         "9. A healthy start-first replica is ended only by a command, a drain or a ready replacement"),
     ORPHANS("10. An orphan is cleaned up, and a mesh whose controller is in reach is not"),
+    INBOX("11. A confirmed cast is processed once and in order, or is counted as dropped"),
     NO_EXCEPTION("No exception escapes");
 
     final String text;

@@ -26,7 +26,7 @@ final class World {
   /** The first run of host a, which founds the cluster. */
   static final String FIRST_NODE = "a1";
 
-  private static final Settings DEFAULTS = Settings.of(SettingsLayer.commandLine(Map.of()));
+  static final Settings DEFAULTS = Settings.of(SettingsLayer.commandLine(Map.of()));
   private static final Map<Map<String, String>, Settings> PROC_SETTINGS = new ConcurrentHashMap<>();
   private static final Duration PATIENCE = Duration.ofMinutes(5);
 
@@ -34,6 +34,7 @@ final class World {
   final Migrations migrations = new Migrations(this);
   final Snapshots snapshots = new Snapshots(this);
   final Rollbacks rollbacks = new Rollbacks(this);
+  final WorkCheck work = new WorkCheck(this);
   final Timeline timeline;
   final History history;
   final Network network;
@@ -71,7 +72,8 @@ final class World {
     InstanceCheck starts = new InstanceCheck(this);
     BudgetCheck budgets = new BudgetCheck(this);
     network.onSent = starts::onSent;
-    network.onSent = network.onSent.andThen(budgets::onSent).andThen(rollbacks::onSent);
+    network.onSent =
+        network.onSent.andThen(budgets::onSent).andThen(rollbacks::onSent).andThen(work::onSent);
     instances.watch(rollbacks::onChange);
     check(starts::onChange);
     check(budgets::onChange);

@@ -38,6 +38,7 @@ public final class EventLog {
           Kind.MOVING,
           Kind.MOVED,
           Kind.GAVE_UP,
+          Kind.OTHER,
           Kind.ENDED);
 
   private final String mesh;

@@ -12,6 +12,7 @@ import dev.vertxmesh.protocol.ControllerMessages.Subscribe;
 import dev.vertxmesh.protocol.ControllerMessages.SubscriberCount;
 import dev.vertxmesh.protocol.ControllerMessages.Unsubscribe;
 import dev.vertxmesh.protocol.Endpoint;
+import dev.vertxmesh.protocol.LifecycleMessages.Incident;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +47,7 @@ public record EventQueries(
             MeshQuery.class,
             query ->
                 answer(query.mesh(), () -> new SubscriberCount(publisher.subscribers().count())))
+        .on(Action.REPORT_INCIDENT, Incident.class, events::onIncident)
         .on(Action.RENEW, MeshQuery.class, query -> answer(query.mesh(), owner::renew));
   }
 

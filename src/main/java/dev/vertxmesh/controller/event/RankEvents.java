@@ -12,6 +12,8 @@ import dev.vertxmesh.model.Notice;
 import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.ActionConsumer.Ack;
+import dev.vertxmesh.protocol.LifecycleMessages.Incident;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.reconciler.Assignments;
 import dev.vertxmesh.reconciler.Assignments.Placed;
@@ -22,6 +24,7 @@ import dev.vertxmesh.reconciler.Rollout;
 import dev.vertxmesh.reconciler.Slot;
 import dev.vertxmesh.runtime.Traces;
 import dev.vertxmesh.service.Advice;
+import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -51,6 +54,7 @@ public final class RankEvents {
 
   private Ranks unreachable = Ranks.none();
   private Ranks forced = Ranks.none();
+  private long droppedCasts;
 
   /** The trace of the latest termination of a rank. */
   private Optional<String> trace = Optional.empty();
@@ -270,6 +274,23 @@ public final class RankEvents {
       }
       publisher.logLater(Level.WARN, ranks.named() + ": " + event);
     }
+  }
+
+  /** Publishes an incident of this mesh. One of the actors on these procs is only counted. */
+  Future<Ack> onIncident(Incident incident) {
+    MeshEvent event = incident.event();
+    droppedCasts += event.cause().dropped().orElse(0);
+    boolean own = event.mesh().equals(scope.mesh()) && incident.epoch() == scope.epoch();
+    if (own && mesh.isUp() && mesh.phase() != Phase.ENDED) {
+      owner.send(publisher.publish(event));
+      publisher.logLater(Level.WARN, event.ranks().named() + ": " + event.event());
+    }
+    return Future.succeededFuture(Ack.YES);
+  }
+
+  /** How many dropped casts were reported to this controller. */
+  public long droppedCasts() {
+    return droppedCasts;
   }
 
   private Ranks alive() {

@@ -23,6 +23,7 @@ import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.AgentMessages.StreamStates;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.Endpoint;
+import dev.vertxmesh.protocol.LifecycleMessages.FindSuccessors;
 import dev.vertxmesh.protocol.ProcListing;
 import dev.vertxmesh.reconciler.Assignments;
 import dev.vertxmesh.reconciler.Assignments.Assignment;
@@ -92,6 +93,10 @@ final class ActorObserver implements MemberObserver {
   public void serve(Endpoint endpoint) {
     endpoint
         .on(Action.FOLLOW_PROCS, ProcListing.class, follower::onListing)
+        .on(
+            Action.FIND_SUCCESSORS,
+            FindSuccessors.class,
+            new SuccessorFinder(mesh, loop, procs)::find)
         .on(Action.LEAVE_HOST, LeaveHost.class, follower::onLeaveHost);
   }
 

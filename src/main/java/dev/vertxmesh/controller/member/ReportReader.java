@@ -44,8 +44,10 @@ public record ReportReader(MeshView mesh, PlanLoop loop, RankEvents events) {
     Member member = found.get();
     boolean current = poll.filter(one -> one.terminations() == mesh.terminations()).isPresent();
     List<Report> reports = new ArrayList<>(superseded(member, report));
+    Ranks unreleased = report.unreleased().orElseGet(Ranks::none);
     for (RankReport state : report.all()) {
-      read(member, state, current ? Evidence.CURRENT : Evidence.REPORTED).ifPresent(reports::add);
+      read(member, state, current ? Evidence.CURRENT : Evidence.REPORTED)
+          .ifPresent(one -> reports.addAll(one.splitAt(unreleased)));
     }
     if (poll.isEmpty() || mesh.phase() == Phase.STARTING) {
       loop.observe(reports);

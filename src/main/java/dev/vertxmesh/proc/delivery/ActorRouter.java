@@ -8,11 +8,15 @@ import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.proc.lifecycle.Lifecycle;
+import dev.vertxmesh.proc.lifecycle.Lifecycle.Unprocessed;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ActorFailures;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.InternalMessages;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.Outcome.Kind;
+import dev.vertxmesh.protocol.Payloads;
 import dev.vertxmesh.protocol.ProcMessages.AskReply;
 import dev.vertxmesh.protocol.ReplyFailures;
 import io.vertx.core.Context;
@@ -30,10 +34,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 
 /**
- * Delivers casts and asks to the inboxes of actors. When an actor terminates, its open asks fail at
- * once. Belongs to the agent's event loop.
+ * Delivers casts and asks to the inboxes of actors. When an actor terminates, the asks that it has
+ * begun fail at once, and the other messages are left to its successor. Belongs to the agent's
+ * event loop.
  */
 public final class ActorRouter {
 
@@ -46,13 +52,20 @@ public final class ActorRouter {
   private final Context context;
   private final String proc;
   private final Inboxes inboxes;
+  private final Payloads payloads;
   private final Function<String, ? extends Recipients> meshes;
 
-  /** The actors that have not answered all asks, by inbox address. */
-  private final Map<String, OpenAsks> asked = new HashMap<>();
+  /** The actors that have not answered all asks. */
+  private final Map<Lifecycle<Envelope>, OpenAsks> asked = new HashMap<>();
 
   /** One incarnation of a rank. */
-  record Actor(Ranks rank, String address, boolean starting) {}
+  record Actor(Ranks rank, String address, Lifecycle<Envelope> lifecycle, boolean starting) {
+
+    static Actor of(Recipients mesh, int rank, boolean starting) {
+      return new Actor(
+          Ranks.range(rank, rank + 1), mesh.address(rank), mesh.lifecycle(rank), starting);
+    }
+  }
 
   /**
    * Where a message to some ranks goes; valid during the current event loop turn.
@@ -62,7 +75,7 @@ public final class ActorRouter {
    */
   record Route(String mesh, int inbox, List<Actor> actors, List<Outcome> returned) {}
 
-  private record OpenAsks(String mesh, Actor actor, Set<Delivery> asks) {}
+  private record OpenAsks(String mesh, Actor actor, Set<Envelope> asks) {}
 
   /** {@code meshes} returns null for a mesh that is not here. */
   public ActorRouter(
@@ -73,7 +86,12 @@ public final class ActorRouter {
     this.context = context;
     this.proc = proc;
     this.inboxes = inboxes;
+    this.payloads = new Payloads(context.owner());
     this.meshes = meshes;
+  }
+
+  Payloads payloads() {
+    return payloads;
   }
 
   Route route(String mesh, Ranks ranks) {
@@ -88,7 +106,11 @@ public final class ActorRouter {
     if (!here.isAllRunning()) {
       List<RankReport> states = here.report(ranks).states();
       starting = ranksIn(states, Status.INITIALIZING);
-      open = starting.union(ranksIn(states, Status.RUNNING));
+      Ranks inheriting = starting.intersect(here.inheriting());
+      open = starting.minus(inheriting).union(ranksIn(states, Status.RUNNING));
+      if (!inheriting.isEmpty()) {
+        returned.add(starting(inheriting));
+      }
       returned.addAll(unavailable(mesh, states));
     }
     if (!elsewhere.isEmpty()) {
@@ -97,8 +119,7 @@ public final class ActorRouter {
     List<Actor> actors = new ArrayList<>();
     for (Ranks.Run run : open.runs()) {
       for (int rank = run.start(); rank < run.end(); rank++) {
-        actors.add(
-            new Actor(Ranks.range(rank, rank + 1), here.address(rank), starting.contains(rank)));
+        actors.add(Actor.of(here, rank, starting.contains(rank)));
       }
     }
     return new Route(mesh, here.inbox(), actors, returned);
@@ -162,53 +183,81 @@ public final class ActorRouter {
   }
 
   private boolean isBusy(Actor actor, int inbox) {
-    return inboxes.waiting(actor.address()) >= inbox || unansweredAt(actor.address()) >= inbox;
+    return inboxes.waiting(actor.address()) >= inbox || unansweredAt(actor) >= inbox;
   }
 
   private void send(String mesh, Actor actor, Delivery delivery) {
     try {
+      Envelope envelope = new Envelope(actor.rank(), delivery);
       if (delivery.isAsk()) {
-        ask(mesh, actor, delivery);
+        ask(mesh, actor, envelope);
       } else {
-        cast(actor, delivery);
+        cast(actor, envelope)
+            .onSuccess(
+                accepted -> {
+                  Outcome outcome =
+                      Outcome.of(accepted ? Kind.ACCEPTED : Kind.NO_CONSUMER, actor.rank());
+                  delivery.add(!accepted && actor.starting() ? outcome.asReturned() : outcome);
+                });
       }
     } catch (IllegalArgumentException undecodable) {
       // An actor that is starting may not have registered its codec yet.
       delivery.add(
           actor.starting()
-              ? starting(actor)
+              ? starting(actor.rank())
               : Outcome.failed(FailureKind.CODEC, undecodable.getMessage())
                   .at(actor.rank())
                   .notDelivered());
     }
   }
 
-  private void cast(Actor actor, Delivery cast) {
-    context
-        .owner()
-        .eventBus()
-        .sender(actor.address(), cast.options())
-        .write(cast.body())
-        .onComplete(
-            (written, failure) -> {
-              Outcome outcome =
-                  Outcome.of(failure == null ? Kind.ACCEPTED : Kind.NO_CONSUMER, actor.rank());
-              cast.add(failure != null && actor.starting() ? outcome.asReturned() : outcome);
-            });
+  /**
+   * Sends a successor what its predecessor has not begun.
+   *
+   * @return how many casts are lost, because the successor does not consume its inbox
+   */
+  public Future<Integer> redeliver(
+      String mesh, Recipients here, int rank, List<Envelope> inherited) {
+    Actor actor = Actor.of(here, rank, false);
+    List<Future<Boolean>> casts = new ArrayList<>();
+    for (Envelope envelope : inherited) {
+      if (envelope.isCast()) {
+        // It was accepted before, so it is counted towards the limit, but never refused.
+        inboxes.reserve(actor.address(), envelope.bytes());
+        casts.add(cast(actor, new Envelope(envelope)));
+      } else {
+        ask(mesh, actor, new Envelope(envelope));
+      }
+    }
+    return Future.all(casts)
+        .map(all -> (int) casts.stream().filter(cast -> !cast.result()).count());
   }
 
-  private void ask(String mesh, Actor actor, Delivery ask) {
+  /** Completes with whether the cast is in the inbox. */
+  private Future<Boolean> cast(Actor actor, Envelope cast) {
+    Future<Void> written =
+        InternalMessages.bus(context.owner()).sender(actor.address(), cast.options()).write(cast);
+    actor.lifecycle().enqueue(cast);
+    return written.transform(
+        result -> Future.succeededFuture(result.succeeded() || !actor.lifecycle().settle(cast)));
+  }
+
+  private void ask(String mesh, Actor actor, Envelope envelope) {
     Future<Message<Object>> replied =
-        context.owner().eventBus().request(actor.address(), ask.body(), ask.options());
+        InternalMessages.bus(context.owner())
+            .request(actor.address(), envelope, envelope.options());
+    actor.lifecycle().enqueue(envelope);
     OpenAsks open =
-        asked.computeIfAbsent(actor.address(), first -> new OpenAsks(mesh, actor, new HashSet<>()));
-    open.asks().add(ask);
+        asked.computeIfAbsent(
+            actor.lifecycle(), first -> new OpenAsks(mesh, actor, new HashSet<>()));
+    open.asks().add(envelope);
     replied.onComplete(
         (reply, failure) -> {
-          if (open.asks().remove(ask)) {
+          if (actor.lifecycle().settle(envelope) && open.asks().remove(envelope)) {
+            Delivery ask = envelope.ask();
             ask.add(failure == null ? replied(actor, ask, reply) : refusal(actor, ask, failure));
             if (open.asks().isEmpty()) {
-              asked.remove(actor.address());
+              asked.remove(actor.lifecycle());
               Optional.ofNullable(meshes.apply(mesh)).ifPresent(Recipients::onAnswer);
             }
           }
@@ -228,7 +277,7 @@ public final class ActorRouter {
     // An actor may reply with the failure of a request of its own, which names another address.
     if (ReplyFailures.isNobodyThere(failure) && text.endsWith(actor.address())) {
       return actor.starting()
-          ? starting(actor)
+          ? starting(actor.rank())
           : Outcome.failed(FailureKind.NO_CONSUMER, NO_CONSUMER).at(actor.rank()).notDelivered();
     }
     if (ReplyFailures.isTimeout(failure)) {
@@ -243,22 +292,34 @@ public final class ActorRouter {
         : Outcome.failed(FailureKind.OTHER, failure.toString()).at(actor.rank());
   }
 
-  private static Outcome starting(Actor actor) {
-    return Outcome.refused(
-            actor.rank(), FailureKind.RANK_DOWN, ErrorCode.CONFLICT.code(), "is starting")
+  private static Outcome starting(Ranks ranks) {
+    return Outcome.refused(ranks, FailureKind.RANK_DOWN, ErrorCode.CONFLICT.code(), "is starting")
         .asReturned();
   }
 
-  /** Fails the open asks of these ranks in the next turn, so that the report leaves first. */
-  public void onEnd(MeshEvent end) {
+  /**
+   * Fails the asks that terminated actors have begun, in the next turn, so that the report leaves
+   * first.
+   *
+   * @return by rank, what they have not begun
+   */
+  public Map<Integer, Unprocessed<Envelope>> onEnd(
+      MeshEvent end, IntFunction<Lifecycle<Envelope>> lifecycles) {
+    Map<Integer, Unprocessed<Envelope>> unprocessed = new LinkedHashMap<>();
     Map<Delivery, Ranks.Builder> lost = new LinkedHashMap<>();
-    for (OpenAsks open : askedOf(end.mesh())) {
-      if (end.ranks().intersects(open.actor().rank())) {
-        for (Delivery ask : open.asks()) {
-          lost.computeIfAbsent(ask, first -> Ranks.builder()).addAll(open.actor().rank());
-        }
+    for (int rank : end.ranks().stream().toArray()) {
+      Lifecycle<Envelope> lifecycle = lifecycles.apply(rank);
+      Unprocessed<Envelope> rest = lifecycle.reclaimInbox();
+      if (!rest.isEmpty()) {
+        unprocessed.put(rank, rest);
+      }
+      OpenAsks open = asked.remove(lifecycle);
+      if (open != null) {
+        rest.messages().forEach(open.asks()::remove);
+        open.asks()
+            .forEach(
+                begun -> lost.computeIfAbsent(begun.ask(), first -> Ranks.builder()).add(rank));
         open.asks().clear();
-        asked.remove(open.actor().address());
       }
     }
     if (!lost.isEmpty()) {
@@ -266,6 +327,7 @@ public final class ActorRouter {
           turn ->
               lost.forEach((ask, ranks) -> ask.add(Outcome.ended(end.withRanks(ranks.build())))));
     }
+    return unprocessed;
   }
 
   /** The ranks of a mesh that have not answered all asks. */
@@ -275,9 +337,9 @@ public final class ActorRouter {
     return ranks.build();
   }
 
-  /** How many asks the actor with that inbox address has not answered. */
-  private int unansweredAt(String address) {
-    OpenAsks open = asked.get(address);
+  /** How many asks the actor has not answered. */
+  private int unansweredAt(Actor actor) {
+    OpenAsks open = asked.get(actor.lifecycle());
     return open == null ? 0 : open.asks().size();
   }
 

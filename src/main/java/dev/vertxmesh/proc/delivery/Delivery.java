@@ -1,6 +1,7 @@
 package dev.vertxmesh.proc.delivery;
 
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Batches;
 import dev.vertxmesh.protocol.Outcome;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -12,7 +13,8 @@ import java.util.Map;
 /** One cast or ask to actors of this proc. Equal outcomes of several actors are reported as one. */
 abstract class Delivery {
 
-  private final DeliveryOptions options = new DeliveryOptions().setLocalOnly(true);
+  private final DeliveryOptions options =
+      new DeliveryOptions().setLocalOnly(true).setCodecName(Batches.DECODED_CODEC);
   private final boolean ask;
   private final Promise<Void> done = Promise.promise();
   private final Map<Outcome, Ranks.Builder> gathered = new LinkedHashMap<>();
@@ -27,7 +29,7 @@ abstract class Delivery {
     }
   }
 
-  /** The body for one actor. */
+  /** A copy of the body for one actor. */
   abstract Object body();
 
   /** The size of the body on the wire; 0 if it is unknown. */
@@ -66,6 +68,12 @@ abstract class Delivery {
     if (open == 0) {
       reportGathered();
     }
+  }
+
+  /** As {@link #add}, without waiting for other actors, so that no later message overtakes it. */
+  final void addAtOnce(Outcome outcome) {
+    add(outcome);
+    reportGathered();
   }
 
   /**

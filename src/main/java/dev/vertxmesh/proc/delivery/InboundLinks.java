@@ -57,7 +57,7 @@ public final class InboundLinks {
   public InboundLinks(Vertx vertx, ActorRouter router) {
     this.router = router;
     this.context = Contexts.eventBus(vertx);
-    this.payloads = new Payloads(context.owner());
+    this.payloads = router.payloads();
   }
 
   /** Handles {@link Action#OPEN_LINK}; the reply says whether the link is open. */
@@ -225,7 +225,7 @@ public final class InboundLinks {
       this.link = link;
       this.number = number;
       this.body = request.body();
-      options().setCodecName(Batches.DECODED_CODEC);
+
       request.headers().forEach(header -> options().addHeader(header.getKey(), header.getValue()));
     }
 

@@ -20,11 +20,13 @@ public final class JsonDelivery extends Delivery {
 
   private static final Pattern MILLISECONDS = Pattern.compile("[1-9][0-9]{0,9}");
 
+  private final ActorRouter router;
   private final Message<Object> message;
   private final List<Outcome> outcomes = new ArrayList<>();
 
-  private JsonDelivery(Message<Object> message, long timeoutMillis) {
+  private JsonDelivery(ActorRouter router, Message<Object> message, long timeoutMillis) {
     super(timeoutMillis);
+    this.router = router;
     this.message = message;
     MultiMap forActors =
         MultiMap.caseInsensitiveMultiMap()
@@ -39,7 +41,7 @@ public final class JsonDelivery extends Delivery {
   }
 
   public static Future<CastReply> cast(ActorRouter router, Message<Object> message) {
-    return new JsonDelivery(message, 0).deliver(router).map(JsonOutcomes::toCastReply);
+    return new JsonDelivery(router, message, 0).deliver().map(JsonOutcomes::toCastReply);
   }
 
   public static Future<AskReply> ask(
@@ -50,10 +52,10 @@ public final class JsonDelivery extends Delivery {
           "header '" + Headers.TIMEOUT_MS + "' must be whole milliseconds, not '" + text + "'");
     }
     long timeout = text == null ? Math.max(1, defaultTimeout.toMillis()) : Long.parseLong(text);
-    return new JsonDelivery(message, timeout).deliver(router).map(JsonOutcomes::toAskReply);
+    return new JsonDelivery(router, message, timeout).deliver().map(JsonOutcomes::toAskReply);
   }
 
-  private Future<List<Outcome>> deliver(ActorRouter router) {
+  private Future<List<Outcome>> deliver() {
     String mesh =
         NameRules.require("header '" + Headers.MESH + "'", message.headers().get(Headers.MESH));
     return router.deliver(router.route(mesh, ranks()), this).map(outcomes);
@@ -74,7 +76,7 @@ public final class JsonDelivery extends Delivery {
 
   @Override
   Object body() {
-    return message.body();
+    return router.payloads().copy(message.body());
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.vertxmesh.proc.delivery;
 
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.proc.lifecycle.Lifecycle;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 
 /** The actors of one mesh on this proc, as the router sees them. */
@@ -14,6 +15,11 @@ public interface Recipients {
 
   /** The inbox address of a local rank. */
   String address(int rank);
+
+  Lifecycle<Envelope> lifecycle(int rank);
+
+  /** The ranks whose next instances must first get the inboxes of their predecessors. */
+  Ranks inheriting();
 
   /** The capacity of each rank's inbox. */
   int inbox();

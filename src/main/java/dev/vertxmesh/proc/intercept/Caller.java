@@ -12,6 +12,8 @@ import java.util.Optional;
  */
 public interface Caller {
 
+  Gate gate();
+
   Endpoints endpoints();
 
   Listeners listeners();

@@ -8,9 +8,13 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A verticle that an actor has deployed, directly or not. Its exceptions go to its parent. */
 final class ChildVerticle implements Deployable, Caller.Descendant {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ChildVerticle.class);
 
   private final Handler<Throwable> toParent;
   private final Caller actor;
@@ -53,12 +57,33 @@ final class ChildVerticle implements Deployable, Caller.Descendant {
   @Override
   public Future<?> deploy(Context own) throws Exception {
     context = Contexts.avoidEventBus(own);
+    actor.gate().onChildStart(context);
     context.exceptionHandler(toParent);
     return SupervisedVertx.call(own, context, () -> actor.startChild(verticle, context));
   }
 
   @Override
   public Future<?> undeploy(Context own) throws Exception {
-    return SupervisedVertx.call(own, context, () -> verticle.undeploy(context));
+    return SupervisedVertx.call(own, context, this::stop);
+  }
+
+  /**
+   * Vert.x does not undeploy a parent whose child fails to stop, but a terminated actor must go.
+   */
+  private Future<?> stop() {
+    Future<?> stopped;
+    try {
+      stopped = actor.gate().awaitStop(verticle.undeploy(context));
+    } catch (Exception failure) {
+      stopped = Future.failedFuture(failure);
+    }
+    return stopped.recover(
+        failure -> {
+          if (actor.gate().lifecycle().admitsWork()) {
+            return Future.failedFuture(failure);
+          }
+          LOG.warn("{} did not stop: {}", verticle.getClass().getName(), failure.toString());
+          return Future.succeededFuture();
+        });
   }
 }

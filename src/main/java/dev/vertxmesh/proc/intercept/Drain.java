@@ -100,14 +100,25 @@ public final class Drain {
     withdraw(spawn.existing(ranks).values(), limit);
   }
 
+  /** Routes no further messages to the consumers of the actors. */
+  public void withdrawConsumers(Ranks ranks) {
+    Collection<Endpoints> leaving = spawn.existing(ranks).values();
+    if (!leaving.isEmpty()) {
+      withdrawConsumers(leaving);
+    }
+  }
+
+  private Future<?> withdrawConsumers(Collection<Endpoints> leaving) {
+    return Registrations.withdraw(
+            vertx.eventBus(),
+            leaving.stream().flatMap(Drain::serving).map(TrackedConsumer::consumer).toList())
+        .onFailure(
+            failure -> LOG.warn("Cannot withdraw the consumers of stopping actors", failure));
+  }
+
   /** Completes when their consumers are withdrawn. */
   private Future<?> withdraw(Collection<Endpoints> leaving, Duration limit) {
-    Future<?> withdrawn =
-        Registrations.withdraw(
-                vertx.eventBus(),
-                leaving.stream().flatMap(Drain::serving).map(TrackedConsumer::consumer).toList())
-            .onFailure(
-                failure -> LOG.warn("Cannot withdraw the consumers of stopping actors", failure));
+    Future<?> withdrawn = withdrawConsumers(leaving);
     List<TrackedServer> servers =
         leaving.stream().flatMap(endpoints -> endpoints.servers().stream()).toList();
     servers.forEach(TrackedServer::markDraining);

@@ -17,8 +17,12 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.ServerSSLOptions;
+import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -47,6 +51,7 @@ public final class SupervisedVertx {
                       case "eventBus" -> eventBus;
                       case "createHttpServer", "createNetServer", "httpServerBuilder" ->
                           supervise(method.invoke(vertx, arguments), enablesTls(arguments));
+                      case "timer" -> timer(vertx, method, arguments);
                       case "close" -> refuseClose();
                       default -> method.invoke(vertx, arguments);
                     });
@@ -124,6 +129,17 @@ public final class SupervisedVertx {
 
   static void report(Context context, Throwable failure) {
     Contexts.reportException(context, failure);
+  }
+
+  private static Object timer(Vertx vertx, Method method, Object[] arguments)
+      throws ReflectiveOperationException {
+    Optional<Caller> actor = Caller.current();
+    if (actor.isEmpty()) {
+      return method.invoke(vertx, arguments);
+    }
+    long delay = arguments[0] instanceof Duration time ? time.toMillis() : (long) arguments[0];
+    TimeUnit unit = arguments.length > 1 ? (TimeUnit) arguments[1] : TimeUnit.MILLISECONDS;
+    return actor.get().gate().timer(vertx.getOrCreateContext(), delay, unit);
   }
 
   // Servers

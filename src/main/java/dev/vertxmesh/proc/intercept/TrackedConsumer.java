@@ -14,6 +14,7 @@ import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.eventbus.ReplyFailure;
 import java.lang.reflect.Method;
 import java.util.Objects;
 import java.util.Optional;
@@ -31,12 +32,14 @@ final class TrackedConsumer {
       Proxies.method(TrackedConsumer.class, "processor", Function.class);
 
   private final MessageConsumer<?> consumer;
+  private final Optional<Gate> gate;
   private final Optional<Endpoints> endpoints;
   private volatile boolean pointToPoint;
 
   /** Without an {@code actor}, it only reports exceptions. */
   TrackedConsumer(MessageConsumer<?> consumer, Optional<Caller> actor) {
     this.consumer = consumer;
+    this.gate = actor.map(Caller::gate);
     // The router already waits for the asks in an inbox; only a health gate needs them counted.
     this.endpoints =
         actor
@@ -101,12 +104,27 @@ final class TrackedConsumer {
   }
 
   private void install(Function<Message<Object>, Future<?>> processor) {
+    if (ActorAddress.isInbox(consumer.address())) {
+      gate.ifPresent(own -> own.lifecycle().trackInbox());
+    }
     Consumers.setProcessor(
         consumer,
-        message ->
-            endpoints.isPresent()
-                ? track(processor, message, endpoints.get())
-                : process(processor, message, escaped -> {}));
+        message -> {
+          if (gate.isPresent() && !gate.get().admits(message)) {
+            return refuse(message);
+          }
+          return endpoints.isPresent()
+              ? track(processor, message, endpoints.get())
+              : process(processor, message, escaped -> {});
+        });
+  }
+
+  /** The sender gets the failure of Vert.x that says that no handler has seen its message. */
+  private static Future<?> refuse(Message<Object> message) {
+    message.reply(
+        new ReplyException(
+            ReplyFailure.NO_HANDLERS, "No handlers for address " + message.address()));
+    return Future.succeededFuture();
   }
 
   private void addToEndpoints() {

@@ -8,6 +8,7 @@ import dev.vertxmesh.serving.Shedding;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.AttributeKey;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -33,6 +34,7 @@ final class TrackedServer {
 
   private final Object server;
   private final Endpoints owner;
+  private final Gate gate;
   private final Listeners listeners;
   private final boolean tls;
 
@@ -58,6 +60,7 @@ final class TrackedServer {
   TrackedServer(Object server, boolean tls, Caller actor) {
     this.server = server;
     this.tls = tls;
+    this.gate = actor.gate();
     this.owner = actor.endpoints();
     this.drainsTcp = actor.startsFirst() || actor.isService();
     this.listeners = actor.listeners();
@@ -176,6 +179,11 @@ final class TrackedServer {
   }
 
   private void handle(HttpServerRequest request) {
+    if (!gate.lifecycle().admitsWork()) {
+      Responses.endKeepAlive(request);
+      request.response().setStatusCode(HttpResponseStatus.SERVICE_UNAVAILABLE.code()).end();
+      return;
+    }
     Responses responses = responses(request);
     Call call =
         owner.recorder().request(request.method().name(), request.uri(), responses.keptAlive());

@@ -224,7 +224,8 @@ record BlockedLoop(
         new ResourceState(
             event.status(), spawn.request().incarnation(), generation, Optional.of(event));
     StateReport report =
-        new StateReport(spawn.request().mesh(), proc, true, List.of(new RankReport(ranks, state)));
+        new StateReport(spawn.request().mesh(), proc, true, List.of(new RankReport(ranks, state)))
+            .withUnreleased(event.isEnd() && !spawn.request().startsFirst() ? ranks : Ranks.none());
     return new Notice(spawn.request().controller(), new HangReport(message, false, report));
   }
 }

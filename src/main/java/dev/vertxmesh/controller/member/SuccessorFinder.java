@@ -1,0 +1,49 @@
+package dev.vertxmesh.controller.member;
+
+import dev.vertxmesh.controller.follow.ProcWatcher;
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.port.PlanLoop;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.LifecycleMessages.FindSuccessors;
+import dev.vertxmesh.protocol.LifecycleMessages.Successors;
+import dev.vertxmesh.reconciler.Observed.Target;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.List;
+
+/** Answers a proc that keeps the inboxes of terminated actors: which of them start there again. */
+record SuccessorFinder(MeshView mesh, PlanLoop loop, ProcWatcher procs) {
+
+  /** How long a question waits for the report of the termination, which it may have overtaken. */
+  private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(1);
+
+  Future<Successors> find(FindSuccessors query) {
+    if (!query.mesh().equals(mesh.scope().mesh()) || query.epoch() != mesh.scope().epoch()) {
+      return Future.succeededFuture(new Successors(Ranks.none()));
+    }
+    return loop.await(any -> !isUnreported(query), REPORT_TIMEOUT)
+        .map(reported -> new Successors(expectedOn(query.proc()).intersect(query.ranks())));
+  }
+
+  private boolean isUnreported(FindSuccessors query) {
+    return mesh.ranks(
+            slot -> slot.current().isAlive() && slot.current().incarnation() <= query.incarnation())
+        .intersects(query.ranks());
+  }
+
+  private Ranks expectedOn(String proc) {
+    Ranks.Builder targeted = Ranks.builder();
+    List<Target> targets = procs.targets();
+    for (int block = 0; block < targets.size(); block++) {
+      if (targets.get(block).member().name().equals(proc)) {
+        targeted.addAll(mesh.desired().shape().block(block));
+      }
+    }
+    return mesh.ranks(
+            slot ->
+                slot.current().isAlive()
+                    ? slot.current().member().name().equals(proc)
+                    : slot.change().isPresent())
+        .intersect(targeted.build());
+  }
+}

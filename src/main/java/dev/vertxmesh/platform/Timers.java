@@ -1,0 +1,53 @@
+package dev.vertxmesh.platform;
+
+import io.netty.util.concurrent.ScheduledFuture;
+import io.vertx.core.Closeable;
+import io.vertx.core.Context;
+import io.vertx.core.Timer;
+import io.vertx.core.impl.TimerImpl;
+import io.vertx.core.impl.VertxImpl;
+import io.vertx.core.internal.ContextInternal;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/** Keeps the timers of a verticle from firing while it is still deployed. */
+public final class Timers {
+
+  private static final Class<?> HANDLER =
+      Arrays.stream(VertxImpl.class.getDeclaredClasses())
+          .filter(nested -> nested.getSimpleName().equals("InternalTimerHandler"))
+          .findAny()
+          .orElseThrow(() -> new LinkageError(VertxImpl.class.getName() + ".InternalTimerHandler"));
+
+  private Timers() {}
+
+  /** Cancels what {@code setTimer} and {@code setPeriodic} have scheduled on {@code context}. */
+  public static void cancelAll(Context context) {
+    for (Closeable hook : CloseHooks.of(context)) {
+      if (HANDLER.isInstance(hook)) {
+        hook.close((cancelled, failure) -> {});
+      }
+    }
+  }
+
+  /** As {@code Vertx.timer}, but it never completes if {@code wanted} is false when it is due. */
+  public static Timer conditional(
+      Context context, long delay, TimeUnit unit, BooleanSupplier wanted) {
+    Objects.requireNonNull(unit, "unit");
+    if (delay <= 0) {
+      throw new IllegalArgumentException("Invalid timer delay: " + delay);
+    }
+    ContextInternal owner = (ContextInternal) context;
+    ScheduledFuture<Void> due = owner.nettyEventLoop().schedule(() -> null, delay, unit);
+    TimerImpl timer = new TimerImpl(owner, due);
+    due.addListener(
+        done -> {
+          if (!due.isSuccess() || wanted.getAsBoolean()) {
+            timer.operationComplete(due);
+          }
+        });
+    return timer;
+  }
+}

@@ -1,0 +1,167 @@
+package dev.vertxmesh.proc;
+
+import dev.vertxmesh.logging.StderrLogging;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.proc.intercept.Gate;
+import dev.vertxmesh.proc.lifecycle.Lifecycle;
+import dev.vertxmesh.settings.MeshSettings;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+
+/**
+ * The gates of the actors of one spawn. Takes each actor from its termination to the release of its
+ * rank, as its {@link Lifecycle} decides. Confined to the agent's context, except for {@link #of}.
+ */
+final class Gates {
+
+  private static final Logger LOG = StderrLogging.logger(Gates.class);
+  private static final Duration FIRST_THREAD_CHECK = Duration.ofMillis(5);
+  private static final Duration LATER_THREAD_CHECKS = Duration.ofMillis(250);
+
+  private final AgentContext agent;
+  private final Spawn spawn;
+  private final Consumer<Ranks> onReleased;
+  private final boolean singleton;
+  private final int first;
+  private final Gate[] gates;
+  private final Set<Long> timers = new HashSet<>();
+
+  /** The ranks that have terminated, and are not undeployed yet. */
+  private Ranks undeploying = Ranks.none();
+
+  /** The ranks that have terminated, and whose inboxes may still have to be reported as lost. */
+  private Ranks handingOver = Ranks.none();
+
+  private boolean stuck;
+
+  Gates(AgentContext agent, Spawn spawn, Consumer<Ranks> onReleased) {
+    this.agent = agent;
+    this.spawn = spawn;
+    this.onReleased = onReleased;
+    this.singleton = spawn.request().runsSingleton();
+    this.first = spawn.request().ranks().first();
+    this.gates = new Gate[spawn.request().ranks().size()];
+    Arrays.setAll(gates, index -> new Gate(singleton));
+  }
+
+  Gate of(int rank) {
+    return gates[rank - first];
+  }
+
+  /** The ranks that have terminated, and whose stop-first successors must wait. */
+  Ranks unreleased() {
+    return undeploying.union(handingOver);
+  }
+
+  /** Whether a singleton still runs after its deadline, in a JVM that cannot be killed. */
+  boolean isStuck() {
+    return stuck;
+  }
+
+  /** Closes the gates of ranks that have terminated. */
+  void close(Ranks ranks) {
+    ranks.stream().forEach(rank -> of(rank).close());
+    Ranks deployed = ranks.minus(released(ranks));
+    if (!deployed.isEmpty()) {
+      undeploying = undeploying.union(deployed);
+      after(agent.settings().get(MeshSettings.ACTOR_STOP_TIMEOUT), () -> expire(deployed));
+    }
+  }
+
+  /** Does not release {@code ranks} before {@code handedOver} completes. */
+  void holdUntil(Ranks ranks, Future<?> handedOver) {
+    handingOver = handingOver.union(ranks);
+    handedOver.onComplete(
+        done -> {
+          handingOver = handingOver.minus(ranks);
+          onReleased.accept(ranks.minus(undeploying));
+        });
+  }
+
+  void onUndeployed(Ranks ranks) {
+    onUndeployed(ranks, FIRST_THREAD_CHECK);
+  }
+
+  private void onUndeployed(Ranks ranks, Duration nextCheck) {
+    ranks.stream()
+        .mapToObj(this::of)
+        .forEach(gate -> gate.lifecycle().onUndeployed(singleton && gate.hasThreadInItsCode()));
+    Ranks running = ranks.minus(release(ranks));
+    if (!running.isEmpty()) {
+      after(nextCheck, () -> onUndeployed(running, LATER_THREAD_CHECKS));
+    }
+  }
+
+  /** The stop deadline of {@code ranks} has passed. Reports those that are abandoned. */
+  void expire(Ranks ranks) {
+    Ranks abandoned = force(ranks);
+    if (!abandoned.isEmpty()) {
+      agent.controller().reportAbandoned(spawn.request(), abandoned, spawn.subject(abandoned));
+    }
+  }
+
+  /** Stops waiting for terminated ranks, and returns those that are abandoned. */
+  Ranks force(Ranks ranks) {
+    Ranks late = ranks.intersect(undeploying);
+    for (int rank : late.stream().toArray()) {
+      if (of(rank).lifecycle().onDeadline()) {
+        after(Lifecycle.GRACE, () -> checkStuck(rank));
+      }
+      of(rank).closeServers();
+      of(rank).stopWaiting();
+    }
+    return release(late);
+  }
+
+  private void checkStuck(int rank) {
+    if (!of(rank).lifecycle().isStuck()) {
+      return;
+    }
+    String problem = "singleton " + spawn.request().mesh() + " still runs after its stop deadline";
+    if (agent.killProc().isPresent()) {
+      agent.killProc().get().accept(problem);
+    } else {
+      LOG.error("{}: it stays down until its thread returns, or this JVM is restarted", problem);
+      stuck = true;
+      onReleased.accept(Ranks.none());
+    }
+  }
+
+  private Ranks release(Ranks candidates) {
+    Ranks released = released(candidates);
+    released.stream().forEach(rank -> of(rank).forgetContexts());
+    Ranks awaited = released.intersect(undeploying);
+    if (!awaited.isEmpty()) {
+      undeploying = undeploying.minus(awaited);
+      if (undeploying.isEmpty()) {
+        timers.forEach(agent.vertx()::cancelTimer);
+        timers.clear();
+      }
+      onReleased.accept(awaited.minus(handingOver));
+    }
+    return released;
+  }
+
+  private Ranks released(Ranks ranks) {
+    Ranks.Builder released = Ranks.builder();
+    ranks.stream().filter(rank -> of(rank).lifecycle().isReleased()).forEach(released::add);
+    return released.build();
+  }
+
+  private void after(Duration delay, Runnable task) {
+    timers.add(
+        agent
+            .vertx()
+            .setTimer(
+                Math.max(1, delay.toMillis()),
+                fired -> {
+                  timers.remove(fired);
+                  task.run();
+                }));
+  }
+}

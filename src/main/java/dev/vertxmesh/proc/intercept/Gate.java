@@ -1,0 +1,182 @@
+package dev.vertxmesh.proc.intercept;
+
+import dev.vertxmesh.platform.CloseHooks;
+import dev.vertxmesh.platform.Codecs;
+import dev.vertxmesh.platform.Servers;
+import dev.vertxmesh.platform.Timers;
+import dev.vertxmesh.platform.VertxThreads;
+import dev.vertxmesh.proc.delivery.Envelope;
+import dev.vertxmesh.proc.lifecycle.Lifecycle;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Timer;
+import io.vertx.core.eventbus.Message;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Applies the {@link Lifecycle} of one instance to Vert.x: once the gate is closed, no message,
+ * request or earlier timer reaches the actor or its children. Thread-safe.
+ */
+public final class Gate {
+
+  private static final String ABANDONED = "the actor has terminated, and is no longer waited for";
+
+  private final Lifecycle<Envelope> lifecycle;
+
+  /** The context of the actor, from its start until its release. */
+  private Context context;
+
+  private Set<Context> children = Set.of();
+
+  /** The calls of start() and stop() that Vert.x is waiting for. */
+  private Set<Promise<Object>> awaited = Set.of();
+
+  public Gate(boolean singleton) {
+    this.lifecycle = new Lifecycle<>(singleton);
+  }
+
+  public Lifecycle<Envelope> lifecycle() {
+    return lifecycle;
+  }
+
+  /** Notes the context on which the actor starts. */
+  public synchronized void onStart(Context own) {
+    context = own;
+  }
+
+  /** Notes the context on which a child starts. */
+  void onChildStart(Context child) {
+    synchronized (this) {
+      children = adding(children, child);
+    }
+    CloseHooks.onClose(child, () -> onChildClosed(child));
+  }
+
+  /** The children of an instance that is stopping are kept for {@link #hasThreadInItsCode}. */
+  private synchronized void onChildClosed(Context child) {
+    if (lifecycle.admitsWork()) {
+      children = removing(children, child);
+    }
+  }
+
+  // Work
+
+  /** Whether the actor may process {@code message}, which then counts as begun. */
+  boolean admits(Message<?> message) {
+    return Codecs.sentBody(message) instanceof Envelope envelope
+        ? lifecycle.begin(envelope)
+        : lifecycle.admitsWork();
+  }
+
+  /** Vert.x never cancels such a timer, not even when it undeploys the verticle. */
+  Timer timer(Context current, long delay, TimeUnit unit) {
+    boolean earlier = lifecycle.admitsWork();
+    return Timers.conditional(
+        current, delay, unit, earlier ? lifecycle::admitsWork : lifecycle::awaitsStop);
+  }
+
+  /** Terminates the instance. When this returns, on any thread, it begins no further work. */
+  public synchronized void close() {
+    if (lifecycle.terminate()) {
+      contexts().forEach(Timers::cancelAll);
+    }
+  }
+
+  /** Closes the servers with their connections, so that clients turn to other instances. */
+  public void closeServers() {
+    contexts().forEach(Servers::closeAll);
+  }
+
+  // Undeployment
+
+  /** The result of start(), or a failure once it is no longer waited for. */
+  public synchronized Future<?> awaitStart(Future<?> started) {
+    return await(started, lifecycle.awaitsStart());
+  }
+
+  /** The result of stop(), or a failure once it is no longer waited for. */
+  public synchronized Future<?> awaitStop(Future<?> stopped) {
+    return await(stopped, lifecycle.awaitsStop());
+  }
+
+  private Future<?> await(Future<?> called, boolean waits) {
+    if (called.isComplete()) {
+      return called;
+    }
+    if (!waits) {
+      return Future.failedFuture(ABANDONED);
+    }
+    Promise<Object> result = Promise.promise();
+    awaited = adding(awaited, result);
+    called.onComplete(
+        done -> {
+          synchronized (this) {
+            awaited = removing(awaited, result);
+          }
+          if (done.succeeded()) {
+            result.tryComplete();
+          } else {
+            result.tryFail(done.cause());
+          }
+        });
+    return result.future();
+  }
+
+  /** Fails the pending start or stop: only after those does Vert.x close what an actor has. */
+  public void stopWaiting() {
+    List<Promise<Object>> pending;
+    synchronized (this) {
+      pending = List.copyOf(awaited);
+      awaited = Set.of();
+    }
+    pending.forEach(late -> late.tryFail(ABANDONED));
+  }
+
+  /** Completes when Vert.x has closed the context of the actor, whoever has undeployed it. */
+  public synchronized Future<?> contextClosed() {
+    return context == null ? Future.succeededFuture() : CloseHooks.closed(context);
+  }
+
+  /** Whether an event loop or a worker is running a task of the actor or one of its children. */
+  public boolean hasThreadInItsCode() {
+    List<Context> contexts = contexts();
+    List<String> deployments = contexts.stream().map(Context::deploymentID).toList();
+    // The list of all threads lacks the virtual ones.
+    return contexts.stream().anyMatch(own -> VertxThreads.runningHandler(own).isPresent())
+        || Thread.getAllStackTraces().keySet().stream()
+            .flatMap(thread -> VertxThreads.contextOf(thread).stream())
+            .map(Context::deploymentID)
+            .anyMatch(deployments::contains);
+  }
+
+  /** Lets the garbage collector have the verticles, although other ranks of their spawn run on. */
+  public synchronized void forgetContexts() {
+    context = null;
+    children = Set.of();
+  }
+
+  private synchronized List<Context> contexts() {
+    List<Context> all = new ArrayList<>(children);
+    if (context != null) {
+      all.add(context);
+    }
+    return all;
+  }
+
+  // Most actors have no element in these sets, and so share the empty one.
+
+  private static <T> Set<T> adding(Set<T> set, T element) {
+    Set<T> own = set.isEmpty() ? new HashSet<>() : set;
+    own.add(element);
+    return own;
+  }
+
+  private static <T> Set<T> removing(Set<T> set, T element) {
+    return set.isEmpty() || (set.remove(element) && set.isEmpty()) ? Set.of() : set;
+  }
+}

@@ -1,0 +1,83 @@
+package dev.vertxmesh.proc.lifecycle;
+
+import dev.vertxmesh.logging.StderrLogging;
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Kind;
+import dev.vertxmesh.model.MeshEvent.Subject;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.LifecycleMessages.FindSuccessors;
+import dev.vertxmesh.protocol.LifecycleMessages.Incident;
+import dev.vertxmesh.protocol.LifecycleMessages.Successors;
+import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.protocol.Transport;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+
+/**
+ * What a proc agent asks and reports about instances that have already terminated.
+ *
+ * @param procController the address of the controller of this proc; empty for an external proc
+ */
+public record ControllerCalls(
+    Transport transport, Duration timeout, String proc, Optional<String> procController) {
+
+  private static final Logger LOG = StderrLogging.logger(ControllerCalls.class);
+
+  /** Returns those of {@code ranks} whose next instances are expected on this proc. */
+  Future<Ranks> findSuccessors(SpawnActors spawn, Ranks ranks) {
+    FindSuccessors query =
+        new FindSuccessors(spawn.mesh(), spawn.epoch(), proc, ranks, spawn.incarnation());
+    return transport
+        .ask(spawn.controller(), Action.FIND_SUCCESSORS, query, Successors.class, timeout)
+        .map(Successors::here);
+  }
+
+  /** Reports how many casts the ranks of {@code end} have lost, if any. Never fails. */
+  Future<?> reportDropped(SpawnActors spawn, MeshEvent end, int casts) {
+    return reportDropped(spawn, end.ranks(), end.subject(), end.cause().message(), casts);
+  }
+
+  /**
+   * Reports how many casts were dropped, if any. The controller of the proc gets the number too,
+   * for the answer to a command that has replaced the proc. Never fails.
+   */
+  public Future<?> reportDropped(
+      SpawnActors spawn, Ranks ranks, Subject subject, String reason, int casts) {
+    if (casts == 0) {
+      return Future.succeededFuture();
+    }
+    Cause cause = Cause.of(DetectedBy.POLL, reason).dropping(casts);
+    MeshEvent event = new MeshEvent(Kind.OTHER, subject, Status.UNKNOWN, cause, Instant.now());
+    return report(spawn, ranks, event, procController);
+  }
+
+  /** Reports that instances were not undeployed by their deadline. Never fails. */
+  public Future<?> reportAbandoned(SpawnActors spawn, Ranks ranks, Subject subject) {
+    Cause cause =
+        Cause.of(DetectedBy.REQUEST, "it was abandoned at its stop deadline, and may still run");
+    MeshEvent event = new MeshEvent(Kind.OTHER, subject, Status.TIMEOUT, cause, Instant.now());
+    return report(spawn, ranks, event, Optional.empty());
+  }
+
+  private Future<?> report(SpawnActors spawn, Ranks ranks, MeshEvent event, Optional<String> copy) {
+    LOG.warn("{}", event);
+    Incident incident =
+        new Incident(
+            spawn.epoch(),
+            new MeshEvent(spawn.mesh(), ranks, event).ofIncarnation(spawn.incarnation()));
+    return Future.join(
+            Stream.concat(Stream.of(spawn.controller()), copy.stream())
+                .map(address -> transport.tell(address, Action.REPORT_INCIDENT, incident, timeout))
+                .toList())
+        .onFailure(failure -> LOG.debug("A controller did not receive this: {}", event, failure))
+        .otherwiseEmpty();
+  }
+}

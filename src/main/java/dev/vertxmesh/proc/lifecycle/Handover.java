@@ -1,0 +1,170 @@
+package dev.vertxmesh.proc.lifecycle;
+
+import dev.vertxmesh.compat.Releases;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.proc.lifecycle.Lifecycle.Unprocessed;
+import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.runtime.Scheduler;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+
+/**
+ * Keeps what the terminated actors of one mesh have not begun, for as long as their controller
+ * expects successors on this proc. Otherwise it returns the asks to their senders, and reports the
+ * number of casts that it drops. Confined to the agent's context.
+ *
+ * @param <M> the messages of an inbox
+ */
+public final class Handover<M extends InboxMessage> {
+
+  private static final Duration INTERVAL = Duration.ofMillis(250);
+
+  /** How long inboxes wait for a controller that does not answer, as during its failover. */
+  private static final Duration MAX_SILENCE = Duration.ofMinutes(1);
+
+  private final Scheduler scheduler;
+  private final ControllerCalls controller;
+  private final Runnable onDiscarded;
+  private final List<Kept> kept = new ArrayList<>();
+
+  /** The inboxes of ranks that terminated together. */
+  private final class Kept {
+    private final SpawnActors spawn;
+    private final MeshEvent end;
+    private final Map<Integer, List<M>> inboxes = new TreeMap<>();
+    private Duration answeredAt = scheduler.now();
+    private long timer = Scheduler.NO_TIMER;
+
+    Kept(SpawnActors spawn, MeshEvent end) {
+      this.spawn = spawn;
+      this.end = end;
+    }
+
+    Ranks ranks() {
+      return ranksOf(inboxes);
+    }
+  }
+
+  /** Calls {@code onDiscarded} after it has given up inboxes. */
+  public Handover(Scheduler scheduler, ControllerCalls controller, Runnable onDiscarded) {
+    this.scheduler = scheduler;
+    this.controller = controller;
+    this.onDiscarded = onDiscarded;
+  }
+
+  /**
+   * Takes the inboxes of ranks that have terminated with {@code end}.
+   *
+   * @param replaced the ranks whose successors have already received later messages
+   * @param mayKeep false if this proc starts no successors
+   * @return completed once each message waits for a successor, or its loss was reported
+   */
+  public Future<?> accept(
+      SpawnActors spawn,
+      MeshEvent end,
+      Map<Integer, Unprocessed<M>> inboxes,
+      Ranks replaced,
+      boolean mayKeep) {
+    Kept entry = new Kept(spawn, end);
+    inboxes.forEach((rank, rest) -> entry.inboxes.put(rank, new ArrayList<>(rest.messages())));
+    kept.add(entry);
+    int overtaken = inboxes.values().stream().mapToInt(Unprocessed::overtakenCasts).sum();
+    return Future.join(
+        controller.reportDropped(spawn, end.withRanks(entry.ranks()), overtaken),
+        discard(entry, replaced, false),
+        mayKeep ? review(entry) : discard(entry, entry.ranks(), true));
+  }
+
+  public boolean isEmpty() {
+    return kept.isEmpty();
+  }
+
+  /** The ranks whose successors must get no other message before {@link #handOver}. */
+  public Ranks ranks() {
+    return kept.stream().map(Kept::ranks).reduce(Ranks.none(), Ranks::union);
+  }
+
+  /** Passes the inboxes of {@code running} to {@code successors}, by rank. */
+  public void handOver(Ranks running, BiConsumer<Integer, List<M>> successors) {
+    List.copyOf(kept).forEach(entry -> remove(entry, running).forEach(successors));
+  }
+
+  /** Gives up all inboxes, because no successor starts here. Completes once that is reported. */
+  public Future<?> discardAll() {
+    return Future.join(
+        List.copyOf(kept).stream().map(entry -> discard(entry, entry.ranks(), true)).toList());
+  }
+
+  /** A restart can be cancelled or move elsewhere at any time, so the question is repeated. */
+  private Future<?> review(Kept entry) {
+    if (entry.inboxes.isEmpty()) {
+      return Future.succeededFuture();
+    }
+    entry.inboxes.values().forEach(inbox -> inbox.removeIf(InboxMessage::expire));
+    return controller
+        .findSuccessors(entry.spawn, entry.ranks())
+        .andThen(
+            (expected, failure) ->
+                entry.answeredAt = failure == null ? scheduler.now() : entry.answeredAt)
+        .otherwise(failure -> mayAnswerLater(entry, failure) ? entry.ranks() : Ranks.none())
+        .compose(
+            expected -> {
+              entry.timer = scheduler.after(INTERVAL, () -> review(entry));
+              return discard(entry, entry.ranks().minus(expected), true);
+            });
+  }
+
+  /** A controller of an earlier release refuses the question. */
+  private boolean mayAnswerLater(Kept entry, Throwable failure) {
+    return !Releases.isTooNew(failure)
+        && scheduler.now().minus(entry.answeredAt).compareTo(MAX_SILENCE) < 0;
+  }
+
+  private Future<?> discard(Kept entry, Ranks ranks, boolean mayResend) {
+    Map<Integer, List<M>> inboxes = remove(entry, ranks);
+    if (inboxes.isEmpty()) {
+      return Future.succeededFuture();
+    }
+    Ranks.Builder affected = Ranks.builder();
+    int casts = 0;
+    for (Map.Entry<Integer, List<M>> inbox : inboxes.entrySet()) {
+      MeshEvent end = entry.end.withRanks(Ranks.of(inbox.getKey()));
+      for (M message : inbox.getValue()) {
+        if (message.isCast()) {
+          affected.add(inbox.getKey());
+          casts++;
+        } else {
+          message.refuse(end, mayResend);
+        }
+      }
+    }
+    return controller
+        .reportDropped(entry.spawn, entry.end.withRanks(affected.build()), casts)
+        .onComplete(reported -> onDiscarded.run());
+  }
+
+  private Map<Integer, List<M>> remove(Kept entry, Ranks ranks) {
+    Map<Integer, List<M>> removed = new TreeMap<>();
+    entry.ranks().intersect(ranks).stream()
+        .forEach(rank -> removed.put(rank, entry.inboxes.remove(rank)));
+    removed.values().forEach(inbox -> inbox.removeIf(InboxMessage::expire));
+    if (entry.inboxes.isEmpty()) {
+      scheduler.cancel(entry.timer);
+      kept.remove(entry);
+    }
+    return removed;
+  }
+
+  /** The keys of {@code byRank}. */
+  public static Ranks ranksOf(Map<Integer, ?> byRank) {
+    Ranks.Builder ranks = Ranks.builder();
+    byRank.keySet().forEach(ranks::add);
+    return ranks.build();
+  }
+}

@@ -1,0 +1,33 @@
+package dev.vertxmesh.proc.lifecycle;
+
+import dev.vertxmesh.model.MeshEvent;
+
+/** A cast or an ask in the inbox of one instance. */
+public abstract class InboxMessage {
+
+  enum State {
+    NEW,
+    QUEUED,
+    /** The instance has begun a later message first, so a successor must not get this one. */
+    OVERTAKEN,
+    BEGUN,
+    /** It has left the inbox before the instance began it. */
+    RECLAIMED
+  }
+
+  /** Guarded by the {@link Lifecycle} of the instance. */
+  State state = State.NEW;
+
+  /** Whether it is a cast, whose sender has a confirmation already. */
+  protected abstract boolean isCast();
+
+  /** Fails an ask whose timeout has passed, and returns whether its sender has stopped waiting. */
+  protected abstract boolean expire();
+
+  /**
+   * Notifies the sender of an ask that it was not delivered because of {@code end}.
+   *
+   * @param mayResend whether the sender can send it again without changing the order
+   */
+  protected abstract void refuse(MeshEvent end, boolean mayResend);
+}
