@@ -184,7 +184,7 @@ class EventBusContractIT {
 
   private static String known(JsonObject body) {
     String sentence = refused(body.copy().put("x", 1));
-    return sentence.substring(sentence.indexOf("class-path"));
+    return sentence.substring(sentence.indexOf("actor-type"));
   }
 
   private static String refused(JsonObject body) {
