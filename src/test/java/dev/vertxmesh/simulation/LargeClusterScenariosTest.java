@@ -125,6 +125,9 @@ class LargeClusterScenariosTest extends Scenario {
               launch(IntStream.range(6, hosts - 1));
               awaitVoters(10, world.hosts());
             });
+    // After a change of the voter list, each host reads the others' stores several times. A read
+    // that overlaps a write gets the record from every host, which is no cost of a deployment.
+    Traffic catchingUp = measure(hosts, "syncing", () -> world.run(ofSeconds(2)));
     Traffic deploying = measure(hosts, "deploying", () -> deploy(V1));
     world.run(ofSeconds(4));
     Traffic idle = measure(hosts, "idle", () -> world.run(ofSeconds(4)));
@@ -138,7 +141,7 @@ class LargeClusterScenariosTest extends Scenario {
             });
 
     assertThat(idle.messages()).isLessThan(3);
-    assertThat(List.of(forming, deploying, idle, failover))
+    assertThat(List.of(forming, catchingUp, deploying, idle, failover))
         .allSatisfy(
             phase -> {
               assertThat(phase.messages()).isLessThan(10);
