@@ -230,8 +230,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
         loops.release(Ranks.of(rank));
       }
       if (outcome.failure() != null) {
-        gates.onUndeployed(Ranks.of(rank));
-        fail(rank, thrown(DetectedBy.START, outcome.failure()), outcome.failure());
+        onFailedStart(rank, outcome.failure());
         continue;
       }
       deployments[rank - first] = outcome.value();
@@ -248,6 +247,16 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     }
     onRunning(running.build());
     undeploy(unwanted.build().minus(drain.ranks()));
+  }
+
+  private void onFailedStart(int rank, Throwable failure) {
+    gates.onUndeployed(Ranks.of(rank));
+    if (states.status(rank) == Status.STOPPING && closesGates(stopRequests[rank - first].cause)) {
+      // The stop has interrupted the start, so it is the real cause.
+      end(Ranks.of(rank), stopRequests[rank - first].stopped());
+    } else {
+      fail(rank, thrown(DetectedBy.START, failure), failure);
+    }
   }
 
   private void onReady(int rank, Throwable failure) {
@@ -381,8 +390,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     Ranks moved = states.move(live, Status.STOPPING);
     order(moved, stop.cause());
     change(moved);
-    if (stop.cause().learned() != DetectedBy.REQUEST) {
-      // The lease or the host is lost, so a successor may soon start elsewhere.
+    if (closesGates(stop.cause())) {
       live.stream().forEach(rank -> gate(rank).close());
     }
     answering = answering.union(moved.intersect(asked));
@@ -397,6 +405,11 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
       after(stop.forAnswers(), () -> stopWaiting(live));
     }
     after(stop.deadline(), () -> giveUp(deployed, stop));
+  }
+
+  /** Unless a stop was requested, the lease or the host is lost, and a successor may soon start. */
+  private static boolean closesGates(Cause stop) {
+    return stop.learned() != DetectedBy.REQUEST;
   }
 
   /** Takes the consumers and servers out of service; the actors run until they are stopped. */
@@ -524,7 +537,6 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
       if (states.status(rank).isTerminated()) {
         LOG.debug("{}[{}] is undeployed", spawn.request().mesh(), rank, outcome.failure());
       } else if (outcome.failure() == null || isUndeployedAlready(outcome.failure())) {
-
         stopped.computeIfAbsent(stopRequests[rank - first], order -> Ranks.builder()).add(rank);
       } else {
         failStop(rank, outcome.failure());
