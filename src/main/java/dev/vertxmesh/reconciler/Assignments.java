@@ -13,9 +13,10 @@ import java.util.function.Predicate;
  * so the cost depends on how many different slots there are, not on the number of ranks.
  *
  * @param announced the shape that clients know
- * @param extent has all ranks with a slot; during scaling, the larger of the two extents
+ * @param extent the extent of all ranks that have a slot; during scaling, the larger of the two
+ *     extents
  * @param leftovers instances that no longer serve their ranks, and may still run
- * @param incarnation the highest that was used
+ * @param incarnation the highest incarnation used so far
  */
 public record Assignments(
     Shape announced,
@@ -34,8 +35,8 @@ public record Assignments(
   /**
    * A host that gets no procs of this mesh for a while.
    *
-   * @param refused whether it refused a start; otherwise a migration there failed, and it is still
-   *     better than no host for a rank that is down
+   * @param refused true if the host refused a start; false if a migration to it failed, in which
+   *     case a rank that is down may still use it as a last resort
    */
   public record Exclusion(String node, String reason, long since, long until, boolean refused) {}
 
@@ -51,7 +52,7 @@ public record Assignments(
         shape, shape.extent(), List.of(new Assignment(all, slot)), List.of(), List.of(), 0);
   }
 
-  /** The assignments of a running mesh whose controller stored none. */
+  /** Builds the assignments of a running mesh whose previous controller did not store any. */
   public static Assignments adopted(
       Shape shape, List<Assignment> slots, Ranks restarting, long incarnation) {
     List<Assignment> all = new ArrayList<>();

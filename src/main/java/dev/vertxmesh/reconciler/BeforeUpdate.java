@@ -1,16 +1,16 @@
 package dev.vertxmesh.reconciler;
 
 /**
- * The run of a service's before-update, which a {@link Deployment} waits for. Its host and deadline
- * are stored before it starts, so that every successor asks the same host, and knows when the run
- * is certainly over.
+ * One run of a service's before-update, the job that must succeed before a {@link Deployment}
+ * changes anything. The host and the deadline are stored before the run starts, so that a
+ * controller that takes over asks the same host, and knows when the run is certainly over.
  *
- * @param generation that of the request; it tells the runs of a mesh apart
- * @param request what follows a success, as the controller has encoded it; empty afterwards, and
+ * @param generation the generation of the request, which identifies the run within its mesh
+ * @param request the encoded request to apply if the run succeeds; empty once the run is over, and
  *     for the first deployment
- * @param host empty until one is chosen
+ * @param host the host that runs the job; empty until one is chosen
  * @param hostStart identifies the process of that host
- * @param deadline by the clock of the mesh
+ * @param deadline when the run times out, by the clock of the mesh
  */
 public record BeforeUpdate(
     long generation, String request, String host, long hostStart, long deadline) {
@@ -23,7 +23,7 @@ public record BeforeUpdate(
     return !host.isEmpty();
   }
 
-  /** The first choice of a host is final. */
+  /** Returns a copy that runs on the chosen host. A run that already has a host is unchanged. */
   BeforeUpdate on(String chosen, long start, long until) {
     return hasHost() ? this : new BeforeUpdate(generation, request, chosen, start, until);
   }

@@ -7,8 +7,9 @@ import java.util.Optional;
  * The replacement of a rank's instance by a new one, while it is in progress.
  *
  * @param message the human-readable reason
- * @param version of the new instance
- * @param after the incarnation that is replaced: a current instance above it is the new one
+ * @param version the version of the new instance
+ * @param after the incarnation that is replaced: a current instance with a higher incarnation is
+ *     the new one
  * @param replacement the new instance, while it runs beside the current one
  * @param passedAt when the new instance passed its comparison; the old one's actors then stop
  */
@@ -43,7 +44,7 @@ public record Change(
       return this == SPAWN || this == SCALE;
     }
 
-    /** Whether a new proc also gives the failed actors on it another start. */
+    /** Whether replacing a proc for this reason also restarts the actors that have failed on it. */
     public boolean renews() {
       return this == REQUEST || this == UPDATE || this == RESTORE;
     }

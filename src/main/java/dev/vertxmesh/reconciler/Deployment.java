@@ -5,16 +5,16 @@ import dev.vertxmesh.reconciler.Observed.Followers;
 import java.util.Optional;
 
 /**
- * A change of a service's version and replicas together. The version comes first, and a failure of
- * either step leaves both as they were.
+ * A request that changes the version and the replica count of a service together. The rolling
+ * update runs first and the scaling second. If either step fails, both are undone.
  *
- * @param id chosen by its sender
- * @param update the id of its rolling update; 0 if it keeps the version
- * @param shape the shape that it asks for
- * @param before the shape that it found; absent if it creates the service
- * @param previous the version that {@link Rollout#previous} named before it
- * @param failure why it has failed; empty otherwise
- * @param beforeUpdate the run that precedes it, if the service has one
+ * @param id the id that the sender of the request has chosen
+ * @param update the id of the rolling update; 0 if the version does not change
+ * @param shape the requested shape
+ * @param before the shape before the deployment; absent if the deployment creates the service
+ * @param previous the value of {@link Rollout#previous} before the deployment
+ * @param failure why the deployment has failed; empty otherwise
+ * @param beforeUpdate the run of the before-update, if the service has one
  */
 public record Deployment(
     String id,
@@ -27,15 +27,20 @@ public record Deployment(
     Optional<BeforeUpdate> beforeUpdate) {
 
   public enum Stage {
-    /** Nothing has changed yet. Only the end of its run, or a stop, ends this stage. */
+    /**
+     * Nothing has changed yet. This stage lasts until the before-update is over or the service is
+     * stopped.
+     */
     BEFORE_UPDATE,
     UPDATING,
-    /** The procs, and the actors on them, reach the shape. */
+    /** The procs, and the actors on them, are being scaled to the requested shape. */
     SCALING,
     COMPLETE,
-    /** The service returns to what it was, if it existed. */
+    /**
+     * A step has failed. A service that existed before returns to its earlier version and shape.
+     */
     FAILED,
-    /** Another request has taken its place; what it had changed stays. */
+    /** Another request has replaced the deployment. The changes made so far are not undone. */
     SUPERSEDED
   }
 

@@ -10,12 +10,13 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * What should run. Requests edit only this; the reconciler does too, when it completes or abandons
- * what they asked for.
+ * The desired state of a mesh. A request changes nothing but this state, and the reconciler then
+ * makes the ranks match it. The reconciler edits this state too, when it completes or abandons a
+ * request.
  *
  * @param generation rises with each request
  * @param terminating whether the whole mesh is being stopped
- * @param deployments the latest ones of a service, oldest first; only the last may be open
+ * @param deployments the latest deployments of a service, oldest first; only the last may be open
  */
 public record Desired(
     long generation,
@@ -26,7 +27,10 @@ public record Desired(
     boolean terminating,
     List<Deployment> deployments) {
 
-  /** The sender of a deployment may ask for its outcome after later ones have begun. */
+  /**
+   * How many deployments are kept, because a sender may ask for the outcome of its deployment after
+   * later ones have begun.
+   */
   private static final int RECENT_DEPLOYMENTS = 8;
 
   /** Ranks that must not run. */
@@ -87,7 +91,10 @@ public record Desired(
 
   // Requests
 
-  /** A kill overrides an earlier stop of the same ranks; another stop does not. */
+  /**
+   * Adds a stop request. A kill overrides an earlier stop of the same ranks; a graceful stop does
+   * not.
+   */
   public Desired stop(StopRequest request) {
     Ranks ranks = request.stop().kill() ? request.ranks() : request.ranks().minus(stopped());
     List<StopRequest> all = new ArrayList<>(stops(others -> others.minus(ranks)));
@@ -111,7 +118,10 @@ public record Desired(
     return requesting(shape, stops(others), all);
   }
 
-  /** A rank that is removed and added again is no longer stopped. */
+  /**
+   * Changes the shape, and drops the requests for removed ranks. A stopped rank that is removed and
+   * added again therefore runs.
+   */
   public Desired scale(Shape next) {
     UnaryOperator<Ranks> kept = ranks -> ranks.intersect(next.ranks());
     return requesting(next, stops(kept), restarts(kept));
@@ -125,7 +135,10 @@ public record Desired(
     return new Desired(generation + 1, shape, next, stops, restarts, terminating, deployments);
   }
 
-  /** Begins a deployment, in place of one that is open. Its shape applies after its update. */
+  /**
+   * Begins a deployment, which supersedes the open one. If there is an update, the new shape
+   * applies only after the update has completed.
+   */
   public Desired deploy(String id, Optional<Rollout> update, Shape next) {
     Deployment deployment =
         new Deployment(

@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 /** A plan while it is being made: the working copy that the rules of one reconciliation edit. */
 final class Draft {
 
-  /** Returns the next slot of ranks that share one. */
+  /** Computes the next slot for a group of ranks that share their current slot. */
   interface Rule extends BiFunction<Ranks, Slot, Slot> {}
 
   final Policy policy;
@@ -86,8 +86,8 @@ final class Draft {
   }
 
   /**
-   * How many ranks the rolling update changes at a time. A proven version replaces a quarter of the
-   * replicas, unless one of them has to stop first.
+   * How many ranks the rolling update changes at a time. Once the new version has passed its trial,
+   * this is a quarter of the replicas, unless any replica runs a stop-first version.
    */
   int updateBudget() {
     boolean batched =
@@ -125,7 +125,9 @@ final class Draft {
     return observed.drains().containsKey(member.host());
   }
 
-  /** Where the block of the first of {@code ranks} belongs; empty for procs. */
+  /**
+   * Returns the target of the block that contains the first of {@code ranks}; empty in a proc mesh.
+   */
   Optional<Target> targetOf(Ranks ranks) {
     int block = desired.shape().blockOf(ranks.first());
     return block < observed.targets().size()
@@ -163,7 +165,10 @@ final class Draft {
     slots = next;
   }
 
-  /** Applies {@code rule} to ranks that can share a member: one proc, or the actors of one proc. */
+  /**
+   * Applies {@code rule} once per rank in a proc mesh, and otherwise once per block, so that all
+   * ranks of one call can be placed on the same member.
+   */
   void updateEach(Ranks selected, Predicate<Slot> test, Rule rule) {
     Shape shape = desired.shape();
     for (Ranks left = ranks(test).intersect(selected); !left.isEmpty(); ) {
@@ -190,7 +195,7 @@ final class Draft {
     return incarnation;
   }
 
-  /** A new instance. All that start in one plan share their incarnation. */
+  /** Creates a new instance. All instances that one plan starts get the same incarnation. */
   Instance start(Member member, int version) {
     incarnation = before.incarnation() + 1;
     return new Instance(member, version, incarnation, Status.NOT_EXIST, Optional.empty());
@@ -231,7 +236,10 @@ final class Draft {
     }
   }
 
-  /** Ignores the times, because each proc of a lost host is reported separately. */
+  /**
+   * Whether two terminations can be published as one event. Their timestamps are ignored, because
+   * each proc of a lost host is reported separately.
+   */
   private static boolean isSameEnd(MeshEvent one, MeshEvent other) {
     return one.next().equals(other.next())
         && one.status() == other.status()
@@ -292,7 +300,7 @@ final class Draft {
         wakeUp);
   }
 
-  /** Returns the object that the draft began with if nothing has changed. */
+  /** Builds the resulting assignments, or returns the original object if nothing has changed. */
   private Assignments assignments() {
     Assignments next =
         new Assignments(

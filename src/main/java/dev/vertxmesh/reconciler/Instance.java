@@ -50,7 +50,10 @@ public record Instance(
     return new Instance(member, version, incarnation, observed, stop);
   }
 
-  /** Keeps an earlier stop, unless {@code how} is a kill. */
+  /**
+   * Returns a copy that is to be stopped. An earlier stop stays in force, unless {@code how} is a
+   * kill.
+   */
   Instance stopped(Stop how) {
     return !isAlive() || stop.filter(earlier -> earlier.kill() || !how.kill()).isPresent()
         ? this

@@ -59,7 +59,10 @@ final class KeptReplicas {
     }
   }
 
-  /** Actors that have moved return to a proc that has got its rank back. */
+  /**
+   * Reinstates the actors of a kept proc that has got its rank back, if their ranks have moved
+   * meanwhile.
+   */
   void followProcs() {
     for (Placed leftover : List.copyOf(draft.leftovers)) {
       Instance actor = leftover.instance();
@@ -92,7 +95,10 @@ final class KeptReplicas {
     return wanted.build();
   }
 
-  /** A replica from before a requested restart does not return. */
+  /**
+   * Whether a kept proc should take its rank back. A proc that predates a requested restart never
+   * does.
+   */
   private boolean isBetter(Instance proc, Slot slot) {
     if (proc.incarnation() < slot.renewedAt()) {
       return false;
@@ -144,7 +150,10 @@ final class KeptReplicas {
                 : replaceBy(replica, ranks, slot));
   }
 
-  /** The proc that serves stays until the actor of the other one is known to serve. */
+  /**
+   * Migrates the rank back to the kept proc. The current proc keeps serving until the actor on the
+   * kept proc is known to serve.
+   */
   private Slot migrateTo(Instance proc, Ranks ranks, Slot slot) {
     draft.announce(Kind.MOVING, ranks, RETURNED);
     Change back = Change.of(Reason.REBALANCE, RETURNED, slot.version(), 0, draft.now);

@@ -1,13 +1,13 @@
 package dev.vertxmesh.reconciler;
 
 /**
- * What runs instances: a host runs procs, and a proc runs actors.
+ * A host or a proc, as the place where instances run: a host runs procs, and a proc runs actors.
  *
- * @param name of the host, or the id of the proc
+ * @param name the name of the host, or the id of the proc
  * @param host the name of the host; empty for a proc that an application started
  * @param node the cluster node that is lost together with the member
- * @param rank of a proc in its own mesh
- * @param incarnation of a proc in its own mesh
+ * @param rank for a proc, its rank in its own mesh
+ * @param incarnation for a proc, its incarnation in its own mesh
  */
 public record Member(String name, String host, String node, int rank, long incarnation) {
 

@@ -44,7 +44,7 @@ final class Observations {
   /** The failure that restarts all ranks, in a mesh whose ranks work in lock-step. */
   private Optional<MeshEvent> commonFailure = Optional.empty();
 
-  /** The ranks whose back-off is staggered, by the time that this adds. */
+  /** The ranks whose restarts are staggered, keyed by the extra back-off of each group. */
   private final Map<Long, Ranks> staggered = new TreeMap<>();
 
   Observations(Draft draft, Progress progress) {
@@ -147,8 +147,8 @@ final class Observations {
           onCurrent(ranks, slot.hasFailed() ? adopted.settled(Outcome.NONE) : adopted, report));
     }
     if (report.evidence() == Evidence.LOST && concerns(report, current) && slot.isPending()) {
-      // The previous controller may have restarted the rank just before it and the member were
-      // lost.
+      // The previous controller may have restarted the rank just before that controller and the
+      // member were lost.
       Instance unknown =
           new Instance(
               current.member(),
@@ -161,7 +161,10 @@ final class Observations {
     return Optional.empty();
   }
 
-  /** A host also reports terminated procs that were only replacements, and never served. */
+  /**
+   * Whether the report shows a restart in place that the previous controller had not stored.
+   * Terminating procs do not count, because a host also reports replacements that never served.
+   */
   private boolean isUnstoredRestart(Slot slot, Report report) {
     return (draft.hasActors() || !report.status().isTerminating())
         && report.incarnation() > slot.current().incarnation()
@@ -187,7 +190,8 @@ final class Observations {
       }
       Ranks gone = hasTerminated(report) ? ranks : reinstate(ranks, instance, report);
       if (instance.status() == Status.NOT_EXIST && !report.status().isTerminated()) {
-        // Its member has answered, so the next poll that lacks it proves its termination.
+        // The member has confirmed the start, so a later poll that does not list the instance
+        // proves that it has terminated.
         draft.leftovers.add(new Placed(ranks, instance.with(Status.INITIALIZING)));
         gone = ranks;
       }
@@ -205,7 +209,10 @@ final class Observations {
         && report.evidence() != Evidence.UNCONFIRMED;
   }
 
-  /** Only in a resident mesh: an owner would already have acted on the failure. */
+  /**
+   * Whether an instance on a lost node may get its rank back if the node returns. Only a resident
+   * mesh allows this, because the owner of any other mesh would already have acted on the failure.
+   */
   static boolean mayReinstate(Policy policy, Slot slot, Instance lost) {
     return policy.resident()
         && lost.stop().isEmpty()
@@ -237,7 +244,8 @@ final class Observations {
     if (report.evidence() == Evidence.UNCONFIRMED) {
       draft.retire(ranks, instance, Stop.killed("it did not start in time"));
     } else if (report.evidence() == Evidence.UNRELEASED) {
-      // This need not be stored first: a successor that lacks it also lacks the termination.
+      // The leftover need not be stored first: a later controller that does not know it does not
+      // know of the termination either.
       draft.leftovers.add(new Placed(ranks, instance.unreleased()));
     } else if (report.evidence() == Evidence.LOST) {
       // A start that was not acknowledged is not sent again: a poll shows what became of it.
@@ -389,8 +397,8 @@ final class Observations {
   }
 
   /**
-   * Promotes the replacement, the only instance left. If it was being reverted, a later rule
-   * replaces it.
+   * Makes the replacement the current instance, because the old instance has terminated. If the
+   * change was being reverted, a later rule replaces the promoted instance.
    */
   private Slot promote(Slot slot) {
     Change change = slot.change().orElseThrow();
@@ -434,7 +442,10 @@ final class Observations {
     return slot.settled(finished ? Outcome.FINISHED : Outcome.FAILED);
   }
 
-  /** Whether an application that shuts down has stopped an actor that restarts without a limit. */
+  /**
+   * Whether the actor was stopped because the application that runs its proc has shut down, and the
+   * restart policy has no limit.
+   */
   private boolean hasLeftWithExternalProc(Instance instance, DetectedBy detected) {
     Restart restart = draft.policy.restart();
     return restart.isEnabled()

@@ -11,16 +11,16 @@ import java.util.Set;
 /**
  * What a controller knows about the cluster.
  *
- * @param reports what it has learned about instances since the last plan
+ * @param reports what the controller has learned about instances since the last plan
  * @param lostNodes the nodes that have left the cluster or lost its quorum
  * @param noQuorum why nothing may be started; empty if this side of the cluster has quorum
  * @param takeover what a controller that has taken over cannot know yet
  * @param hosts for procs, where they may run
  * @param drains the hosts that are being drained, by name
- * @param targets for other ranks, where each block belongs
+ * @param targets unless the mesh starts procs, the member on which each block belongs
  * @param check the latest check of the actors on new instances
  * @param jitter a random number from -1 to 1
- * @param followers for a service, how far its actor mesh has followed
+ * @param followers for a service, the progress of its actor mesh
  */
 public record Observed(
     List<Report> reports,
@@ -37,14 +37,17 @@ public record Observed(
   /**
    * The generation and the replica count that the actor mesh of a service has reached.
    *
-   * @param failure why it cannot reach them
+   * @param failure why the actor mesh cannot reach the desired state
    */
   public record Followers(long generation, int replicas, Optional<String> failure) {
 
     public static final Followers NONE = new Followers(0, 0, Optional.empty());
   }
 
-  /** A state of the instances with that incarnation; {@code end} is there once they terminate. */
+  /**
+   * The observed status of one incarnation of some ranks. {@code end} is present once they have
+   * terminated.
+   */
   public record Report(
       Ranks ranks,
       Member member,
@@ -53,7 +56,10 @@ public record Observed(
       Optional<MeshEvent> end,
       Evidence evidence) {
 
-    /** Marks the termination of those of its ranks that are {@code unreleased} as such. */
+    /**
+     * Splits a report of a termination, so that the {@code unreleased} ranks, which are still being
+     * undeployed, get a report with that evidence.
+     */
     public List<Report> splitAt(Ranks unreleased) {
       if (!status.isTerminated() || !ranks.intersects(unreleased)) {
         return List.of(this);
@@ -71,7 +77,7 @@ public record Observed(
 
   /** How much a report proves. */
   public enum Evidence {
-    /** The member or its host says so. */
+    /** The member or its host has reported the status. */
     REPORTED,
     /**
      * As {@link #REPORTED}, but newer than the assignments, so an unknown instance really exists.
@@ -87,15 +93,18 @@ public record Observed(
     UNCONFIRMED,
     /** The member's node is lost. The instance may run. */
     LOST,
-    /** The host has restarted as the member of this report, and has taken the instance over. */
+    /**
+     * The host has restarted, and has adopted the instance. The report's member is the new run of
+     * the host.
+     */
     ADOPTED,
     /** The instance serves no rank, and the one that has taken its place is ready. */
     REPLACED
   }
 
   /**
-   * Restarts in place are not stored first, so a predecessor may have started instances that the
-   * assignments lack.
+   * What a controller does not know yet after a failover. Restarts in place are not stored first,
+   * so an earlier controller may have started instances that the assignments lack.
    *
    * @param unverified the ranks whose members have not answered this controller yet
    * @param upTo the highest incarnation that a predecessor may have used
@@ -105,7 +114,8 @@ public record Observed(
   /**
    * The hosts that the mesh may use; placement waits for a list that is {@code fresh}.
    *
-   * @param requirements of the versions that not every host can run, by their numbers
+   * @param requirements what a host needs to run each version, by version number; a version that
+   *     runs on every host has no entry
    */
   public record Hosts(List<Host> all, boolean fresh, Map<Integer, Requirement> requirements) {
 
@@ -116,7 +126,7 @@ public record Observed(
       this(all, fresh, Map.of());
     }
 
-    /** What that version needs, unless the host is known to have it. */
+    /** Returns the requirement of the version that the host is not known to meet, if any. */
     Optional<String> missing(Member host, int version) {
       return Optional.ofNullable(requirements.get(version))
           .filter(needed -> !needed.metBy().contains(host.name()))
@@ -128,7 +138,7 @@ public record Observed(
   public record Requirement(String what, Set<String> metBy) {}
 
   /**
-   * One host.
+   * A host, with the facts that placement needs.
    *
    * @param load how many procs it runs
    * @param accepting whether it answers, and is neither stopping nor being drained
@@ -145,7 +155,7 @@ public record Observed(
       boolean equipped,
       Optional<Long> readySince) {}
 
-  /** The request of a host to move its procs away by a time. */
+  /** The request of a host to move its procs to other hosts before a deadline. */
   public record Drain(String reason, long since, long until, long stopDeadline) {}
 
   /**
@@ -196,7 +206,8 @@ public record Observed(
     }
 
     /**
-     * Whether the actors of {@code slot} serve here and on the earlier proc, and are to stay so.
+     * Whether the actors of {@code slot} serve both here and on the earlier proc, and must keep
+     * doing so while the two procs are compared.
      */
     public boolean holds(Slot slot) {
       return compared.orElse(false)
@@ -216,7 +227,8 @@ public record Observed(
   }
 
   /**
-   * A check of the actors on new instances, or of new actors themselves.
+   * The result of a health check during a change. In a proc mesh it covers the actors on the new
+   * procs, and in an actor mesh the new actors.
    *
    * @param at when it began
    * @param settled the ranks whose actors all run where they belong

@@ -17,8 +17,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Chooses hosts for procs: one that can run them, then the one with the fewest ranks of the mesh,
- * then the one with the lowest load.
+ * Chooses hosts for procs. Among the hosts that can run a proc, it prefers the one with the fewest
+ * ranks of the mesh, and then the one with the lowest load. The home of a rank is the host that was
+ * chosen when the rank was added.
  */
 public final class Placer {
 
@@ -34,7 +35,7 @@ public final class Placer {
     this.draft = draft;
   }
 
-  /** What the hosts run of one mesh, and what is about to be added. */
+  /** Counts, per host, the ranks of one mesh and the procs that are about to start. */
   private static final class Usage {
     private final Map<String, Integer> ranks = new HashMap<>();
     private final Map<String, Integer> added = new HashMap<>();
@@ -89,7 +90,8 @@ public final class Placer {
   }
 
   /**
-   * The host for the next instance of a rank. It stays where it is unless it has a reason to leave.
+   * Chooses the host for the next instance of a rank. The rank stays on its host unless it has a
+   * reason to leave.
    *
    * @param planned whether the rank still serves, and so can wait for a good host
    */
@@ -185,7 +187,10 @@ public final class Placer {
         .map(reason -> reason.contains(name) ? reason : name + ": " + reason);
   }
 
-  /** A new drain tries every host again, because somebody may have repaired it. */
+  /**
+   * Returns why the host is excluded, if it is. A drain ignores the exclusions from before it
+   * began, because the host may have been repaired.
+   */
   private Optional<String> refusal(Member host, boolean planned, long since) {
     return draft.exclusions.stream()
         .filter(exclusion -> exclusion.node().equals(host.node()) && exclusion.since() >= since)
@@ -230,7 +235,10 @@ public final class Placer {
     return misplaced.stream().findFirst();
   }
 
-  /** Nothing is rebalanced while a host of an earlier release is present: its rules apply. */
+  /**
+   * Finds a host to which the rank should be rebalanced. There is none while a host of an earlier
+   * release is present, because the rules of that release then apply.
+   */
   private Optional<Host> betterHost(int rank, Slot slot, Usage usage) {
     Member present = slot.current().member();
     String home = draft.desired.shape().homeOf(rank);
@@ -249,7 +257,8 @@ public final class Placer {
   }
 
   /**
-   * A migration to the home host may also balance the load of other meshes. It never oscillates.
+   * Whether moving one rank improves the balance. A move to the rank's home may also even out the
+   * load of other meshes. The margins keep ranks from moving back and forth.
    */
   private static boolean improves(Host from, Host to, boolean isHome, Usage usage) {
     int surplus = usage.ranks(from) - usage.ranks(to);

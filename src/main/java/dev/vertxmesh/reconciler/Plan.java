@@ -13,7 +13,8 @@ import java.util.List;
  * @param ends the instances that have terminated; they precede the announcements
  * @param failures the requests that were abandoned
  * @param needsHosts whether a decision waits for a fresh list of hosts
- * @param wakeUp when to reconcile again if nothing is observed; {@link #NEVER} for no time
+ * @param wakeUp when to reconcile again if nothing is observed; {@link #NEVER} if no timer is
+ *     needed
  */
 public record Plan(
     Desired desired,

@@ -7,7 +7,8 @@ import dev.vertxmesh.model.Vocabulary;
 import java.util.Set;
 
 /**
- * The rules of a mesh. Only a new version of a service changes them.
+ * The rules by which the reconciler treats one mesh. They are fixed, except that a new version of a
+ * service may change them.
  *
  * @param startFirst whether two instances of a rank may run at the same time
  * @param resident whether the mesh outlives its controller

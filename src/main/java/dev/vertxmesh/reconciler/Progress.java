@@ -19,12 +19,18 @@ import java.util.stream.Collectors;
 /** Advances or abandons the changes whose new instance is running. */
 final class Progress {
 
-  /** A host on which a migration failed probably lacks something, and each attempt costs a stop. */
+  /**
+   * How long a host is avoided after a migration to it has failed. The host probably lacks
+   * something that the mesh needs, and each attempt costs a stop.
+   */
   private static final long AVOID_HOST = Duration.ofMinutes(10).toMillis();
 
   private final Draft draft;
 
-  /** A check says nothing about a stage that begins after it. */
+  /**
+   * The ranks that have passed the latest check. A rank is removed when it enters a new stage,
+   * because the check predates that stage.
+   */
   private Ranks checked;
 
   Progress(Draft draft) {
@@ -104,7 +110,10 @@ final class Progress {
         && (slot.replacement().isPresent() || slot.change().orElseThrow().reason().renews());
   }
 
-  /** New procs may start at the same time, but their actors move within the budget. */
+  /**
+   * Begins to move the actors to the new proc. Many new procs may start at the same time, but the
+   * budget limits how many receive their actors at once.
+   */
   private Slot migrate(Ranks ranks, Slot slot) {
     int budget = draft.rollout().isRunning() ? draft.updateBudget() : 1;
     int used = draft.ranks(one -> one.is(Stage.MIGRATING) || one.is(Stage.REVERTING)).size();
@@ -114,7 +123,10 @@ final class Progress {
     return enter(ranks, slot, Stage.MIGRATING);
   }
 
-  /** Once half of a drain's time has passed, the remaining procs move together. */
+  /**
+   * Whether half of the time to drain the proc's host has passed. The remaining procs then move
+   * together.
+   */
   private boolean isUrgent(Slot slot) {
     Drain drain = draft.observed.drains().get(slot.current().member().host());
     return drain != null && draft.isDue((drain.since() + drain.until()) / 2);
@@ -133,7 +145,10 @@ final class Progress {
         : commit(ranks, slot);
   }
 
-  /** After a comparison, the actors of the old proc stop before the proc itself. */
+  /**
+   * Continues a change whose new instance has stayed healthy. After a comparison the old proc still
+   * runs actors, which must stop before the proc does.
+   */
   private Slot pass(Ranks ranks, Slot slot) {
     return slot.replacement().isPresent() && draft.rollout().compares(slot)
         ? enter(ranks, slot.with(slot.change().orElseThrow().passed(draft.now)), Stage.MIGRATING)
@@ -184,7 +199,10 @@ final class Progress {
 
   // Changes that do not complete
 
-  /** An instance that is still starting is left to finish: its agent may be switching to it. */
+  /**
+   * Whether the change is no longer wanted. A change is never cancelled while its new instance
+   * starts, because the agent may be switching to that instance.
+   */
   private boolean isObsolete(Slot slot) {
     if (slot.change().isEmpty()
         || slot.is(Stage.REVERTING)
@@ -208,7 +226,7 @@ final class Progress {
         ranks, slot, control ? "the previous version does no better" : "the change was cancelled");
   }
 
-  /** The new instance of a planned change has failed, or its actors have. */
+  /** Handles the failure of the new instance of a planned change, or of the actors on it. */
   Slot fail(Ranks ranks, Slot slot, String cause, Optional<MeshEvent> event) {
     Instance failed = slot.candidate().orElseThrow();
     Slot next = slot;

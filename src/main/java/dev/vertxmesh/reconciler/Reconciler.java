@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 /**
  * Decides what each rank needs next. The rules are in the order of their priority: surplus,
  * stopped, lost or failed, restart requested, displaced, outdated, misplaced. A rank has one {@link
- * Change} at a time, and a later rule finds its ranks again when that is over.
+ * Change} at a time. A rule that finds a rank busy applies again once that change is over.
  */
 public final class Reconciler {
 
@@ -68,7 +68,10 @@ public final class Reconciler {
 
   // Surplus and stopped ranks
 
-  /** Clients learn of fewer ranks before those stop, and of more ranks once those run. */
+  /**
+   * Adds the ranks that the desired shape needs. Clients are notified of a scale-down before the
+   * ranks stop, and of a scale-up only once the new ranks run.
+   */
   private void resize() {
     Shape shape = draft.desired.shape();
     if (shape.extent().ranks() > draft.extent.ranks()) {
@@ -119,7 +122,7 @@ public final class Reconciler {
 
   private void restartRequested() {
     for (RestartRequest request : draft.desired.restarts()) {
-      // Any other change that is waiting brings a new instance too.
+      // Skip ranks that wait for another planned change, which gives them a new instance anyway.
       Predicate<Slot> idle =
           slot ->
               slot.current().incarnation() <= request.upTo()
@@ -145,7 +148,8 @@ public final class Reconciler {
   }
 
   /**
-   * The replicas of a stop-first service are unavailable while they restart, so they take turns.
+   * How many more ranks may begin a requested restart. The replicas of a stop-first service are
+   * unavailable while they restart, so they restart one at a time.
    */
   private int restartBudget() {
     if (!draft.hasProcs()) {
@@ -156,7 +160,10 @@ public final class Reconciler {
         : RESTART_SURGE - draft.ranks(slot -> slot.replacement().isPresent()).size();
   }
 
-  /** Actors move to the proc that replaces theirs. A restarted or updated one also revives them. */
+  /**
+   * Moves actors to the proc that replaces theirs. If that proc was started by a restart request or
+   * an update, failed actors start again too.
+   */
   private void followProcs() {
     if (!draft.hasActors()) {
       return;
@@ -210,7 +217,10 @@ public final class Reconciler {
         });
   }
 
-  /** An update that has halted before any rank kept its version leaves nothing half done. */
+  /**
+   * Rolls back an update that has halted before any rank was updated, so that the mesh is not left
+   * in a halted update.
+   */
   private void dropUnusedVersion() {
     Rollout rollout = draft.rollout();
     if (rollout.state() == Rollout.State.HALTED
@@ -257,8 +267,8 @@ public final class Reconciler {
   }
 
   /**
-   * A version that may be rolled back is tried on few ranks at a time, also if the others are down:
-   * those restart in the last good version.
+   * Limits how many of the ranks that are down get a version that may still be rolled back. The
+   * ranks beyond the budget restart in the last good version.
    */
   private Ranks onTrial(Ranks candidates) {
     Rollout rollout = draft.rollout();
@@ -272,7 +282,10 @@ public final class Reconciler {
         : Ranks.of(down.stream().limit(Math.max(0, room)).toArray());
   }
 
-  /** The control starts beside a rank that serves, and stays on trial until its verdict. */
+  /**
+   * Starts the control replica, which runs the previous version for comparison. It starts beside a
+   * serving rank, and stays on trial until the comparison has a verdict.
+   */
   private void startControl() {
     Rollout rollout = draft.rollout();
     if (rollout.hasControl() && draft.ranks(slot -> slot.is(Reason.UPDATE)).isEmpty()) {
@@ -362,7 +375,8 @@ public final class Reconciler {
           draft.ranks(
               slot -> slot.current().incarnation() > request.upTo() && !slot.is(Reason.REQUEST));
       draft.desired = draft.desired.withoutRestarts(request.ranks().intersect(restarted));
-      // The new proc also revives its actors if another change has started it.
+      // A new proc that another change has started fulfils the request too, so it also restarts its
+      // failed actors.
       draft.update(
           request.ranks().intersect(restarted),
           slot -> draft.hasProcs() && slot.renewedAt() <= request.upTo(),
@@ -391,7 +405,10 @@ public final class Reconciler {
         .isEmpty();
   }
 
-  /** An instance on a lost node is reinstated if it returns, unless its rank has moved on. */
+  /**
+   * Stops the leftovers that can no longer get their ranks back. Any other instance on a lost node
+   * is spared, because it may be reinstated if the node returns.
+   */
   private void retireSuperseded() {
     for (Placed leftover : draft.leftovers.stream().toList()) {
       Instance instance = leftover.instance();

@@ -11,7 +11,8 @@ import java.util.stream.Stream;
  * The recent restarts of a rank: whether it gets another one, and after which back-off. Time spent
  * in back-off does not count, so a rank that keeps failing reaches its limit.
  *
- * @param restarts their times, without the back-off before them; only the last if there is no limit
+ * @param restarts the times of the restarts, minus all earlier back-offs; only the last time if the
+ *     policy has no limit
  * @param delayed the sum of the back-offs
  */
 public record RestartHistory(

@@ -9,10 +9,11 @@ import java.util.Optional;
  * @param target the version that all ranks should have
  * @param lastGood the last version that reached all ranks
  * @param previous the good version before that one; 0 if there is none
- * @param back whether the target is a version that ran before; that needs no health gate
+ * @param back whether the target is a version that ran before, and therefore needs no health gate
  * @param failure why the update failed; empty if it did not
  * @param upTo ranks that failed in an incarnation up to this one are started again
- * @param watch present once an update whose terms ask for it has completed
+ * @param watch the period in which a regression can roll the completed update back; present only if
+ *     the terms ask for one
  */
 public record Rollout(
     State state,
@@ -38,9 +39,9 @@ public record Rollout(
   }
 
   /**
-   * What a request says about an update.
+   * The options with which an update was requested.
    *
-   * @param id tells the updates of a mesh apart
+   * @param id identifies the update within its mesh
    * @param budget how many ranks may be unavailable
    * @param minHealthy how long each updated rank must stay healthy
    * @param reverts whether a failure rolls back the ranks that were updated
@@ -58,17 +59,17 @@ public record Rollout(
   /**
    * How the versions of a service are compared.
    *
-   * @param accepted the routes, addresses and ports that are exempt
+   * @param accepted the routes, addresses and ports that are exempt from the comparison
    * @param watch for how long after the update a regression can still roll it back
    */
   public record Comparison(List<String> accepted, long watch) {}
 
   /**
-   * The time after an update in which a regression starts a control: one replica of the previous
-   * version.
+   * The period after an update during which a suspected regression starts a control replica: one
+   * replica of the previous version, with which the new version is compared.
    *
-   * @param earlier the previous version before the update
-   * @param controlled whether a control is to run now
+   * @param earlier the version that counted as the previous one before the update
+   * @param controlled whether a control replica should run now
    */
   public record Watch(long until, int earlier, boolean controlled) {}
 
@@ -114,7 +115,7 @@ public record Rollout(
   }
 
   /**
-   * Rolls back an update that has completed; {@code earlier} was the previous version before it.
+   * Rolls back an update that has completed. {@code earlier} becomes the previous version again.
    */
   Rollout undo(int earlier, String cause, long incarnation) {
     return new Rollout(State.RUNNING, previous, previous, earlier, true, cause, incarnation, terms);
@@ -138,8 +139,8 @@ public record Rollout(
   // The watch
 
   /**
-   * Whether a regression can roll the latest update back. A control replica always gets its
-   * verdict.
+   * Whether a regression can roll the latest update back. While a control replica runs, the watch
+   * continues beyond its deadline until there is a verdict.
    */
   public boolean isWatched(long now) {
     return watch.filter(one -> now < one.until()).isPresent() || hasControl();
@@ -154,13 +155,18 @@ public record Rollout(
     return hasControl() && version == previous;
   }
 
-  /** Starts or stops the control, if there is a watch. */
+  /**
+   * Returns a copy that asks for a control replica, or no longer does. Has no effect without a
+   * watch.
+   */
   public Rollout withControl(boolean wanted) {
     Optional<Watch> next = watch.map(one -> new Watch(one.until(), one.earlier(), wanted));
     return new Rollout(state, target, lastGood, previous, back, failure, upTo, terms, next);
   }
 
-  /** Rolls the update back because its control does better; the control then stays. */
+  /**
+   * Rolls the update back because the control replica performs better. That replica keeps running.
+   */
   public Rollout yieldToControl(String cause, long incarnation) {
     return hasControl() ? undo(watch.orElseThrow().earlier(), cause, incarnation) : this;
   }

@@ -6,14 +6,15 @@ import dev.vertxmesh.reconciler.Change.Stage;
 import java.util.Optional;
 
 /**
- * What is assigned to a rank.
+ * The reconciler's state of one rank: its current instance, the change in progress and its restart
+ * history.
  *
- * @param version in which it is restarted
- * @param current the instance that serves it, or the last one that did
+ * @param version the version in which the rank is restarted
+ * @param current the instance that serves the rank, or the last one that did
  * @param notBefore the earliest time for its next start
  * @param renewedAt for a proc, its last incarnation that was started by a restart request or an
  *     update
- * @param rejection for an actor, the proc on which it did not run when it migrated
+ * @param rejection for an actor, the proc on which it has failed during a migration
  */
 public record Slot(
     int version,
@@ -41,7 +42,7 @@ public record Slot(
     GIVEN_UP
   }
 
-  /** A failure on the proc with that incarnation. */
+  /** Records that an actor failed on the proc with the given incarnation. */
   public record Rejection(long proc, String cause) {}
 
   /** A rank without a history, and without a change in progress. */

@@ -27,14 +27,20 @@ final class Starts {
     this.kept = new KeptReplicas(draft);
   }
 
-  /** A new rank gets the last good version, also during a rolling update. */
+  /**
+   * Begins the start of a rank that scaling adds. It gets the last good version, even during a
+   * rolling update.
+   */
   Slot add(Slot removed) {
     int version = draft.rollout().lastGood();
     return Slot.of(version, removed.current(), Outcome.NONE)
         .begin(Change.of(Reason.SCALE, "", version, 0, draft.now));
   }
 
-  /** Begins a planned change. A rank that serves is left alone until it has a place to go. */
+  /**
+   * Begins a planned change. A rank that serves is left alone until a member can run its new
+   * instance.
+   */
   Slot begin(Ranks ranks, Slot slot, Change planned) {
     Instance current = slot.current();
     Change change = planned.replacing(current.incarnation());
@@ -63,7 +69,10 @@ final class Starts {
         : next;
   }
 
-  /** A replica is not stopped for a stop-first version that could not start afterwards. */
+  /**
+   * Whether a replica of these ranks may still serve on a lost host. A stop-first version could not
+   * start in that case, so the current replica is not stopped for it.
+   */
   private boolean awaitsLostReplica(Ranks ranks) {
     Optional<Member> lost =
         draft.leftovers.stream()
@@ -84,7 +93,10 @@ final class Starts {
         .formatted(host.name());
   }
 
-  /** An actor that cannot start beside its predecessor gets one more attempt without it. */
+  /**
+   * Whether the new instance may start while the old one runs. An actor that has failed to start
+   * that way gets one more attempt after its predecessor has stopped.
+   */
   private boolean overlaps(Slot slot, Member member, int version) {
     return draft.hasProcs()
         ? !draft.policy.stopsFirst(version) && !draft.policy.stopsFirst(slot.current().version())
@@ -149,7 +161,8 @@ final class Starts {
     if (!blocks(instance)) {
       return Ranks.none();
     }
-    // While the update order changes, the start-first version is still restarted without a wait.
+    // While a service changes between start-first and stop-first, only the stop-first version waits
+    // for a lost replica.
     return draft.isLost(instance.member()) && isStartFirstReplica(instance)
         ? draft.ranks(slot -> draft.policy.stopsFirst(nextVersion(slot)))
         : leftover.ranks();
@@ -185,7 +198,9 @@ final class Starts {
     return slot.is(Change.Stage.STARTING) && slot.candidate().isEmpty();
   }
 
-  /** Ranks that are restarted together all stop before the first one starts. */
+  /**
+   * Whether the starts must wait because all ranks restart together, and some have not stopped yet.
+   */
   private boolean isLockStepped() {
     if (draft.policy.restart().scope() != Restart.Scope.ALL) {
       return false;
@@ -197,7 +212,10 @@ final class Starts {
     return draft.ranks(slot -> slot.is(Reason.FAILURE) && isWaiting(slot)).intersects(stopping);
   }
 
-  /** A proc that is shutting down has no actors left; one on a lost host may have. */
+  /**
+   * Whether a leftover keeps the next instance of its rank from starting. A proc that is shutting
+   * down has no actors left, but a proc on a lost host may still run some.
+   */
   boolean blocks(Instance leftover) {
     if (draft.isLost(leftover.member())) {
       return !draft.policy.startFirst();
@@ -213,7 +231,10 @@ final class Starts {
         : "the old instance on " + member.name() + " has not stopped";
   }
 
-  /** A proc runs one instance of a rank at a time. */
+  /**
+   * Whether the proc still has a leftover of these ranks. A proc runs only one instance of a rank
+   * at a time.
+   */
   private boolean isOccupied(Ranks ranks, Member member) {
     boolean occupied =
         draft.hasActors()
@@ -239,13 +260,17 @@ final class Starts {
     }
     int version = nextVersion(slot);
     Instance current = slot.current();
-    // A replica may outlive its host, and the controller that resumes from disk has to know it.
+    // Store the start first: a replica may outlive its host, and a controller that resumes from
+    // disk must know of that replica.
     draft.durable |= !member.get().equals(current.member()) || version != current.version();
     draft.durable |= draft.hasProcs() && draft.policy.service();
     return slot.with(draft.start(member.get(), version)).rejected(Optional.empty());
   }
 
-  /** The actor of a replica that is still standalone starts when its clustered proc is on trial. */
+  /**
+   * Defers the actor of a replica that is still standalone, until the clustered proc that replaces
+   * the replica is on trial.
+   */
   private Slot deferSpawn(Ranks ranks, Slot slot) {
     return slot.is(Reason.SPAWN) && draft.targetOf(ranks).filter(Target::isStandalone).isPresent()
         ? slot.with(Change.of(Reason.MIGRATE, Target.STANDALONE, slot.version(), 0, draft.now))
@@ -267,7 +292,10 @@ final class Starts {
     return slot.settled(Outcome.GIVEN_UP);
   }
 
-  /** Where the next instance runs; if nowhere yet, the draft has the reason. */
+  /**
+   * Chooses the member for the next instance. If there is none yet, records the reason in the
+   * draft.
+   */
   private Optional<Member> place(Ranks ranks, Slot slot, boolean planned) {
     if (draft.hasProcs()) {
       return placer.place(ranks.first(), slot, planned);

@@ -5,7 +5,12 @@
  * dev.vertxmesh.reconciler.Desired} state with the {@link dev.vertxmesh.reconciler.Assignments} and
  * what was {@link dev.vertxmesh.reconciler.Observed}, and returns a {@link
  * dev.vertxmesh.reconciler.Plan}. It is a pure function, so a controller that takes over continues
- * from the stored values. Times are milliseconds on a clock that the controllers of a mesh pass on.
+ * from the stored values. Times are milliseconds on a clock that each controller of a mesh
+ * continues from its predecessor.
+ *
+ * <p>An <em>instance</em> is one start of a rank. The <em>slot</em> of a rank holds its current
+ * instance and the change in progress. A <em>leftover</em> is an instance that no longer serves its
+ * rank, but may still run.
  *
  * <p><b>Not API</b>: it may change with any version. The records that controllers store are a
  * persistent format.
