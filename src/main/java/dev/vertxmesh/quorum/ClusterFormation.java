@@ -54,8 +54,9 @@ final class ClusterFormation {
   }
 
   /**
-   * Of two clusters that were founded separately, the older one prevails. The exception keeps an
-   * obsolete disk from taking the quorum of a working cluster away.
+   * Whether this host leaves its cluster for one that was founded separately. The older cluster
+   * normally wins. However, a working cluster of several hosts wins over one without quorum, so
+   * that an obsolete disk cannot take its quorum away.
    */
   private boolean yields(Roster ours, Roster theirs, boolean theyHaveQuorum) {
     if (theirs.isOlderThan(ours)) {

@@ -55,7 +55,10 @@ final class FailureDetector {
     peer.steadySince = now;
   }
 
-  /** Records a reply, unless a later request was answered already. Returns whether it did. */
+  /**
+   * Records a reply, unless a later request was answered already. Returns whether the reply was
+   * recorded.
+   */
   boolean onReply(Heartbeat reply, Duration askedAt) {
     Peer peer = peer(reply.from().node());
     if (askedAt.compareTo(peer.askedAt) < 0) {
@@ -129,12 +132,14 @@ final class FailureDetector {
   }
 
   /**
-   * Whether to propose the removal of {@code voter}, which is settled only once its votes have
-   * expired. For a member, Hazelcast gets the time to resolve a partial partition first.
+   * Whether to propose the removal of {@code voter}. The removal is settled only once the votes for
+   * that host have expired. The wait is doubled for a host that is still a cluster member, so that
+   * Hazelcast can resolve a partial partition first.
    */
   boolean isLost(Voter voter) {
     Duration wait = Voter.fencedAfter(voter.timeout());
-    // A reply arrives just after a tick, so the whole wait would always take one more tick.
+    // Shorten the wait by half a tick. A reply arrives just after a tick, so the full wait would
+    // always last one more tick.
     Duration early = wait.minus(Voter.heartbeatInterval(voter.timeout()).dividedBy(2));
     return !isSelf(voter.node())
         && peer(voter.node()).isUnseenFor(isMember(voter.node()) ? wait.plus(wait) : early, now);

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** What one host can prove about absent hosts: that they are dead, or have lost their quorum. */
+/**
+ * Determines whether an absent host is certainly dead or fenced. A host is fenced once it has been
+ * without quorum for so long that the procs which depend on its quorum have exited.
+ */
 final class Fencing {
 
   private final FailureDetector peers;
@@ -31,7 +34,11 @@ final class Fencing {
     return !peers.isMember(node) && peers.peer(node).deadAt.filter(peers::hasPassed).isPresent();
   }
 
-  /** Counts until the last confirmation: the majority may have added the host again since. */
+  /**
+   * Returns for how long the node has been dead or fenced; empty if that is not certain. Fenced
+   * time counts only up to this host's last confirmation, because the majority may have added the
+   * node again since.
+   */
   Optional<Duration> fencedFor(String node, Optional<Duration> confirmedAt) {
     if (hasExited(node)) {
       return peers.peer(node).deadAt.filter(any -> isDead(node)).map(peers.now()::minus);
@@ -52,14 +59,17 @@ final class Fencing {
     return fenced;
   }
 
-  /** Without quorum, this host misses what the unreachable ones decide. */
+  /**
+   * Marks the unreachable voters as unsynced: while this host has no quorum, it misses their
+   * decisions.
+   */
   void noteOutage() {
     roster.unreachableVoters().forEach(voter -> unsynced.add(voter.node()));
   }
 
   /**
-   * A voter shares our roster and registry, so we are in sync with every node that it is in sync
-   * with.
+   * Clears the unsynced nodes that the sender of a vote is in sync with. The sender shares the
+   * roster and the registry of this host, so this host is in sync with them too.
    */
   void onVote(Heartbeat vote) {
     unsynced.retainAll(vote.unsynced());

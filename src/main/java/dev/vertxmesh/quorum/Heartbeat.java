@@ -8,7 +8,7 @@ import java.util.Optional;
  * The request and the reply of {@code confirm-quorum}. A reply with the requester's own digest is a
  * vote for the requester.
  *
- * @param digest of the roster that the sender has stored; empty if it has none yet
+ * @param digest the digest of the roster that the sender has stored; empty if it has none yet
  * @param roster absent if the receiver is known to have the same one
  * @param quorum whether the sender has quorum; only set along with a roster
  * @param settles whether the sender's votes for all hosts that the newest list removes have expired
@@ -38,7 +38,10 @@ record Heartbeat(
     roster = Objects.requireNonNullElse(roster, Optional.empty());
   }
 
-  /** Hosts of the third release refuse a request with fields that they do not know. */
+  /**
+   * Returns a copy without the newer fields, because hosts of the third release refuse a request
+   * with unknown fields.
+   */
   Heartbeat asRequest() {
     return new Heartbeat(
         from,

@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The quorum of one host. It lasts for the timeout after the host <em>sent</em> heartbeats that a
- * majority answered with its own roster. The first one also needs the initial hosts to agree.
+ * Tracks until when one host has quorum. The quorum lasts for one timeout from the moment when the
+ * host <em>sent</em> heartbeats that a majority answered with the same roster. After each start,
+ * the configured number of initial hosts must also agree on the roster.
  */
 final class HostLease {
 
@@ -31,7 +32,9 @@ final class HostLease {
     this.deadline = peers.now();
   }
 
-  /** Only counts the votes, after a reply that changes nothing else. */
+  /**
+   * Extends the quorum if a majority has voted again. Used for a reply that changes nothing else.
+   */
   void recount() {
     Roster current = roster.get().orElseThrow();
     if (current.isMajority(
@@ -40,7 +43,10 @@ final class HostLease {
     }
   }
 
-  /** Returns since when a majority has voted. */
+  /**
+   * Counts the votes, and extends the quorum if possible. Returns the latest time since which a
+   * majority has voted for this host.
+   */
   Optional<Duration> confirm(Roster current) {
     if (awaitsInitialHosts() && agreeingHosts() >= initialHosts) {
       initialHosts = 0;
@@ -110,7 +116,10 @@ final class HostLease {
     return deadline;
   }
 
-  /** False before the deadline too, as soon as the majority is known to have another registry. */
+  /**
+   * Whether this host has quorum. It loses quorum before the deadline if the hosts that share its
+   * registry are no longer a majority.
+   */
   boolean holds() {
     if (peers.hasPassed(deadline) || !(roster.isLeaving() || roster.isVoter(self.node()))) {
       return false;

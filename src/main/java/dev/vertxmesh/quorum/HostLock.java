@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file lock that the kernel releases when a host exits, however it exits: on its machine, that
- * proves the host dead. Each run locks a byte of its own. Every method may block.
+ * A file lock that a host holds while it runs. The kernel releases the lock however the host exits,
+ * which proves to other hosts on the same machine that the host is dead. Each run of a host locks a
+ * different byte. Every method may block.
  *
  * @param path the lock file; empty if the host holds no lock
  */
@@ -23,7 +24,10 @@ record HostLock(String path) {
   private static final Logger LOG = LoggerFactory.getLogger(HostLock.class);
   private static final String NAME = "host.lock";
 
-  /** Closing any channel to a file drops all locks of this JVM on it, so none is opened twice. */
+  /**
+   * The lock files that this JVM has open. Closing any channel to a file drops all of the JVM's
+   * locks on that file, so no file is opened twice.
+   */
   private static final Map<Path, Held> HELD = new HashMap<>();
 
   private record Held(String node, FileChannel channel) {}
@@ -66,7 +70,10 @@ record HostLock(String path) {
     }
   }
 
-  /** A missing file counts only on loopback: elsewhere the address may be a new machine's. */
+  /**
+   * Whether the host has released its lock. A missing file counts as released only for a loopback
+   * address, because any other address may now belong to a new machine.
+   */
   static boolean isReleased(Voter host) throws IOException {
     Path file = Path.of(host.lock());
     return file.endsWith(NAME)

@@ -7,7 +7,10 @@ import java.util.Optional;
 /** The advice on {@link MeshSettings#QUORUM_INITIAL_HOSTS}, for the log and {@code mesh doctor}. */
 public final class InitialHosts {
 
-  /** With fewer members, waiting for a second host would need all of them. */
+  /**
+   * The smallest cluster that gets the advice. In a smaller one, waiting for a second host would
+   * mean waiting for all hosts.
+   */
   private static final int MIN_MEMBERS = 3;
 
   private InitialHosts() {}

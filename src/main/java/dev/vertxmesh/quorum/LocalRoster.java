@@ -120,8 +120,9 @@ final class LocalRoster {
   }
 
   /**
-   * Changes to another cluster. The old one is absorbed once its majority has followed. A host that
-   * returns to a cluster must not vote for a list there that it has helped to replace.
+   * Changes to another cluster, which absorbs the old one once a majority of the old one has
+   * followed. If this host was in the new cluster before, it merges the roster with which it left,
+   * so that it never votes for a list that it has helped to replace.
    */
   void replace(Roster theirs, boolean awaitsOldMajority) {
     Optional<Roster> known =
@@ -150,7 +151,10 @@ final class LocalRoster {
     roster.ifPresent(known -> adopt(known.with(node, liveness)));
   }
 
-  /** Declares these clusters ended, now or as soon as this host has a roster. */
+  /**
+   * Records that these clusters no longer exist, and that this one continues their meshes. Takes
+   * effect as soon as this host has a roster.
+   */
   void absorb(List<String> clusterIds) {
     toAbsorb.addAll(clusterIds);
     roster.ifPresent(this::adopt);
@@ -277,7 +281,10 @@ final class LocalRoster {
                 .allMatch(voter -> peers.peer(voter.node()).digest.equals(digest)));
   }
 
-  /** Whether the hosts on these nodes are a majority. One that has restarted keeps its seat. */
+  /**
+   * Whether the hosts on these nodes are a majority. A host that has restarted with its disk still
+   * counts.
+   */
   boolean isMajority(Collection<String> nodes) {
     List<Voter> hosts = listed(new HashSet<>(nodes)::contains);
     for (String node : nodes) {

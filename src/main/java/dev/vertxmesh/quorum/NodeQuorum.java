@@ -165,7 +165,10 @@ public final class NodeQuorum implements Quorum, Shareable {
                     : voting.get().forgetCluster(name, ports.meshes().get()));
   }
 
-  /** On one machine no cluster is out of reach, and the voter list does not survive a reboot. */
+  /**
+   * Returns no ids on loopback: on a single machine no other cluster can be unreachable, and the
+   * voter list does not survive a reboot.
+   */
   @Override
   public List<String> clusterIds() {
     return isLoopback() ? List.of() : rule().clusterIds();
@@ -309,7 +312,7 @@ public final class NodeQuorum implements Quorum, Shareable {
                 }));
   }
 
-  /** The participation of this host under both rules. */
+  /** The participation of this host in both the voting quorum and the older majority rule. */
   private final class Vote {
 
     private final VoterStore store;
@@ -351,7 +354,10 @@ public final class NodeQuorum implements Quorum, Shareable {
       return Future.all(majority.join(entry).compose(joined -> look()), voting.start()).mapEmpty();
     }
 
-    /** The last answers stay valid until they expire: controllers are handed over meanwhile. */
+    /**
+     * Stops voting. The voting quorum answers queries for one more timeout, during which the
+     * controllers of this host are handed over.
+     */
     Future<?> stop() {
       watches.forEach(Registration::close);
       expiresAt = Optional.of(scheduler.now().plus(self.timeout()));

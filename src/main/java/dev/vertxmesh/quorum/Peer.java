@@ -3,10 +3,13 @@ package dev.vertxmesh.quorum;
 import java.time.Duration;
 import java.util.Optional;
 
-/** What a host has observed of one node. All times are on the observer's clock. */
+/**
+ * What one host, the observer, knows about another node, the peer. All times are on the observer's
+ * clock.
+ */
 final class Peer {
 
-  /** Its latest reply. */
+  /** The peer's latest reply. */
   Optional<Heartbeat> reply = Optional.empty();
 
   /** When the request of that reply was sent. */

@@ -21,8 +21,9 @@ import java.util.Optional;
  *   <li>The first reachable voter adds new hosts and removes lost ones. Safety does not depend on
  *       there being only one such host ({@link Reconfiguration}).
  *   <li>A host that changes to another cluster gets no quorum there until a majority of its old one
- *       has followed, which is then absorbed, or until it has fenced itself ({@link
- *       ClusterFormation}). If it returns, it brings back the roster with which it has left.
+ *       has followed (the new cluster then absorbs the old one), or until it has fenced itself
+ *       ({@link ClusterFormation}). If it returns, it brings back the roster with which it has
+ *       left.
  * </ol>
  *
  * <p>In a large cluster, only a {@linkplain LocalRoster#isSpeaker speaker} spreads changes. That
@@ -83,7 +84,10 @@ final class QuorumState {
     return this;
   }
 
-  /** Restores the state of an earlier run. Owning its file proves that run to be dead. */
+  /**
+   * Restores the state of an earlier run of this host, and marks that run as stopped. It must be
+   * dead, because this run owns its file.
+   */
   void restore(Stored stored) {
     String earlier = stored.host().node();
     stored

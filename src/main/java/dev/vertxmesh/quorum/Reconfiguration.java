@@ -27,7 +27,7 @@ final class Reconfiguration {
   private boolean hasReplica;
   private boolean diskFails;
 
-  /** The digest under which the replica of this host has last caught up. */
+  /** The digest of the roster under which this host's replica of the meshes last caught up. */
   private String caughtUp = "";
 
   Reconfiguration(Voter self, FailureDetector peers, LocalRoster roster) {
@@ -57,7 +57,10 @@ final class Reconfiguration {
         && !caughtUp.equals(roster.digest());
   }
 
-  /** {@code confirmed} is the time since which a majority has voted for this host. */
+  /**
+   * Settles the newest list or proposes the next one, if either is due. {@code confirmed} is the
+   * time since which a majority has voted for this host.
+   */
   void advance(Roster current, Optional<Duration> confirmed) {
     if (current.lists().size() > 1
         && current.isMajority(votes(settles(current), Heartbeat::settles))
@@ -81,7 +84,7 @@ final class Reconfiguration {
     }
   }
 
-  /** The hosts whose vote passes {@code test}, with this one if {@code own}. */
+  /** Returns the peers whose vote passes {@code test}, and this host too if {@code own} is true. */
   private List<Voter> votes(boolean own, Predicate<Heartbeat> test) {
     List<Peer> agreeing = peers.agreeingAfter(FailureDetector.NEVER, roster.digest());
     agreeing.removeIf(peer -> !test.test(peer.reply.orElseThrow()));
@@ -150,7 +153,10 @@ final class Reconfiguration {
         : peers.peer(host.node()).reply.flatMap(Heartbeat::diskFails).orElse(false);
   }
 
-  /** A removed host stays out during a partial partition, so that its ranks can be replaced. */
+  /**
+   * Whether the host may be in the next list. A removed host stays out during a partial partition,
+   * so that its ranks can be replaced.
+   */
   private boolean isEligible(Voter host) {
     Peer peer = peers.peer(host.node());
     return roster.isVoter(host.node())
@@ -160,7 +166,10 @@ final class Reconfiguration {
             && peer.reply.orElseThrow().unreachable().stream().noneMatch(peers::answers));
   }
 
-  /** A host that is lost again and again waits longer each time. It gets no ranks meanwhile. */
+  /**
+   * Whether the peer has answered for long enough to be added again. A host that is lost repeatedly
+   * waits longer each time, and gets no ranks meanwhile.
+   */
   private boolean isSteady(Peer peer) {
     return peer.removals < 2
         || peers.hasPassed(

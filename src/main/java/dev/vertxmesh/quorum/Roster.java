@@ -25,8 +25,8 @@ import java.util.stream.Stream;
  * @param founder the node that wrote the first list, and the id of the cluster; rosters of
  *     different founders do not merge
  * @param lists the settled list, then the pending ones, oldest first
- * @param facts the latest one for each node, newest first
- * @param absorbed the ids of the clusters that have ended, and whose meshes this one continues
+ * @param facts the latest fact about each node, newest first
+ * @param absorbed the ids of the clusters that no longer exist, and whose meshes this one continues
  */
 public record Roster(
     String founder,
@@ -157,7 +157,7 @@ public record Roster(
         < 0;
   }
 
-  /** Equal for equal rosters, on every host. */
+  /** Returns a hash that is the same for equal rosters, on every host. */
   String digest() {
     StringBuilder text = new StringBuilder(founder);
     lists.forEach(list -> text.append(" " + list.version() + " " + list.author()));

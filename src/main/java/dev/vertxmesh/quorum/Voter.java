@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.Objects;
 
 /**
- * One run of a host.
+ * One run of a host, from its start to its exit, as it appears in a voter list.
  *
  * @param seat identifies its voter file: a host that restarts with its disk keeps its vote
  * @param node its Vert.x node id, which is new after each restart
@@ -43,7 +43,10 @@ public record Voter(
     return Duration.ofNanos(timeout.toNanos() / 15);
   }
 
-  /** The quorum timeout, and a margin for clock drift and for procs to exit. */
+  /**
+   * How long after its last confirmation a host is certainly fenced: the quorum timeout, plus a
+   * margin for clock drift and for procs to exit.
+   */
   public static Duration fencedAfter(Duration timeout) {
     return timeout.plusNanos(timeout.toNanos() / 5);
   }

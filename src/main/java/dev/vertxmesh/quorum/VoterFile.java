@@ -22,7 +22,10 @@ import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The file in which a host keeps its roster. The host holds its {@link HostLock} meanwhile. */
+/**
+ * The file in which a host keeps its roster. The host holds its {@link HostLock} while it uses the
+ * file.
+ */
 final class VoterFile implements VoterStore {
 
   static final String NAME = "voters.json";
@@ -51,7 +54,8 @@ final class VoterFile implements VoterStore {
     this.file = directory.resolve(NAME);
     Optional<Stored> found = read(file);
     this.damaged = found.isEmpty() && Files.exists(file) && !HostLock.isLoopback(machine);
-    // The file may be a copy of another host's, or belong to a twin that is still running.
+    // The file may be a copy of another host's, or belong to a host of the same name that is still
+    // running.
     this.restored =
         found
             .filter(stored -> stored.host().name().equals(name))
@@ -131,7 +135,9 @@ final class VoterFile implements VoterStore {
         : Future.succeededFuture(Optional.empty());
   }
 
-  /** A damaged file is left to its own host. */
+  /**
+   * Reads the roster of another host. A damaged file is ignored, and left for that host to handle.
+   */
   private static Optional<Roster> peek(Path file) {
     try {
       return Optional.of(

@@ -37,12 +37,12 @@ record VoterList(long version, String author, List<Voter> voters) {
   }
 
   /**
-   * Whether {@code votes} are more than half of the voters, or half including the first, or all
-   * that are not excused.
+   * Whether {@code votes} are more than half of the voters, exactly half including the first voter,
+   * or all voters that are not excused. A voter is excused if it has crashed or was forgotten.
    *
-   * <p>A first voter that has restarted breaks no tie, because the others may have excused it.
-   * Excused voters do not simply shrink the list: they may have helped any of the remaining voters
-   * to a newer one.
+   * <p>A first voter that has restarted breaks no tie, because the others may have excused it. A
+   * majority of the voters that are not excused would not suffice: the excused ones may have helped
+   * any remaining voter to settle a newer list.
    */
   boolean isMajority(Collection<Voter> votes, Predicate<String> isExcused) {
     Set<String> seats = new HashSet<>();

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** The disk of a voting host. */
+/**
+ * Stores the roster of a voting host, and reads the rosters and locks of other hosts on the same
+ * machine.
+ */
 public interface VoterStore {
 
   /**
@@ -25,7 +28,9 @@ public interface VoterStore {
   /** What an earlier run of this host stored last. */
   Optional<Stored> restored();
 
-  /** Whether an earlier run stored something that is unreadable: others may have the roster. */
+  /**
+   * Whether the file of an earlier run is unreadable. Other hosts may then still have the roster.
+   */
   default boolean isDamaged() {
     return false;
   }

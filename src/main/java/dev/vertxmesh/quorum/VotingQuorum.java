@@ -73,7 +73,7 @@ public final class VotingQuorum implements Quorum {
   private boolean saving;
   private boolean diskFailed;
 
-  /** A caller that waits until the quorum lasts until {@code deadline}. */
+  /** A caller that waits for the quorum to be extended to {@code deadline}. */
   private record Confirmation(Duration deadline, Executor caller, Promise<Boolean> result) {}
 
   /** Listeners are called when one of these changes. */
@@ -181,7 +181,10 @@ public final class VotingQuorum implements Quorum {
     loop.execute(() -> caughtUp(roster));
   }
 
-  /** Asks at once, so that the host that catches up last settles the list without a pause. */
+  /**
+   * Records the catch-up and sends heartbeats at once, so that the last host to catch up settles
+   * the list without waiting for a tick.
+   */
   private synchronized void caughtUp(String roster) {
     state().reconfiguration().onCaughtUp(roster);
     advance();
@@ -270,7 +273,10 @@ public final class VotingQuorum implements Quorum {
     advance();
   }
 
-  /** The roster is read last: a host that has restarted stores it before it votes again. */
+  /**
+   * Checks whether an unreachable voter on this machine has crashed. Its roster is read after its
+   * lock, because a host that has restarted stores its roster before it votes again.
+   */
   private void checkLock(Voter voter) {
     store
         .hasReleasedLock(voter)
@@ -297,7 +303,8 @@ public final class VotingQuorum implements Quorum {
   }
 
   /**
-   * The requests share one timestamp, so their replies extend the quorum and each lease only once.
+   * Sends a heartbeat to every other member. The requests share one timestamp, so their replies
+   * extend the quorum and each lease only once.
    */
   private void askAll() {
     Duration now = scheduler.now();
@@ -441,7 +448,10 @@ public final class VotingQuorum implements Quorum {
         .onComplete(saved -> onSaved(roster, Optional.ofNullable(saved.cause())));
   }
 
-  /** A host whose disk fails keeps voting, so that its meshes continue; each tick tries again. */
+  /**
+   * Continues after a write of the roster. A host whose disk fails keeps voting, so that its meshes
+   * keep running, and retries the write at each tick.
+   */
   private synchronized void onSaved(Roster roster, Optional<Throwable> failure) {
     if (failure.isPresent() && !diskFailed) {
       LOG.error(
@@ -536,7 +546,10 @@ public final class VotingQuorum implements Quorum {
     return reason(state());
   }
 
-  /** Does not read the membership again: the quorum may be back by then, and the reason empty. */
+  /**
+   * Explains a missing quorum from the given state. The membership is not read again, because the
+   * quorum may be back by then, which would leave the reason empty.
+   */
   private String reason(QuorumState state) {
     List<String> missing = names(state.roster().unreachableVoters());
     if (state.roster().get().isEmpty()) {
@@ -631,7 +644,7 @@ public final class VotingQuorum implements Quorum {
         : state.fencedFor(node).isEmpty();
   }
 
-  /** Every query reads the current membership. */
+  /** Does nothing, because every query reads the current membership. */
   @Override
   public Future<?> review() {
     return Future.succeededFuture();

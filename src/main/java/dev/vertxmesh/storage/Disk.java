@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-/** The files of a host. All methods but {@link #submit} block, and belong in a submitted task. */
+/**
+ * The file operations of a host's store. All methods but {@link #submit} block, and must be called
+ * from a submitted task.
+ */
 public interface Disk {
 
   /** Runs {@code task} off the event loop, after those that were submitted before. */

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The persistent meshes in a state directory: {@code meshes/NAME.json} and {@code jars/JAR}. Each
- * folder in {@code replaced} has the same layout. Reads and writes block.
+ * Reads and writes the persistent meshes in a state directory: {@code meshes/NAME.json} and {@code
+ * jars/JAR}. Each folder in {@code replaced} has the same layout. Reads and writes block.
  */
 final class MeshFiles {
 
@@ -43,7 +43,7 @@ final class MeshFiles {
   private final Path jars;
   private final Map<String, StoredMesh> written = new HashMap<>();
 
-  /** Why files must not be replaced, by mesh name. */
+  /** For each mesh whose file could not be read and must not be overwritten, the reason. */
   private final Map<String, String> protectedFiles = new HashMap<>();
 
   private final Set<String> damaged = new HashSet<>();
@@ -85,7 +85,7 @@ final class MeshFiles {
     try {
       written.put(name, decode(name, Buffer.buffer(disk.read(file(name))).toString()));
     } catch (DecodeException | RequestRejectedException damage) {
-      // The message of a parser may quote a password.
+      // The parser's message is not logged, because it may quote a password.
       damaged.add(name);
       LOG.error(
           "{} is damaged, and is kept as {}. The other hosts restore mesh {}; if there are none, restore the file from a backup",
@@ -134,8 +134,8 @@ final class MeshFiles {
   }
 
   /**
-   * Brings the disk up to date with {@code mesh}. One that is not persistent only deletes an
-   * earlier persistent mesh of its name.
+   * Brings the disk up to date with {@code mesh}. A mesh that is not persistent is not written; it
+   * only deletes an earlier persistent mesh of its name.
    *
    * @param sources the files of its jars, by name
    */
@@ -172,9 +172,10 @@ final class MeshFiles {
   }
 
   /**
-   * A cluster that was formed separately can spawn a name that is taken here. That cannot be
-   * distinguished from a stop and a spawn that this host has missed. Within one epoch, two states
-   * have diverged.
+   * Copies a mesh that is about to be overwritten, with its jars, to the folder of replaced meshes.
+   * A successor with a later epoch may come from a separately formed cluster that spawned the same
+   * name, which cannot be distinguished from a stop and a spawn that this host has missed. A
+   * successor with the same epoch means that the two states have diverged.
    */
   private void keep(StoredMesh replaced, StoredMesh successor) throws IOException {
     String generation =
@@ -192,7 +193,10 @@ final class MeshFiles {
     LOG.warn(StateDirectory.describeReplaced(List.of(folder)));
   }
 
-  /** Deletes nothing while it is unknown which jars an unreadable file needs. */
+  /**
+   * Deletes the jars that no mesh needs. Does nothing while a mesh file is unreadable, because its
+   * jars are unknown.
+   */
   private void deleteUnusedJars() {
     if (!damaged.isEmpty() || !protectedFiles.isEmpty()) {
       return;
@@ -219,7 +223,7 @@ final class MeshFiles {
     return meshes.resolve(mesh + SUFFIX);
   }
 
-  /** Some exceptions have only a path as their message. */
+  /** Describes a failure, and adds the exception's type if the message is only a path. */
   static String describe(IOException failure) {
     return failure instanceof FileSystemException bare && bare.getReason() == null
         ? failure.getMessage() + ": " + failure.getClass().getSimpleName()

@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The controller records as a host reads and writes them. A write succeeds once a majority of the
- * hosts has it: in memory, and for a persistent mesh on disk. Safe from any thread.
+ * Stores the records of controllers, replicated on all hosts. A write succeeds once a majority of
+ * the hosts has it: in memory, and for a persistent mesh on disk. Safe from any thread.
  */
 public final class MeshStore implements ControllerStore {
 
@@ -57,7 +57,10 @@ public final class MeshStore implements ControllerStore {
   private final List<Registration> watches = new ArrayList<>();
   private boolean stopping;
 
-  /** Until a majority has answered, what was on the local disk may be outdated. */
+  /**
+   * Whether this host has read from a majority. Until then, the meshes from its own disk may be
+   * outdated.
+   */
   private boolean caughtUp;
 
   /**
@@ -117,7 +120,7 @@ public final class MeshStore implements ControllerStore {
     return hasMeshes ? restored : Future.succeededFuture();
   }
 
-  /** Stops serving the other hosts. The controllers of this one can still write. */
+  /** Stops serving the other hosts. The controllers on this host can still write. */
   public Future<?> stop() {
     return onLoop(
         () -> {
@@ -156,10 +159,13 @@ public final class MeshStore implements ControllerStore {
         });
   }
 
-  /** Each revision inherits the remnants of its name until they expire. */
+  /**
+   * Adds the remnants: instances that deleted meshes of this name may have left running. Each
+   * revision inherits them until they expire.
+   */
   private StoredMesh withRemnants(StoredMesh mesh, List<Remnant> added) {
     List<Remnant> all = new ArrayList<>(replica.remnants(mesh.name()));
-    // A deletion may be repeated.
+    // A deletion may be repeated, and must not list its remnants twice.
     all.removeIf(
         old ->
             added.stream()
@@ -168,18 +174,28 @@ public final class MeshStore implements ControllerStore {
     return mesh.withRemnants(all);
   }
 
-  /** Waiting costs a round trip. Applications only need to find a mesh that has been spawned. */
+  /**
+   * Copies a confirmed record to the registry. Waiting for that costs a round trip, so it is done
+   * only for the first record, which applications need in order to find the mesh, and while hosts
+   * of earlier releases are present.
+   */
   private Future<Boolean> publish(ControllerRecord record, boolean isFirst) {
     Future<Boolean> published = registry.publish(record);
     return isFirst || replication.hasOlderHosts() ? published : Future.succeededFuture(true);
   }
 
-  /** Hosts of the first two releases have no replica, and take over from the registry. */
+  /**
+   * Whether the mesh is written to the replicas instead of the registry alone. Hosts of the first
+   * two releases have no replica, and take over from the registry.
+   */
   private boolean isReplicated(StoredMesh mesh) {
     return mesh.persistent() || quorum.roster().isPresent();
   }
 
-  /** The first write of a mesh outranks all earlier epochs, even if it fails. */
+  /**
+   * Fails if another mesh has the name. This must be checked before the first write, which
+   * supersedes all earlier epochs even if it fails.
+   */
   private Future<?> requireFreeName(StoredMesh mesh) {
     return replication
         .catchUp()
@@ -293,7 +309,10 @@ public final class MeshStore implements ControllerStore {
         });
   }
 
-  /** Falls back to memory if the disks fail, because ranks must still be restarted. */
+  /**
+   * Has a majority store the claim, and so refuse earlier controllers. Falls back to memory if the
+   * disks fail, because ranks must still be restarted.
+   */
   private Future<?> fence(StoredMesh claimed) {
     return replication
         .fence(claimed, Durability.DISK)
@@ -334,7 +353,10 @@ public final class MeshStore implements ControllerStore {
     catchUps.hurry();
   }
 
-  /** Never waits for the registry, which stalls while the voter list has to change. */
+  /**
+   * Reads the latest revisions from a majority, and saves them. Never waits for the registry, which
+   * stalls just when the voter list has to change.
+   */
   private Future<?> catchUp() {
     return replication
         .catchUp()

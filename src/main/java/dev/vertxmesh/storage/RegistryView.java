@@ -24,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Derives the registry from the replica. Records also flow the other way, because controllers of
- * earlier releases, and those outside of hosts, write to the registry alone.
+ * Keeps the registry's maps up to date with this host's replica of the meshes. Records also flow
+ * the other way, because controllers of earlier releases, and those outside of hosts, write to the
+ * registry alone.
  */
 final class RegistryView {
 
@@ -66,7 +67,10 @@ final class RegistryView {
     return write(record.mesh(), () -> controllers.remove(record));
   }
 
-  /** A stalled registry must not block a controller, or more than one worker thread per mesh. */
+  /**
+   * Writes to the registry with a timeout, one write per mesh at a time. A stalled registry must
+   * not block a controller, or more than one worker thread per mesh.
+   */
   private Future<Boolean> write(String mesh, Supplier<Future<Boolean>> write) {
     if (writing.containsKey(mesh)) {
       writing.put(mesh, Optional.of(() -> write(mesh, write)));
@@ -123,7 +127,7 @@ final class RegistryView {
     return shown.filter(listing -> listing.term().compareTo(stored.term()) >= 0).isEmpty();
   }
 
-  /** Puts back what the registry lacks of one mesh. */
+  /** Writes the records of one mesh to the registry, if they are missing or outdated there. */
   Future<?> restore(String name) {
     if (live(name).isEmpty()) {
       return Future.succeededFuture();
@@ -192,7 +196,8 @@ final class RegistryView {
     if (replica.isDeleted(record.mesh(), record.epoch())) {
       return controllers.remove(record);
     }
-    // After a restart, mesh files without a voter list would pass for a restored backup.
+    // Store no mesh before there is a voter list: after a restart, mesh files without one would be
+    // mistaken for a restored backup.
     if (record.isPersistent() && !quorum.holds() && quorum.voters().isEmpty()) {
       return Future.succeededFuture();
     }
@@ -208,7 +213,10 @@ final class RegistryView {
                 .ifPresent(one -> replica.learn(StoredMesh.of(one, record))));
   }
 
-  /** Without quorum a removal proves nothing: the mesh may continue on the other side. */
+  /**
+   * Handles the removal of a record from the registry. Without quorum no tombstone is kept, because
+   * the mesh may continue on the other side of a partition.
+   */
   private void onRemoved(ControllerRecord record) {
     if (replica.isSuperseded(record) || record.isPersistent()) {
       return;
@@ -229,7 +237,10 @@ final class RegistryView {
     }
   }
 
-  /** The other hosts must learn that the mesh was replaced: they keep no copy after a stop. */
+  /**
+   * Replicates the later mesh that has replaced the listed one. The other hosts must learn of the
+   * replacement first: they keep a copy of a replaced mesh, but not of a stopped one.
+   */
   private Future<?> replicateSuccessor(MeshRecord listing) {
     StoredMesh known = replica.get(listing.name()).orElseThrow();
     return known.epoch() > listing.epoch() && quorum.roster().isPresent()
@@ -244,8 +255,10 @@ final class RegistryView {
   }
 
   /**
-   * A controller that answers keeps its entry, by which the next mesh of that name finds and
-   * retires it. It may just have ended: its tombstone can arrive before the registry says so.
+   * Stops a deleted mesh that the registry lists as running. The entry is removed only if the
+   * controller does not answer; otherwise the next mesh of that name needs the entry to find and
+   * retire that controller. The mesh may also have just stopped, because its tombstone can arrive
+   * before the registry is updated.
    */
   private void stopAgain(MeshRecord listing) {
     String reason = "it was stopped while some hosts were unreachable";

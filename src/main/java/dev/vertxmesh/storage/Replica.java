@@ -31,14 +31,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The latest revision of each resident mesh that this host knows, with its jars. It need not be
- * confirmed. Belongs to the context of the store.
+ * This host's copy of the resident meshes: the latest known revision of each, with its jars. A
+ * revision here may not have been confirmed by a majority. Use this class only on the context of
+ * the store.
  */
 final class Replica {
 
   private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
 
-  /** Tombstones of persistent meshes do not count: an old disk may return at any time. */
+  /**
+   * How many tombstones are kept. Tombstones of persistent meshes are exempt, because an old disk
+   * may return at any time.
+   */
   static final int MAX_TOMBSTONES = 1000;
 
   private final Scheduler scheduler;
@@ -49,7 +53,10 @@ final class Replica {
   private final JarCache jars;
   private final Map<String, StoredMesh> meshes = new TreeMap<>();
 
-  /** The jars of each mesh that has any. Finding them takes a walk through its whole state. */
+  /**
+   * Caches the jars of each mesh that has any, because finding them walks through the mesh's whole
+   * state.
+   */
   private final Map<String, Set<String>> jarsOf = new HashMap<>();
 
   private final Set<String> tombstones = new LinkedHashSet<>();
@@ -114,7 +121,10 @@ final class Replica {
     return get(name).map(StoredMesh::revision).orElse(Revision.NONE);
   }
 
-  /** The remnants of that name that may still run, with the time that is left now. */
+  /**
+   * The instances that deleted meshes of that name may have left running, each with its remaining
+   * time.
+   */
   List<Remnant> remnants(String name) {
     Duration now = scheduler.now();
     return Remnant.after(
@@ -140,8 +150,8 @@ final class Replica {
   }
 
   /**
-   * Stores a proposed revision, unless its author is superseded. On the disk it needs the jars that
-   * it adds.
+   * Stores a proposed revision, unless its controller is superseded. A write to the disk fails if a
+   * jar that the revision adds cannot be obtained.
    */
   Future<Void> store(StoredMesh mesh, Durability durability) {
     Future<Void> admitted = admit(mesh);
@@ -161,7 +171,8 @@ final class Replica {
     return save(mesh, added)
         .compose(
             saved -> {
-              // A successor that was granted its claim meanwhile has not read this revision.
+              // Check again: a later controller whose claim was granted during the write has not
+              // read this revision.
               Future<Void> stillAdmitted = admit(mesh);
               remember(mesh);
               return stillAdmitted;
@@ -177,7 +188,10 @@ final class Replica {
     return isLatest ? Future.succeededFuture() : Future.failedFuture(outdated(mesh));
   }
 
-  /** Of two writers in one term, the one that lags gives up. */
+  /**
+   * Whether another controller has written at least as far in the same term. The controller that
+   * lags must give up.
+   */
   private boolean hasRival(StoredMesh mesh) {
     return get(mesh.name())
         .filter(known -> !mesh.addsTo(known) && known.isRivalOf(mesh))
@@ -191,7 +205,10 @@ final class Replica {
         : ErrorCode.STALE_EPOCH.because("mesh '" + mesh.name() + "' has a later controller");
   }
 
-  /** Refuses terms below the claim of {@code mesh} from now on. Each term is granted once. */
+  /**
+   * Grants the term that {@code mesh} claims for a new controller, and refuses lower terms from now
+   * on. Each term is granted once.
+   */
   Future<Void> grant(StoredMesh mesh, Durability durability) {
     if (damaged.contains(mesh.name())) {
       return Future.failedFuture(damagedFile("host " + host, mesh.name()));
@@ -233,9 +250,11 @@ final class Replica {
   }
 
   /**
-   * Brings the disk up to date, and fetches missing jars. Returns whether the disk has it all.
+   * Brings the disk up to date, and fetches missing jars. Returns whether the disk has every mesh
+   * and jar.
    *
-   * @param allVoters whether all voters can be asked, so that a jar that none has is lost
+   * @param allVoters whether all voters can be asked, in which case a jar that no voter has counts
+   *     as lost
    */
   Future<Boolean> saveAll(boolean allVoters) {
     List<Future<Boolean>> saves =
@@ -273,7 +292,10 @@ final class Replica {
     return disk.submit(() -> null);
   }
 
-  /** Returns whether anything is new. An equal revision replaces the known one in memory. */
+  /**
+   * Merges a revision into memory, and returns whether it adds anything. An equal revision replaces
+   * the known one.
+   */
   private boolean remember(StoredMesh mesh) {
     Optional<StoredMesh> known = get(mesh.name());
     StoredMesh merged = known.map(before -> before.merge(mesh)).orElse(mesh);
@@ -332,7 +354,10 @@ final class Replica {
         .otherwise(false);
   }
 
-  /** Only a missing {@code required} jar is a failure: a lost one must not prevent a stop. */
+  /**
+   * Fetches the jars of a mesh, and writes it to the disk. A missing jar is a failure only if it is
+   * {@code required}, because a lost jar must not prevent a stop.
+   */
   private Future<Void> save(StoredMesh mesh, Set<String> required) {
     Map<String, Path> sources = new ConcurrentHashMap<>();
     List<Future<?>> copies = new ArrayList<>();
@@ -360,7 +385,10 @@ final class Replica {
                     : Future.succeededFuture());
   }
 
-  /** A jar that the cache could not provide may still be in the state directory. */
+  /**
+   * Records which jars are missing. A jar that the cache could not provide may still be in the
+   * state directory.
+   */
   private Future<Void> noteJars(Set<String> saved, Map<String, Throwable> failures) {
     missingJars.keySet().removeAll(saved);
     if (failures.isEmpty()) {

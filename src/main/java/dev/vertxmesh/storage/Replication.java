@@ -27,16 +27,20 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The requests between replicas. Each term of a mesh has one writer, who has read the last state of
- * the earlier terms, so the highest revision contains everything that was confirmed. After a
- * takeover from an outdated disk it may not: see {@link StoredMesh#overrules}.
+ * Sends and serves the reads and writes between the hosts' replicas. Each term of a mesh has one
+ * controller, which has read the last state of the earlier terms, so the highest revision contains
+ * everything that was confirmed. The exception is a takeover from an outdated disk: see {@link
+ * StoredMesh#overrules}.
  */
 final class Replication {
 
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
 
-  /** Reads wait beyond a majority, because a host that has restarted has lost its memory. */
+  /**
+   * How long a read waits for all hosts before a majority suffices. A host that has restarted has
+   * lost what it held in memory.
+   */
   private static final Duration READ_GRACE = Duration.ofSeconds(3);
 
   private final Replica replica;
@@ -162,8 +166,8 @@ final class Replication {
   }
 
   /**
-   * Learns all that was confirmed before this call, and returns the roster under which a majority
-   * has answered. Callers share the next round that begins.
+   * Fetches every revision that was confirmed before this call, and returns the roster under which
+   * a majority has answered. Calls that arrive during a round share the next round.
    */
   Future<Optional<String>> catchUp() {
     if (nextRead.isPresent()) {
@@ -207,8 +211,9 @@ final class Replication {
   }
 
   /**
-   * Fails if the last read cannot show that no mesh of that name runs: the only host of its
-   * majority that had confirmed one may be the host whose file was damaged.
+   * Fails if a host in the last read had a damaged file of the mesh. Such a read cannot prove that
+   * the name is free, because that host may be the only one in the majority that had stored the
+   * mesh.
    */
   void requireUndamaged(String mesh) {
     if (damaged.contains(mesh)) {

@@ -46,14 +46,17 @@ final class Round {
   private long timer = Scheduler.NO_TIMER;
   private boolean hasFailures;
 
-  /** What the rounds of one host share; {@code isStopping} ends all repetition. */
+  /**
+   * The dependencies that all rounds of one host share. Rounds stop retrying once {@code
+   * isStopping} is true.
+   */
   record Hosts(Scheduler scheduler, Quorum quorum, String localNode, BooleanSupplier isStopping) {}
 
   /**
-   * What to ask.
+   * The request of a round, and its time limits.
    *
    * @param failure the beginning of the error message
-   * @param grace how long to wait for the hosts beyond a majority
+   * @param grace how long to wait for all hosts before a majority suffices
    */
   record Request(
       String failure, Duration timeout, Duration grace, Function<String, Future<Answer>> ask) {}
@@ -62,7 +65,7 @@ final class Round {
    * The reply of a replica.
    *
    * @param roster its {@link Quorum#roster()}; absent from hosts of the third release
-   * @param meshes those that are newer than the caller's, if it has asked for them
+   * @param meshes the meshes that are newer than the caller's, if it has asked for them
    * @param damaged the meshes of which it may have forgotten a confirmed revision
    */
   record Answer(Optional<String> roster, List<StoredMesh> meshes, List<String> damaged) {
@@ -172,7 +175,10 @@ final class Round {
     }
   }
 
-  /** Exactly half of the voters suffice only once the others are unreachable. */
+  /**
+   * Whether enough hosts have agreed. Exactly half of the voters suffice only once the others are
+   * unreachable.
+   */
   private boolean isMajority(Set<String> agreed) {
     if (agreed.isEmpty() || !quorum.holds() || !quorum.isMajority(agreed)) {
       return false;

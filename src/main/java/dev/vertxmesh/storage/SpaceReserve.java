@@ -9,8 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file that gives up its space to a write that has failed, so that a rollback or a stop is still
- * stored on a full disk. It takes the space back afterwards, before anything else fills it.
+ * A file that reserves disk space, so that a rollback or a stop can still be stored on a full disk.
+ * When a write fails, the file is deleted and the write is retried. The file is then created again,
+ * before anything else fills the space.
  */
 record SpaceReserve(Path file) {
 
@@ -49,7 +50,10 @@ record SpaceReserve(Path file) {
     }
   }
 
-  /** As much as fits stays reserved. Zeros would take no space on a compressing file system. */
+  /**
+   * Fills the file as far as the disk allows. The bytes are random, because zeros would take no
+   * space on a compressing file system.
+   */
   private void refill() {
     try {
       long size = Files.exists(file) ? Files.size(file) : 0;

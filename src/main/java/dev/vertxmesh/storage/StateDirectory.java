@@ -40,10 +40,11 @@ public final class StateDirectory {
   }
 
   /**
-   * Names the remedy if a state directory keeps replaced meshes, or has no meshes while another one
-   * beside it has, as after a change of the machine's name. Blocks.
+   * Returns a warning with its remedy if the state directory keeps replaced meshes, or if it has no
+   * meshes while a sibling directory has some, as happens when the machine is renamed. Blocks.
    *
-   * @param isRunning whether the host of that name is known to be another one
+   * @param isRunning whether a host of the given name is running, so that its directory is not
+   *     stray
    */
   public static Optional<String> strayState(Path directory, Predicate<String> isRunning) {
     String[] kept = replaced(directory).toFile().list();

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * @param claim the term of a successor that has not written yet; earlier terms are refused
  * @param remnants what deleted meshes of this name may have left running, as of this revision;
  *     absent if there are none, so that such a file is the same as in earlier releases
- * @param lineage only in a tombstone: that of the last record, if it is known
+ * @param lineage only in a tombstone: the command history of the last record, if it is known
  */
 record StoredMesh(
     String name,
@@ -35,7 +35,10 @@ record StoredMesh(
     Optional<List<Remnant>> remnants,
     Optional<Lineage> lineage) {
 
-  /** Orders everything that is stored under one name. */
+  /**
+   * The version of a stored mesh. Revisions of one name are ordered by epoch, then by takeovers,
+   * then by generation.
+   */
   record Revision(long epoch, long takeovers, long generation) {
 
     private static final Comparator<Revision> ORDER =
@@ -54,7 +57,10 @@ record StoredMesh(
     }
   }
 
-  /** The number of takeovers with which {@code node} is about to continue a mesh. */
+  /**
+   * The term, as a number of takeovers, that {@code node} has reserved in order to take the mesh
+   * over.
+   */
   record Claim(long takeovers, String node) {}
 
   StoredMesh {
@@ -109,7 +115,7 @@ record StoredMesh(
     return controller.isEmpty();
   }
 
-  /** A tombstone is the last revision of its epoch. */
+  /** Returns the revision. A tombstone sorts after every other revision of its epoch. */
   Revision revision() {
     return isTombstone()
         ? new Revision(epoch, Long.MAX_VALUE, Long.MAX_VALUE)
@@ -130,7 +136,10 @@ record StoredMesh(
         name, epoch, persistent, listing, controller, claim, Optional.of(left), lineage);
   }
 
-  /** The registry, and hosts of earlier releases, pass a revision on without its remnants. */
+  /**
+   * Whether both have the same revision, but only this one has remnants. The registry, and hosts of
+   * earlier releases, pass a revision on without them.
+   */
   private boolean addsRemnantsTo(StoredMesh other) {
     return revision().equals(other.revision()) && !remnants.isEmpty() && other.remnants.isEmpty();
   }
@@ -148,7 +157,10 @@ record StoredMesh(
         && controller.get().lineage().isAheadOf(other.controller.get().lineage());
   }
 
-  /** Hosts that have lost their memory or a part of their disks can grant a term twice. */
+  /**
+   * Whether controllers on different nodes wrote the two states in the same term. Hosts that have
+   * lost their memory or a part of their disks can grant a term twice.
+   */
   boolean isRivalOf(StoredMesh other) {
     return !isTombstone()
         && !other.isTombstone()
@@ -156,7 +168,10 @@ record StoredMesh(
         && !listing.get().node().equals(other.listing.get().node());
   }
 
-  /** Returns this state with a term above both, from which the next controller continues. */
+  /**
+   * Returns this state in a term above its own and that of the outdated state, so that the next
+   * controller continues from it.
+   */
   private StoredMesh reinstatedOver(StoredMesh outdated) {
     long term = Math.max(takeovers(), outdated.takeovers()) + 1;
     return new StoredMesh(
@@ -221,7 +236,7 @@ record StoredMesh(
         .toList();
   }
 
-  /** Includes the jars for a rollback. */
+  /** Returns all uploaded jars of the mesh, including those needed for a rollback. */
   Set<String> jars() {
     Stream<String> listed = controller.stream().flatMap(record -> record.jars().stream());
     return Stream.concat(targetJars().stream(), listed).collect(Collectors.toSet());

@@ -39,14 +39,14 @@ final class Sweeps {
     this.notBefore = scheduler.now();
   }
 
-  /** Returns the first run. */
+  /** Starts the task, and returns the future of its first run. */
   Future<?> start() {
     started = true;
     hurry();
     return running;
   }
 
-  /** Returns the last run. */
+  /** Stops repeating the task, and returns the future of its last run. */
   Future<?> stop() {
     stopped = true;
     scheduler.cancel(timer);
@@ -59,7 +59,10 @@ final class Sweeps {
     run();
   }
 
-  /** Every host runs the task after each change, so a large cluster keeps the runs apart. */
+  /**
+   * Sets the minimum time between runs from the size of the cluster. A large cluster needs one,
+   * because every host runs the task after each change.
+   */
   void onMembers(int count) {
     spacing =
         count > Members.SMALL_CLUSTER ? SPACING_PER_MEMBER.multipliedBy(count) : Duration.ZERO;

@@ -7,11 +7,12 @@
  *   <li>A host catches up from a majority before it answers whether a name exists.
  *   <li>A new voter list is settled once a majority of it has caught up from the old one.
  *   <li>A controller overwrites a change that it has refused.
- *   <li>A successor has a majority store its term and refuse lower ones, and reads from these.
+ *   <li>A controller that takes over has a majority store its term and refuse lower terms, and then
+ *       reads from that majority.
  * </ol>
  *
- * <p>These rules assume truthful disks. If an outdated one has taken over, the lineage of the
- * records shows it: the state with the later confirmed commands is reinstated, and one that has
- * diverged is kept.
+ * <p>These rules assume that no disk goes back to an earlier state. If a host with an outdated disk
+ * has taken over, the command history (lineage) of the records reveals that. The state with the
+ * later confirmed commands is then reinstated, and a state that has diverged is kept as a copy.
  */
 package dev.vertxmesh.storage;
