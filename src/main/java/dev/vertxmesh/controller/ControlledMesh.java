@@ -65,7 +65,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** A mesh whose name is claimed. It wires its parts, and takes them through its phases. */
+/**
+ * Creates and connects the parts of a controller once the name of its mesh is claimed, and takes
+ * them through the mesh's phases: starting, running, stopping and ended.
+ */
 final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
 
   private static final Logger LOG = LoggerFactory.getLogger(MeshController.class);
@@ -96,7 +99,10 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
   private final Promise<Void> ended = Promise.promise();
   private long stopTimer = Scheduler.NO_TIMER;
 
-  /** Does not start monitoring. {@code onSuperseded} is called if a newer controller takes over. */
+  /**
+   * Creates the parts without starting them. {@code onSuperseded} is called if a newer controller
+   * takes over.
+   */
   ControlledMesh(
       ControllerContext scope,
       MeshRegistration registration,
@@ -202,7 +208,10 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
     return endpoint.on(Action.REPORT, StateReport.class, this::onReport);
   }
 
-  /** The subscribers are notified first: the agent gets its answer in the next turn. */
+  /**
+   * Applies an agent's report. The reply waits for the next event-loop turn, so that subscribers
+   * are notified first.
+   */
   private Future<Ack> onReport(StateReport report) {
     members.observer().read(report, Optional.empty());
     Promise<Ack> answer = Promise.promise();
@@ -212,9 +221,13 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
 
   // Starting
 
-  /** Completes once every rank runs. On failure nothing is left, as far as agents are reachable. */
+  /**
+   * Spawns the mesh, and completes once every rank runs. On failure, stops the ranks on all
+   * reachable agents.
+   */
   Future<Void> spawn() {
-    // The proc mesh may have begun a replacement without knowing of this mesh.
+    // Read the procs again: the proc mesh may have begun to replace one before it knew of this
+    // mesh.
     return members.procs().isPresent()
         ? members.procs().get().refresh().compose(listed -> startRanks())
         : startRanks();
@@ -261,7 +274,10 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
             over -> Future.failedFuture(barrier.explain(reason, publisher.log().failures())));
   }
 
-  /** Adopts what a predecessor has saved, and stores it again: it may not have been confirmed. */
+  /**
+   * Adopts the state that the previous controller has saved, and stores it again, because a
+   * majority may not have confirmed it.
+   */
   Future<Void> restore(SavedMesh saved, Lineage lineage) {
     succession.inherit(lineage);
     runner.takeOver(members.steps());
@@ -411,7 +427,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
             });
   }
 
-  /** A later controller has spawned a mesh of this name. */
+  /** Terminates this mesh, because a later controller has spawned a mesh of the same name. */
   void replaced(String why) {
     publisher.logLater(Level.ERROR, "epoch %s: replaced: %s".formatted(scope.epoch(), why));
     announceStop("epoch " + scope.epoch() + " is superseded: " + why, false);

@@ -44,7 +44,10 @@ final class Controller {
 
   private static final Logger LOG = LoggerFactory.getLogger(MeshController.class);
 
-  /** A host that has just started gets its quorum within this time. */
+  /**
+   * How long a spawn waits for quorum. A host that has just started gets its quorum within this
+   * time.
+   */
   private static final Duration QUORUM_WAIT = Duration.ofSeconds(10);
 
   private static final Duration QUORUM_INTERVAL = Duration.ofMillis(100);
@@ -111,7 +114,10 @@ final class Controller {
         .onFailure(failure -> unlist());
   }
 
-  /** From now on {@link Failover} resumes the mesh if the registry still names this node. */
+  /**
+   * Removes this controller from its node's list. From now on {@link Failover} resumes the mesh if
+   * the registry still names this node.
+   */
   private void unlist() {
     node.controllers().remove(order.spec().mesh(), this);
   }
@@ -134,7 +140,10 @@ final class Controller {
         .mapEmpty();
   }
 
-  /** The name may belong to a mesh whose owner has crashed, and become free after its clean-up. */
+  /**
+   * Claims the name again after a conflict. The name may belong to a mesh whose owner has crashed,
+   * and is free once that orphan is cleaned up.
+   */
   private Future<Void> claimFromOrphan(OrphanCleaner orphans, Throwable refusal) {
     if (!ErrorCode.CONFLICT.matches(refusal)) {
       return Future.failedFuture(refusal);
@@ -150,7 +159,10 @@ final class Controller {
         .compose(decided -> claimName());
   }
 
-  /** Waits for quorum: a new mesh would replace one of the same name beyond a partition. */
+  /**
+   * Waits for quorum, because a new mesh would replace a mesh of the same name on the other side of
+   * a partition.
+   */
   private Future<Void> awaitQuorum(Duration timeout) {
     Quorum quorum = node.quorum();
     if (!order.resident() || quorum.holds()) {
@@ -167,7 +179,10 @@ final class Controller {
         .compose(reviewed -> awaitQuorum(timeout.minus(QUORUM_INTERVAL)));
   }
 
-  /** After a restart the registry may lack a stored mesh of this name; the lookup restores it. */
+  /**
+   * Allocates the epoch of the new mesh. Also looks the name up in the store, which restores a
+   * stored mesh that the registry lacks after a restart.
+   */
   private Future<Long> nextEpoch() {
     Future<?> found =
         order.resident()
@@ -217,8 +232,9 @@ final class Controller {
   }
 
   /**
-   * Only logs the failure. This node holds the registry entry, so no other host takes over, and the
-   * {@link RegistrationKeeper} registers the address again.
+   * Logs that the controller's address could not be registered, and continues. This node holds the
+   * registry entry, so no other host takes over, and the {@link RegistrationKeeper} registers the
+   * address again.
    */
   private Future<Void> onNotFound(Throwable failure) {
     LOG.warn(
@@ -250,8 +266,9 @@ final class Controller {
   }
 
   /**
-   * The registry names a later controller. If this mesh has stopped, its controller must give up
-   * the address too, or it would receive some of the reports that are meant for the later one.
+   * Called when the registry names a later controller. If this mesh has stopped, its controller
+   * must give up the address too, or it would receive some of the reports that are meant for the
+   * later one.
    */
   private void onEntryTaken(String why) {
     if (mesh.phase() == Phase.ENDED) {
@@ -281,7 +298,7 @@ final class Controller {
       undeploy();
       return;
     }
-    // Its record stays: the later mesh outranks it once that is stored.
+    // Leave this mesh's record in the store: the record of the later mesh supersedes it.
     controlled.succession().close();
     controlled.replaced(why);
     giveUpAddress();

@@ -104,7 +104,10 @@ final class Failover {
         .map(Ack.YES);
   }
 
-  /** A mesh that is restored to the registry names a node that no longer exists. */
+  /**
+   * Sweeps if the listed mesh names a node that no longer exists, as a mesh does that was restored
+   * to the registry.
+   */
   private void onListed(MeshRecord mesh) {
     if (!registry.membership().isPresent(mesh.node())) {
       sweep();
@@ -137,7 +140,10 @@ final class Failover {
     return !nodes.contains(mesh.node()) || isFenced(mesh) || isAbandoned(mesh);
   }
 
-  /** A takeover has failed after it was registered, or a controller has stepped down needlessly. */
+  /**
+   * Whether the registry names this node although no controller of the mesh runs here. That happens
+   * if a takeover fails after it was registered, or if a controller steps down needlessly.
+   */
   private boolean isAbandoned(MeshRecord mesh) {
     return mesh.takeovers().isPresent()
         && mesh.node().equals(registry.membership().localNode())
@@ -166,7 +172,8 @@ final class Failover {
   }
 
   /**
-   * An application or a host can bring in the records of an unreachable cluster that still runs.
+   * Whether the mesh belongs to another cluster. An application or a host that joins can bring the
+   * records of a cluster that is unreachable, but still runs.
    */
   private boolean isForeign(MeshRecord mesh) {
     if (!mesh.isForeignTo(node.quorum().clusterIds())) {
@@ -205,7 +212,10 @@ final class Failover {
     return stored.filter(record -> record.epoch() == mesh.epoch()).map(ControllerRecord::order);
   }
 
-  /** Only a majority knows that a resident mesh was never stored, or was deleted. */
+  /**
+   * Removes a lost mesh that has no stored state. For a resident mesh, only a majority can confirm
+   * that it was never stored, or was deleted.
+   */
   private Future<Void> removeUnlessStored(MeshRecord mesh) {
     if (mesh.takeovers().isEmpty()) {
       return node.orphans(settings).removeDeparted(mesh);
@@ -224,9 +234,10 @@ final class Failover {
   }
 
   /**
-   * Hosts with newer records may run instances that our records lack, so the failover waits until
-   * those hosts return or the instances have stopped. The records of a persistent mesh are read
-   * from a majority of the disks.
+   * Whether the failover must wait for unreachable hosts that may have newer records. They may run
+   * instances that this host's records lack, so the wait lasts until they return or the instances
+   * have stopped. A persistent mesh does not wait, because its records are read from a majority of
+   * the disks.
    */
   private boolean isWaitingFor(List<String> unsynced, SpawnMesh spec) {
     Duration wait =
@@ -281,7 +292,10 @@ final class Failover {
         .onComplete(done -> resuming.remove(mesh.name()));
   }
 
-  /** A refusal is expected while hosts come and go, and the next sweep tries again. */
+  /**
+   * Logs a failed failover. A refusal is only a warning: it is expected while hosts join and leave,
+   * and the next sweep tries again.
+   */
   private static void onFailed(MeshRecord mesh, Throwable failure) {
     if (ErrorCode.of(failure).isPresent()) {
       LOG.warn("cannot fail over mesh {} yet: {}", mesh.name(), failure.getMessage());

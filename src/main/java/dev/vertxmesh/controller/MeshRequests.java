@@ -28,7 +28,10 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
-/** Forwards user commands, and replies with the state of the mesh. */
+/**
+ * Handles the requests that users send to a controller: passes each to its command, and replies
+ * with the state of the mesh.
+ */
 record MeshRequests(
     CurrentMesh mesh,
     MeshStatus status,
@@ -114,7 +117,10 @@ record MeshRequests(
         .map(state -> state.withDroppedCasts(events.droppedCasts() - before));
   }
 
-  /** The outcome of a command is only final if it was stored on the side of the majority. */
+  /**
+   * Returns the state of the mesh once a majority has confirmed this host. The outcome of a command
+   * is final only if it was stored on the majority's side of a partition.
+   */
   private Future<MeshState> confirmedState() {
     ControllerContext scope = mesh.scope();
     MeshState state = status.state();
@@ -146,7 +152,7 @@ record MeshRequests(
         () -> restart(request));
   }
 
-  /** A mesh that has terminated is spawned again. */
+  /** Restarts the ranks, or spawns the mesh again if it has terminated. */
   private Future<MeshState> restart(RestartRanks request) {
     ControllerContext scope = mesh.scope();
     mesh.requireNotHandedOver();

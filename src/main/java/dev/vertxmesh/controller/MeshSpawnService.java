@@ -70,8 +70,8 @@ public final class MeshSpawnService extends VerticleBase {
   /**
    * Spawns a mesh, and controls it from this JVM until the mesh stops or the JVM exits.
    *
-   * @return the mesh, once every rank runs. Failed, with nothing of it left, if a rank does not
-   *     start, the name is taken, or a member is missing: a {@link
+   * @return the mesh, once every rank runs. The future fails, and nothing of the mesh is left, if a
+   *     rank does not start, the name is taken, or a member is missing: a {@link
    *     dev.vertxmesh.protocol.ErrorCode.RequestRejectedException} has the causes
    * @param owner receives the owner's notifications
    */
@@ -85,7 +85,10 @@ public final class MeshSpawnService extends VerticleBase {
                     .compose(free -> Controller.spawn(node, spec, settings, owner)));
   }
 
-  /** A standalone service reserves its name, although no mesh has that name. */
+  /**
+   * Fails if a standalone service has the name. Such a service reserves its name, although it has
+   * no actor mesh of that name.
+   */
   static Future<?> requireNoService(ControllerHost node, SpawnMesh spec) {
     return node.registry()
         .meshes()
@@ -142,7 +145,7 @@ public final class MeshSpawnService extends VerticleBase {
                     .orElseThrow(() -> ErrorCode.BAD_REQUEST.because(problem)));
   }
 
-  /** From now on this host takes over controllers. */
+  /** Makes this host take over the controllers of lost or stopping hosts. */
   private Future<?> startFailover(Membership cluster, Settings settings) {
     Failover controllers = new Failover(new VertxNode(vertx), settings);
     failover = Optional.of(controllers);

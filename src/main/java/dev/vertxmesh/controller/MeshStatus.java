@@ -33,7 +33,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** Describes a mesh: what should run, what does, and why ranks wait. */
+/**
+ * Builds the state of a mesh that users see: what should run, what is running, and why ranks wait.
+ */
 record MeshStatus(
     MeshView mesh,
     MeshMembers members,
@@ -116,8 +118,9 @@ record MeshStatus(
   }
 
   /**
-   * The update begins once before-update has succeeded. So if a deployment has failed before its
-   * update has begun, its before-update has failed.
+   * The before-update of the latest deployment that has begun an update or failed. The update
+   * begins as soon as the before-update succeeds, so a failure without an update is a failure of
+   * the before-update.
    */
   private Optional<MeshState.BeforeUpdateRun> beforeUpdate() {
     return mesh.desired().deployments().stream()
@@ -169,7 +172,10 @@ record MeshStatus(
         Optional.of(true).filter(any -> mesh.versions().good(mesh.rollout()).contains(number)));
   }
 
-  /** A rollback is not reported while a restart of all hosts could undo it. */
+  /**
+   * Whether the failure of this version is not on disk yet. A rollback is not reported while a
+   * restart of all hosts could undo it.
+   */
   private boolean isUnstored(Versions.Version version) {
     return version.number() == mesh.versions().latest()
         && !version.failure().isEmpty()

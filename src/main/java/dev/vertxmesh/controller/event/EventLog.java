@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The events of a mesh: the last notices, for receivers that missed some, and what has happened to
- * the ranks, with its evidence. Confined to one context.
+ * The event log of a mesh. It keeps the latest notices, for receivers that missed some, and the
+ * history of the ranks with the details of each event. Confined to one context.
  */
 public final class EventLog {
 
@@ -106,12 +106,12 @@ public final class EventLog {
             new Entry(before.number(), before.ranks().union(more.ranks()), before.since()));
   }
 
-  /** The ranks were removed, or have been added again: their terminations no longer count. */
+  /** Forgets the terminations of ranks that scaling has removed or added again. */
   void forget(Ranks ranks) {
     history.forget(ranks);
   }
 
-  /** The mesh runs again after it had terminated. */
+  /** Clears the termination of the mesh, because the mesh runs again. */
   public void reopen() {
     last = Optional.empty();
   }
@@ -171,7 +171,7 @@ public final class EventLog {
     return ends.subList(Math.max(0, ends.size() - maxEvents), ends.size());
   }
 
-  /** Some events, oldest first, and where the page before them ends: 0 if there is none. */
+  /** A page of events, oldest first, with the cursor of the preceding page: 0 if there is none. */
   record Page(List<MeshEvent> events, long earlier) {}
 
   /** The last {@code maxEvents} events before the entry of that number. */

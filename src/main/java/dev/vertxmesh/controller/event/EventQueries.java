@@ -23,7 +23,8 @@ public record EventQueries(
     MeshView mesh, EventPublisher publisher, RankEvents events, OwnerNotifier owner) {
 
   /**
-   * A new subscriber gets its reply once {@code stored} confirms that it would survive a failover.
+   * Registers the handlers. A new subscriber gets its reply only once {@code stored} confirms that
+   * the subscription would survive a failover.
    */
   public void serve(Endpoint endpoint, Supplier<Future<?>> stored) {
     endpoint

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
-/** The metrics of a mesh. A service without an actor mesh also has them under its own name. */
+/**
+ * Updates the metrics of a mesh. A service without an actor mesh also publishes the metrics of its
+ * proc mesh under the service's name, the alias.
+ */
 public final class MeshMeters {
 
   private final MeshView mesh;

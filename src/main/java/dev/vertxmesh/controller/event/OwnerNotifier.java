@@ -43,7 +43,7 @@ public final class OwnerNotifier {
             scope.scheduler(), () -> lease.dividedBy(4), (due, now) -> checkLease(now));
   }
 
-  /** The mesh runs: from now on the owner must renew it. */
+  /** Starts checking the owner's lease. Called once the mesh runs. */
   public void start() {
     renewedAt = scope.now();
     if (!lease.isZero()) {
@@ -51,7 +51,10 @@ public final class OwnerNotifier {
     }
   }
 
-  /** The mesh has terminated: the owner need not renew it; notices are still repeated. */
+  /**
+   * Stops checking the owner's lease, because the mesh has terminated. Unacknowledged notices are
+   * still retried.
+   */
   public void meshEnded() {
     leaseCheck.stop();
   }

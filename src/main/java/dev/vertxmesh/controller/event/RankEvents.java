@@ -116,7 +116,10 @@ public final class RankEvents {
     }
   }
 
-  /** A replaced instance gets no termination event, because its rank keeps running. */
+  /**
+   * Announces that a replaced instance was killed. Such an instance gets no termination event,
+   * because its rank keeps running.
+   */
   private void announceKilled(Placed old) {
     long killed = old.instance().incarnation();
     String message = "the old JVM was killed, because it had not exited within its stop timeout";
@@ -225,7 +228,10 @@ public final class RankEvents {
     }
   }
 
-  /** The next restart of {@code ranks} is announced with this cause; none if it is empty. */
+  /**
+   * Sets the cause with which the next restart of {@code ranks} is announced. An empty value clears
+   * it.
+   */
   public void explainRestart(Ranks ranks, Optional<Cause> cause) {
     restartCauses.compute(ranks, (same, before) -> cause.orElse(null));
   }
@@ -238,7 +244,10 @@ public final class RankEvents {
         .orElse(0);
   }
 
-  /** Clients read the new shape from the registry, and have it before surplus ranks stop. */
+  /**
+   * Publishes a new shape. Clients read it from the registry, so the loop waits until it is written
+   * and announced before surplus ranks stop.
+   */
   private void onResized(Plan.Announcement resized, Ranks before) {
     publisher.log().forget(mesh.ranks(slot -> slot.current().isServing()).minus(before));
     publisher.logLater(Level.INFO, "resized to " + resized.message());
@@ -276,7 +285,10 @@ public final class RankEvents {
     }
   }
 
-  /** Publishes an incident of this mesh. One of the actors on these procs is only counted. */
+  /**
+   * Publishes an incident of this mesh. For an incident of an actor mesh on these procs, only the
+   * dropped casts are counted.
+   */
   Future<Ack> onIncident(Incident incident) {
     MeshEvent event = incident.event();
     droppedCasts += event.cause().dropped().orElse(0);
@@ -298,8 +310,8 @@ public final class RankEvents {
   }
 
   /**
-   * Reports an unreachable agent. Of the {@code polled} ranks, only the {@code served} ones need
-   * it.
+   * Reports an unreachable agent. The log names all {@code polled} ranks, but only the {@code
+   * served} ranks become unreachable.
    */
   public void onUnreachable(String agent, Ranks polled, Ranks served, Throwable failure) {
     String message = "cannot reach " + agent + ": " + ReplyFailures.describe(failure);

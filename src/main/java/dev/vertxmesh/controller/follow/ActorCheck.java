@@ -28,8 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * While procs are replaced, sends their listing to the controllers of the actors on them, and
- * collects how far those have followed and whether they are healthy.
+ * Checks the actors of a proc mesh while its procs are replaced. It sends the current listing of
+ * the procs to the controller of each actor mesh, which replies whether its actors have migrated
+ * and are healthy.
  */
 public final class ActorCheck {
 
@@ -74,7 +75,10 @@ public final class ActorCheck {
         .map(all -> all.stream().filter(one -> one.on().equals(scope.mesh())).toList());
   }
 
-  /** Asks the actor meshes what an update must observe, and measures the old version. */
+  /**
+   * Collects the health rules for an update from the actor meshes, and measures the traffic of the
+   * old version.
+   */
   public Future<HealthGate.Rules> rules(SpawnMesh spec) {
     return meshes()
         .compose(

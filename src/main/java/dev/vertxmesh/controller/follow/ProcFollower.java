@@ -35,15 +35,19 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Reports the progress of an actor mesh's migration to whoever is replacing its procs. */
+/**
+ * Runs in the controller of an actor mesh, and reports how far the actors have migrated to the proc
+ * mesh or the host that is replacing their procs.
+ */
 public final class ProcFollower {
 
   private static final Duration LONG_POLL_WAIT = Duration.ofMillis(500);
   private static final Duration WARM_UP = Duration.ofSeconds(1);
 
   /**
-   * How long the proc of a replica is kept for a stop that it does not begin. A replica has no
-   * lease that would expire, and its host can still stop the whole proc.
+   * How long a proc is kept for a replica's actor that was asked to stop, but has not begun to. The
+   * wait needs a limit because a replica has no lease that would expire. Its host can still stop
+   * the whole proc.
    */
   private static final Duration MAX_IGNORED_STOP = Duration.ofSeconds(30);
 
@@ -93,7 +97,8 @@ public final class ProcFollower {
   }
 
   /**
-   * A new JVM handles its first message slowly, so it gets one while the old actors still serve.
+   * Probes each new proc while the old actors still serve, because a new JVM handles its first
+   * message slowly.
    */
   private Future<?> warmUp(Stream<Member> trials) {
 
@@ -238,7 +243,10 @@ public final class ProcFollower {
 
   // Hosts
 
-  /** Replies once the actors have followed those of their procs that have migrated. */
+  /**
+   * Handles a host that is being drained. Replies once the actors have moved to every proc that has
+   * migrated from it.
+   */
   public Future<Ack> onLeaveHost(LeaveHost request) {
     if (mesh.phase() != Phase.RUNNING || !scope.spec().on().equals(Optional.of(request.mesh()))) {
       return Future.succeededFuture(Ack.YES);
@@ -266,7 +274,10 @@ public final class ProcFollower {
         .noneMatch(target -> busy.contains(target.member().rank()));
   }
 
-  /** A host of an earlier release replaces a proc by itself, and names it before it is listed. */
+  /**
+   * Moves actors to the proc that the request names. A host of an earlier release replaces a proc
+   * by itself, and names the new proc before any listing has it.
+   */
   private Future<Ack> follow(LeaveHost request, Target successor) {
     Member proc = successor.member();
     Predicate<Fault> concerned = fault -> fault.ranks().contains(proc.rank());

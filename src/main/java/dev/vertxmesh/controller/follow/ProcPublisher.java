@@ -82,7 +82,10 @@ public final class ProcPublisher {
     return changed.build();
   }
 
-  /** A standalone replica takes no actors: they stay on the clustered one until that stops. */
+  /**
+   * Returns where the actors of a rank belong. A standalone replica takes no actors, so they stay
+   * on the clustered replica until it stops.
+   */
   private Target target(int rank, Slot slot) {
     ServiceRules rules = mesh.serviceRules();
     if (!rules.isStandalone(slot.listed())) {

@@ -39,8 +39,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What an actor mesh knows about the procs under it. It reads their {@link ProcListing} while ranks
- * wait, and costs nothing otherwise.
+ * Tracks the procs on which an actor mesh runs. It long-polls their {@link ProcListing} while ranks
+ * wait or procs are being replaced, and otherwise reads it only when needed.
  */
 public final class ProcWatcher {
 
@@ -49,7 +49,10 @@ public final class ProcWatcher {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration RETRY = Duration.ofMillis(250);
 
-  /** The registry may lack a mesh for a moment after a merge, or a restart of hosts. */
+  /**
+   * How long the proc mesh may be missing from the registry, as it can be after a merge or a
+   * restart of hosts.
+   */
   private static final Duration MISSING_GRACE = Duration.ofSeconds(10);
 
   private final MeshView mesh;
@@ -76,7 +79,8 @@ public final class ProcWatcher {
   private Optional<ProcListing.Service> service = Optional.empty();
 
   /**
-   * Whether the controller of the procs lacks listings. It would log each further request for one.
+   * Whether the controller of the procs does not support listings. It is then not asked for one
+   * again, because it would log each request.
    */
   private boolean unlisted;
 
@@ -89,7 +93,10 @@ public final class ProcWatcher {
   private boolean closed;
   private long timer = Scheduler.NO_TIMER;
 
-  /** Begins with the {@code known} procs, of the proc mesh of that {@code epoch}. */
+  /**
+   * Starts with the {@code known} procs, which belong to the proc mesh with the given {@code
+   * epoch}.
+   */
   public ProcWatcher(MeshView mesh, PlanLoop loop, long epoch, List<Target> known) {
     this.mesh = mesh;
     this.loop = loop;
@@ -166,7 +173,7 @@ public final class ProcWatcher {
                         && !one.nodes().contains(proc.node()));
   }
 
-  /** Its host reports that {@code proc} is stopping or has exited. */
+  /** Records a host's report that {@code proc} is stopping or has exited. */
   public void exits(Member proc) {
     if (isPinned(proc)) {
       pinned.remove(proc.rank());
@@ -252,7 +259,7 @@ public final class ProcWatcher {
     update();
   }
 
-  /** Learns of procs that the mesh below has gained. */
+  /** Reads the procs that were added to the proc mesh. */
   public Future<?> extend(MeshRecord procMesh) {
     return refresh()
         .compose(
@@ -279,7 +286,10 @@ public final class ProcWatcher {
     }
   }
 
-  /** Failed ranks return when their procs are restarted, and terminate with their proc mesh. */
+  /**
+   * Reads the listing in a polling round if it is needed. Failed ranks need it, because they start
+   * again when their procs are restarted, and terminate with their proc mesh.
+   */
   public void onRound() {
     exiting.retainAll(mesh.members(targets).toList());
     boolean needsListing =
@@ -316,7 +326,7 @@ public final class ProcWatcher {
     return ask(Duration.ZERO).otherwiseEmpty();
   }
 
-  /** Completes with whether the controller has sent a listing. */
+  /** Reads the procs, and completes with whether their controller has sent a listing. */
   private Future<Boolean> ask(Duration maxWait) {
     if (awaitsReturns) {
       return findExternal().map(false);
@@ -326,7 +336,10 @@ public final class ProcWatcher {
         .onFailure(failure -> LOG.debug("{}: cannot read its procs", scope.mesh(), failure));
   }
 
-  /** A mesh of external procs watches only their first JVMs, so the registry is asked instead. */
+  /**
+   * Looks the external procs up in the registry. Their mesh watches only the JVMs with which it
+   * began, and does not know of restarted ones.
+   */
   private Future<?> findExternal() {
     return scope
         .registry()
@@ -367,7 +380,10 @@ public final class ProcWatcher {
             });
   }
 
-  /** After a merge, the controller of an earlier mesh of that name may answer for a while. */
+  /**
+   * Rejects an answer from an earlier mesh of the same name, whose controller may answer for a
+   * while after a merge.
+   */
   private void requireNotEarlier(long answering) {
     if (answering < epoch) {
       throw ErrorCode.STALE_EPOCH.because("an earlier mesh '" + below + "' has answered");
@@ -398,7 +414,10 @@ public final class ProcWatcher {
         record.takeovers().isEmpty() && ReplyFailures.isNobodyThere(failure));
   }
 
-  /** The registry lacks the procs. Only a majority of the hosts knows that they will not return. */
+  /**
+   * Whether a proc mesh that the registry lacks is gone for good. For a resident mesh, only a
+   * majority of the hosts can confirm that.
+   */
   private Future<Boolean> isGone() {
     if (!scope.resident()) {
       return Future.succeededFuture(true);

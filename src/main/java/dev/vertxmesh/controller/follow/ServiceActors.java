@@ -41,9 +41,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the actor mesh of a service follow its proc mesh in existence, size and stop. It compares
- * the two after each change and in each round, and stores nothing. While a service has no actor
- * mesh, the controller of its procs answers and counts under the service's name.
+ * Spawns, scales and stops the actor mesh of a service to match its proc mesh. It compares the two
+ * after each change and in each polling round, and stores nothing. While a service has no actor
+ * mesh, the controller of its procs answers requests and publishes metrics under the service's
+ * name.
  */
 public final class ServiceActors {
 
@@ -94,8 +95,8 @@ public final class ServiceActors {
   }
 
   /**
-   * Whether that mesh is scaled together with the procs; a controller of an earlier release does
-   * not follow.
+   * Whether the given actor mesh is scaled together with the procs. It is not if its controller is
+   * of an earlier release.
    */
   public boolean leads(MeshRecord actors) {
     return actors.name().equals(name) && !older;
@@ -153,7 +154,10 @@ public final class ServiceActors {
 
   // Steps of the proc mesh that wait for the actors
 
-  /** Completes when {@code proc} may start: after a change of runtime it needs the actor mesh. */
+  /**
+   * Completes when {@code proc} may start. When a service changes from standalone to clustered, the
+   * actor mesh must exist first.
+   */
   public Future<Void> admit(Instance proc, Duration limit) {
     ServiceRules rules = mesh.serviceRules();
     if (rules.isStandalone(proc) || rules.inUse().noneMatch(rules::isStandalone)) {
@@ -168,7 +172,10 @@ public final class ServiceActors {
                             .formatted(name, failure.getMessage()))));
   }
 
-  /** The actor of a rank that is stopped or removed stops first; its proc gets the time left. */
+  /**
+   * Waits for the actor of a stopped or removed rank to stop, and returns the stop of its proc with
+   * the time that is left.
+   */
   public Future<Placed> release(Placed placed) {
     Instance proc = placed.instance();
     Stop stop = proc.stop().orElseThrow();
@@ -298,8 +305,9 @@ public final class ServiceActors {
   }
 
   /**
-   * A missing record alone proves nothing, because it may not be restored yet. Earlier releases
-   * also leave the procs of a service that was stopped on the event bus.
+   * Whether the actor mesh may be spawned. A missing record alone is no reason: the record may not
+   * be restored yet, and earlier releases leave the procs running when a service is stopped through
+   * the event bus.
    */
   private boolean maySpawn(boolean hasEnded) {
     Desired desired = mesh.desired();
@@ -309,7 +317,10 @@ public final class ServiceActors {
         || (hasEnded && !desired.deployments().isEmpty());
   }
 
-  /** The procs are listed and stored first, because the actor mesh refers to them. */
+  /**
+   * Spawns the actor mesh. The proc mesh is registered and stored first, because the actor mesh
+   * refers to it.
+   */
   private Future<?> spawn() {
     spawning =
         closeAlias()
@@ -325,7 +336,10 @@ public final class ServiceActors {
 
   // The address of the service's name
 
-  /** The controller of a mesh that has stopped keeps its address for a while. */
+  /**
+   * Asks the controller of the stopped actor mesh to give up its address, which it would otherwise
+   * keep for a while.
+   */
   private Future<?> retire() {
     return scope
         .client()

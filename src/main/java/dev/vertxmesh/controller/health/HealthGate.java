@@ -29,9 +29,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Judges the instances that a rolling update has started by the traffic of their procs. One is
- * unhealthy if its health path fails, or if clearly more of its requests fail than in the old
- * version. A service uses this gate only while no replica of its old version serves.
+ * Decides from their traffic whether the instances that a rolling update has started are healthy.
+ * An instance is unhealthy if its health path fails, or if clearly more of its requests fail than
+ * in the old version. A service uses this gate only while no replica of its old version serves.
  */
 public final class HealthGate {
 
@@ -173,7 +173,10 @@ public final class HealthGate {
                 traffic.failures(), traffic.requests(), traffic.mesh(), Math.round(100 * before)));
   }
 
-  /** Allows for the tolerance, and for two standard deviations of the old share. */
+  /**
+   * Whether more requests have failed than the old failure rate explains, allowing for the
+   * tolerance and for two standard deviations.
+   */
   static boolean isWorse(long requests, long failures, double before) {
     double expected = requests * before;
     return failures >= MIN_FAILURES

@@ -26,7 +26,8 @@ final class LivenessMonitor implements Sampler.Monitor {
   private boolean closed;
 
   /**
-   * A blocked replica is examined before {@code hangTimeout} terminates its JVM; zero for never.
+   * Creates a monitor that examines a blocked replica before {@code hangTimeout} terminates its
+   * JVM. A timeout of zero disables that check.
    */
   LivenessMonitor(MonitoredService service, Sampler sampler, Duration hangTimeout) {
     this.service = service;

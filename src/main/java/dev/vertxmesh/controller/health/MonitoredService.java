@@ -60,7 +60,10 @@ record MonitoredService(MeshView mesh, PlanLoop loop, EventPublisher publisher, 
     return mesh.versions().get(version).spec().startsFirst();
   }
 
-  /** Whether the update is a deployment of many replicas that has not set its own pace. */
+  /**
+   * Whether replicas may have shortened trials: the update is a deployment of enough replicas, and
+   * sets neither a minimum healthy time nor a warm-up.
+   */
   boolean allowsBriefTrials() {
     int target = rollout().target();
     long update = rollout().terms().id();
@@ -98,7 +101,8 @@ record MonitoredService(MeshView mesh, PlanLoop loop, EventPublisher publisher, 
 
   /**
    * Whether the service runs with quorum, and neither a deployment nor a replica is changing. A
-   * replica that is down for long, or cannot be placed, must not keep others unhealthy.
+   * replica that stays down, or cannot be placed, does not count as changing, because it would
+   * block the replacement of unhealthy ones.
    */
   boolean isAtRest() {
     return mesh.phase() == Phase.RUNNING
@@ -151,12 +155,12 @@ record MonitoredService(MeshView mesh, PlanLoop loop, EventPublisher publisher, 
         });
   }
 
-  /** Stores a restart of the replica; its event gets the {@code evidence}. */
+  /** Stores a restart of the replica. The restart event includes the {@code evidence}. */
   Future<Void> replace(Replica replica, String reason, List<String> evidence) {
     Ranks rank = Ranks.of(replica.rank());
     Desired.RestartRequest restart =
         new Desired.RestartRequest(rank, replica.incarnation(), reason, 0);
-    // The names of threads may hold the URL of a database.
+    // Mask the secrets, because a thread's name may contain the URL of a database.
     Secrets secrets =
         mesh.versions()
             .get(replica.version())
@@ -182,7 +186,8 @@ record MonitoredService(MeshView mesh, PlanLoop loop, EventPublisher publisher, 
   }
 
   /**
-   * Stores a decision unless a command has made it obsolete. If the write fails, it is made again.
+   * Stores a decision unless a command has made it obsolete. If the write fails, the monitor makes
+   * the decision again.
    */
   private Future<Void> edit(Predicate<Desired> applies, UnaryOperator<Intent> change) {
     return loop.edit(

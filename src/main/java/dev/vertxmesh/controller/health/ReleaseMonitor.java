@@ -31,8 +31,10 @@ import java.util.stream.Stream;
 import org.slf4j.event.Level;
 
 /**
- * Compares the new version of a service with the old one during an update, and watches it
- * afterwards. What it has sampled is not stored: after a failover, the comparison begins again.
+ * Compares the new version of a service with the old one during an update (the trial), and looks
+ * for regressions afterwards (the watch). A regression starts a control replica of the previous
+ * version, and the update is rolled back if that replica performs better. Samples are not stored:
+ * after a failover, the comparison begins again.
  */
 final class ReleaseMonitor implements Sampler.Monitor {
 
@@ -45,13 +47,17 @@ final class ReleaseMonitor implements Sampler.Monitor {
   private static final int MAX_SAMPLED = 4;
 
   /**
-   * The minimum run time of a control replica, unless it does better: it starts with a cold JVM.
+   * How long a control replica runs at least, because it starts with a cold JVM. The comparison is
+   * over earlier if the control performs better.
    */
   private static final long CONTROL_MILLIS = 15_000;
 
   private static final long BETWEEN_CONTROLS = 30_000;
 
-  /** A replica has no lease, so nothing else would end the trial of one that never answers. */
+  /**
+   * How long a replica on trial may leave requests unanswered. A replica has no lease, so nothing
+   * else would end its trial.
+   */
   private static final Duration MAX_UNANSWERED = Duration.ofMinutes(1);
 
   private final MonitoredService service;
@@ -149,7 +155,8 @@ final class ReleaseMonitor implements Sampler.Monitor {
     if (!service.allowsBriefTrials() || !release.trial.isProven() || release.worse.isPresent()) {
       return new Check(check.at(), settled, faults);
     }
-    // The reconciler no longer waits by itself, so a rank that cannot be sampled must not pass.
+    // The reconciler applies no minimum healthy time to a proven version, so a rank that cannot be
+    // sampled must not pass.
     Ranks sampled =
         Ranks.of(replicas.stream().filter(Replica::onTrial).mapToInt(Replica::rank).toArray());
     return new Check(check.at(), settled.minus(verifying.minus(sampled)), faults, true);
@@ -234,8 +241,9 @@ final class ReleaseMonitor implements Sampler.Monitor {
   }
 
   /**
-   * A closed connection comes back to the same host, so all replicas on the hosts of the trial are
-   * sampled. One that is left out would never shed, and would end up with all the connections.
+   * Samples the replicas of one version, and asks them to shed connections so that both versions
+   * get traffic. A client reconnects to the same host, so all replicas on the hosts of the trial
+   * are included. A replica that is left out would never shed, and would collect all connections.
    */
   private Future<List<Sample>> sample(
       List<Replica> all, List<Replica> onTrial, Predicate<Replica> side, double shed) {

@@ -74,14 +74,17 @@ final class Sampler {
     this.scope = mesh.scope();
   }
 
-  /** Adds a monitor. In each round, it can use the answers of those that were added before it. */
+  /**
+   * Adds a monitor. In each round, it can use the answers of the monitors that were added before
+   * it.
+   */
   void add(Monitor monitor) {
     monitors.add(monitor);
   }
 
   // Rounds
 
-  /** Gives each monitor that has something to read its next round. */
+  /** Schedules the next round of each monitor that has something to read. */
   void schedule() {
     if (closed) {
       return;
@@ -100,7 +103,10 @@ final class Sampler {
     }
   }
 
-  /** The nearest tick, or for a longer pause the nearest second, so that the monitors meet. */
+  /**
+   * Returns the end of the pause, rounded to a tick or, for a longer pause, to a second, so that
+   * the rounds of different monitors coincide.
+   */
   private long roundAfter(Duration pause) {
     long step = Math.min(pause.toMillis(), SECOND);
     return Math.floorDiv(mesh.now() + pause.toMillis() + step / 2, step) * step;
@@ -127,8 +133,9 @@ final class Sampler {
   }
 
   /**
-   * The time of the latest tick. On this clock, two rounds are half a second apart whichever of
-   * them was answered faster, so a limit that spans whole rounds is not missed by a millisecond.
+   * The current time, rounded down to a tick. On this clock the time between two rounds does not
+   * depend on how fast each was answered, so a limit that spans whole rounds is not missed by a
+   * millisecond.
    */
   long time() {
     return Math.floorDiv(mesh.now(), TICK.toMillis()) * TICK.toMillis();
@@ -146,7 +153,10 @@ final class Sampler {
         Addresses.proc(proc), Action.DESCRIBE_PROC, question, ProcState.class, TIMEOUT);
   }
 
-  /** Asks a replica, unless a request that is younger than {@code maxAge} gives the same answer. */
+  /**
+   * Asks a replica, or reuses a request that is younger than {@code maxAge} and has asked for the
+   * needed data.
+   */
   Future<ProcState> describe(String proc, DescribeProc question, Duration maxAge) {
     Request request = latest.get(proc);
     if (request == null

@@ -45,7 +45,10 @@ final class TrafficHistory {
     }
   }
 
-  /** The evidence that was sampled in the minute after {@code opened}; it reaches back further. */
+  /**
+   * The evidence that was sampled in the minute after {@code opened}. A sample covers the time
+   * since the previous one, so the evidence begins earlier.
+   */
   private record Minute(long opened, long reachesBackTo, Evidence evidence) {}
 
   private record Step(long ended, Point point) {}

@@ -22,7 +22,7 @@ final class TrafficMonitor implements Sampler.Monitor {
   /** How long a report waits for a replica. */
   private static final Duration REPLICA_TIMEOUT = Duration.ofSeconds(1);
 
-  /** An older answer would distort the rates. */
+  /** The maximum age of an answer that is reused. An older one would distort the rates. */
   private static final Duration SAME_ROUND = Duration.ofMillis(50);
 
   private final ControllerContext scope;

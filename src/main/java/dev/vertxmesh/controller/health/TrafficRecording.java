@@ -22,7 +22,7 @@ public final class TrafficRecording {
   private Future<?> sampling = Future.succeededFuture();
   private long sampledAt;
 
-  /** The {@code clock} is monotonic, and counts milliseconds. */
+  /** Creates an empty recording. The {@code clock} must be monotonic, and count milliseconds. */
   public TrafficRecording(
       String service, LongSupplier clock, Supplier<Future<List<ProcState>>> replicas) {
     this.service = service;

@@ -33,9 +33,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Takes the stored {@link BeforeUpdate} of a deployment one step further at a time: it stores a
- * host, has that host run it, and stores the outcome. It remembers nothing, so a successor takes
- * the same steps.
+ * Runs the {@link BeforeUpdate} of a deployment in three steps: it chooses a host and stores the
+ * choice, has that host run the job, and stores the outcome. All progress is in the stored state,
+ * so a controller that takes over continues with the same steps.
  */
 public final class BeforeUpdateRunner {
 
@@ -158,8 +158,8 @@ public final class BeforeUpdateRunner {
   }
 
   /**
-   * Prefers hosts with a replica, which have what the service needs, and then the controller's
-   * host, which has created the service.
+   * Sorts the hosts that may run the job. Prefers hosts with a replica, which have what the service
+   * needs, and then the controller's host, which has created the service.
    */
   private List<String> candidates(List<HostRecord> hosts, ServiceDefinition service) {
     List<String> withReplica =
@@ -209,7 +209,8 @@ public final class BeforeUpdateRunner {
   }
 
   /**
-   * The host read its clock before this node does, so its deadline is never after the stored one.
+   * Asks the host to start the run, with the deadline converted to the host's clock. That clock was
+   * read before this node's, so the converted deadline is never later than the stored one.
    */
   private Future<Void> start(Deployment waiting, BeforeUpdate run, RunState state) {
     if (!mayAct()) {
@@ -238,7 +239,7 @@ public final class BeforeUpdateRunner {
     return edit(waiting, intent -> intent.with(change.apply(intent.desired())));
   }
 
-  /** Changes nothing if the service was stopped meanwhile. */
+  /** Stores a change for the waiting deployment, unless the service was stopped meanwhile. */
   private Future<Void> edit(Deployment waiting, UnaryOperator<Intent> change) {
     if (closed) {
       return Future.succeededFuture();

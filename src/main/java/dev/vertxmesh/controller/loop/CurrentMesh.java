@@ -80,7 +80,7 @@ public final class CurrentMesh implements MeshView {
   /** Whether only this controller has stopped, and another one continues the mesh. */
   private boolean handedOver;
 
-  /** For a controller that takes over, the mesh is already running. */
+  /** Creates the state from a saved one. After a takeover, the mesh begins in the running phase. */
   public CurrentMesh(
       ControllerContext scope,
       SavedMesh.State saved,
@@ -138,7 +138,10 @@ public final class CurrentMesh implements MeshView {
     up |= next == Phase.RUNNING;
   }
 
-  /** Keeps the ranks of a spawn from starting for that reason; without one, lets them start. */
+  /**
+   * Keeps the ranks of a spawn from starting, for the given reason. An empty reason lets them
+   * start.
+   */
   public void holdBack(Optional<String> reason) {
     startObstacle = reason;
   }
@@ -190,7 +193,10 @@ public final class CurrentMesh implements MeshView {
     return all;
   }
 
-  /** A spawn does not fail over: a successor stops what it has started. */
+  /**
+   * Returns the state to store. A spawn does not fail over, so until it has succeeded, the stored
+   * state makes a successor stop the mesh.
+   */
   SavedMesh.Plan save() {
     return up
         ? save(new Intent(desired, versions))

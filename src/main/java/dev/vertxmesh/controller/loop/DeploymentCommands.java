@@ -30,7 +30,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
-/** The commands that store a {@link Deployment} in the proc mesh of a service, and follow it. */
+/**
+ * The commands that store a {@link Deployment} in the proc mesh of a service, and report its
+ * progress.
+ */
 public record DeploymentCommands(
     MeshView mesh, PlanLoop loop, MeshCommands commands, MemberObserver observer) {
 
@@ -110,14 +113,18 @@ public record DeploymentCommands(
     return store(seen, replicas, (intent, shape) -> deploy(intent, id, shape, update));
   }
 
-  /** Completes with false if the desired state is no longer the one that was {@code seen}. */
+  /**
+   * Stores the edit. Completes with false, and stores nothing, if the desired state is no longer
+   * the one that was {@code seen}.
+   */
   private Future<Boolean> store(
       Desired seen, int replicas, BiFunction<Intent, Shape, Intent> edit) {
     AtomicBoolean accepted = new AtomicBoolean();
     AtomicBoolean outdated = new AtomicBoolean();
     UnaryOperator<Intent> check =
         intent -> {
-          // Once it is stored it applies, whatever the reconciler has done meanwhile.
+          // The edit runs twice, to be stored and to be applied. Only the first run checks: a
+          // stored edit applies, whatever the reconciler has done meanwhile.
           if (!accepted.get() && !isSame(intent.desired(), seen)) {
             outdated.set(true);
             throw ErrorCode.CONFLICT.because("the service has changed");
@@ -148,7 +155,9 @@ public record DeploymentCommands(
     return new Intent(intent.desired().deploy(id, rollout, shape), next.versions());
   }
 
-  /** Scales the service as a deployment that keeps the version, after the one that is open. */
+  /**
+   * Scales the service as a deployment that keeps the version, once the open deployment is over.
+   */
   public Future<?> scale(ScaleMesh request) {
     commands.requireStartable("start more");
     if (!request.dimension().orElse("replicas").equals("replicas")) {

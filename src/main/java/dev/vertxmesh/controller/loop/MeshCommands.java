@@ -166,7 +166,8 @@ public record MeshCommands(
         .compose(stored -> loop.await(failures -> hasRestarted(ranks, failures), deadline))
         .map(
             over -> {
-              // The state shows ranks that are down, but not old instances that still run.
+              // Fail only for old instances that still run. The returned state shows ranks that are
+              // down, but would not reveal those instances.
               Ranks old =
                   restarting(ranks).intersect(mesh.ranks(slot -> slot.status() == Status.RUNNING));
               if (!old.isEmpty()) {
@@ -246,8 +247,9 @@ public record MeshCommands(
   }
 
   /**
-   * The hosts may have changed since an earlier version ran. The last good one is not checked, so
-   * that nothing delays the rollback of an update that is under way.
+   * Checks that the hosts can still run the version of a rollback, because they may have changed
+   * since it ran. The last good version is not checked, so that nothing delays the rollback of an
+   * update in progress.
    */
   private Future<?> requireRestorable(RollMesh request) {
     int target = backTarget(request, mesh.versions(), mesh.rollout());
@@ -330,7 +332,7 @@ public record MeshCommands(
         intent.versions().rememberGood(rollout));
   }
 
-  /** Adds the version that {@code revise} makes of the target, and begins the update to it. */
+  /** Derives a new version from the target with {@code revise}, and begins the update to it. */
   Intent forward(
       Intent intent, RollMesh request, HealthGate.Rules rules, UnaryOperator<SpawnMesh> revise) {
     Desired desired = intent.desired();
@@ -351,7 +353,10 @@ public record MeshCommands(
         versions);
   }
 
-  /** A failed update is reported once the ranks that it has touched are restored, or blocked. */
+  /**
+   * Whether the update has completed; throws if it has failed. A failure is reported only once the
+   * updated ranks are restored or blocked.
+   */
   private boolean hasEnded(long id) {
     Rollout rollout = mesh.rollout();
     if (rollout.terms().id() != id) {
@@ -385,7 +390,10 @@ public record MeshCommands(
         Optional.of(RequestOutcome.ROLLED_BACK).filter(any -> rolledBack));
   }
 
-  /** A client repeats a request that is referred to a successor, and two rollbacks cancel out. */
+  /**
+   * Turns a referral to the next controller into an error. The client would repeat the request
+   * there, and a second rollback would undo the first.
+   */
   private static Throwable notRepeatable(Throwable failure) {
     return ErrorCode.STALE_EPOCH.matches(failure)
         ? ErrorCode.UNAVAILABLE.because(failure.getMessage() + ", and continues the rollback")

@@ -225,7 +225,10 @@ public final class MeshRegistration {
         .otherwise(true);
   }
 
-  /** Both sides of a partition may have taken over a mesh; the merged registry then decides. */
+  /**
+   * Whether the entry belongs to a controller that supersedes this one. If both sides of a
+   * partition have taken over in the same term, the entry that survives the merge wins.
+   */
   private boolean isLater(MeshRecord found) {
     int later = found.term().compareTo(scope.term());
     return later > 0 || (later == 0 && !found.node().equals(written.node()));
@@ -267,7 +270,7 @@ public final class MeshRegistration {
     return lastWrite;
   }
 
-  /** The registry and all its entries are lost with the last host. */
+  /** Whether the last host has left, and the registry with all its entries is lost. */
   private boolean isRegistryGone() {
     try {
       return !scope.registry().membership().hasData();

@@ -31,7 +31,7 @@ public final class PlanRunner {
 
   public interface Listener {
 
-    /** A plan was made from the assignments and the rollout {@code before}. */
+    /** Called with each new plan, and with the assignments and the rollout that preceded it. */
     void onPlan(Plan plan, Assignments before, Rollout rollout);
 
     /** Called once every permitted step of the plan has been started. */
@@ -69,9 +69,9 @@ public final class PlanRunner {
   }
 
   /**
-   * Prepares the first plan of a successor. Incarnations continue above the reserved ones. The
-   * number of takeovers adds to them, so that fencing tokens also differ if two successors have
-   * read the same record.
+   * Prepares the first plan of a successor. Incarnations continue above the reserved ones. One more
+   * block is skipped for each earlier takeover, so that fencing tokens also differ if two
+   * successors have read the same record.
    */
   public void takeOver(MemberSteps members) {
     Ranks unverified =

@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes a stop-first spawn wait until no instance of an earlier mesh of its name can be running.
- * Nothing is stored meanwhile, so a spawn that is interrupted leaves the tombstone to the next one.
+ * Nothing is stored meanwhile, so if the spawn is interrupted, the next spawn still finds the
+ * tombstone that lists those instances.
  */
 public final class RemnantWait {
 
@@ -67,7 +68,10 @@ public final class RemnantWait {
             });
   }
 
-  /** A mesh that has terminated gives up its name even if its tombstone could not be written. */
+  /**
+   * Derives the remnants from the last record of the earlier mesh. A terminated mesh gives up its
+   * name even if its tombstone could not be written.
+   */
   private List<Remnant> remnantsOf(ControllerRecord record) {
     SavedMesh saved = SavedMesh.of(record);
     ControllerContext.Order order =

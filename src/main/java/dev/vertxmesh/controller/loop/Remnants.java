@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Derives what a tombstone says about the instances that were not seen to stop. */
+/**
+ * Computes the remnants for the tombstone of a mesh: the instances that were not seen to stop, and
+ * how long each may still run.
+ */
 final class Remnants {
 
   /** How long instances without a lease are assumed to keep running. */
@@ -65,7 +68,10 @@ final class Remnants {
             .mapToObj(rank -> scope.procId(rank, placed.instance().incarnation()));
   }
 
-  /** A host may renew the leases of its ranks for as long as it has quorum. */
+  /**
+   * How long instances on the node may still run. A host may renew the leases of its ranks for as
+   * long as it has quorum.
+   */
   private static Duration timeLeft(ControllerContext scope, SpawnMesh spec, String node) {
     if (spec.startsFirst() || scope.lease().isZero()) {
       return WITHOUT_LEASE;

@@ -55,7 +55,10 @@ public final class ResizeNotifier {
         : Stream.empty();
   }
 
-  /** A refusal is final: it comes from a proc of an earlier release, which has no handlers. */
+  /**
+   * Sends the request, and retries until the proc answers. A refusal is not retried: it comes from
+   * a proc of an earlier release, which has no resize handlers.
+   */
   private Future<?> send(Member proc, ResizeActors request) {
     Duration timeout = scope.settings().get(MeshSettings.NOTICE_TIMEOUT);
     return scope

@@ -15,7 +15,10 @@ import java.util.stream.Collectors;
 /** Describes the progress of a mesh's rolling update. */
 public record RolloutProgress(MeshView mesh) {
 
-  /** As "half rolled: ranks 0-3 have class path v2, ranks 4-7 have class path v1". */
+  /**
+   * Returns a text such as "half rolled: ranks 0-3 have class path v2, ranks 4-7 have class path
+   * v1".
+   */
   public String describe() {
     Rollout rollout = mesh.rollout();
     Ranks wanted = mesh.ranks(slot -> !slot.isResting());
@@ -54,7 +57,7 @@ public record RolloutProgress(MeshView mesh) {
     return mesh.ranks(slot -> !slot.isResting() && slot.version() == version);
   }
 
-  /** A version by its class path or verticle, or by its number if those do not tell it apart. */
+  /** Names a version by its class path or verticle, or by its number if that would be ambiguous. */
   private String name(int number) {
     Versions versions = mesh.versions();
     String description = versions.get(number).describe();

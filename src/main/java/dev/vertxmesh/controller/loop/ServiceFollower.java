@@ -23,8 +23,9 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
- * The actor mesh of a clustered service has no desired state of its own: it takes that from {@link
- * ServiceActors}, and passes the commands of users on to the service.
+ * Makes the actor mesh of a clustered service follow the service. That mesh has no desired state of
+ * its own: this class applies the requests of {@link ServiceActors}, and forwards the commands of
+ * users to the service.
  */
 public final class ServiceFollower {
 
@@ -58,7 +59,9 @@ public final class ServiceFollower {
     return follow(request).map(Followed::new);
   }
 
-  /** Takes one step, and completes with whether none was left. */
+  /**
+   * Takes one step towards the requested state, and completes with whether that state is reached.
+   */
   private Future<Boolean> follow(FollowService request) {
     if (!request.exists() || request.epoch() != procs.epoch()) {
       lifecycle.stop(request.reason(), request.stopDeadline());
@@ -106,8 +109,9 @@ public final class ServiceFollower {
   }
 
   /**
-   * Passes a command on to the service. It stays here if the controller of the procs is of an
-   * earlier release, and a stop also does if they have stopped.
+   * Forwards a command to the service. This controller runs the command itself if the controller of
+   * the procs is of an earlier release, or if the command is a stop and the procs have already
+   * stopped.
    */
   public Future<MeshState> forward(
       boolean stops,

@@ -76,7 +76,10 @@ public final class StartupBarrier {
     }
   }
 
-  /** The actor of a replica that is still standalone starts later, as a migration. */
+  /**
+   * Whether the spawn still waits for this rank. It does not wait for the actor of a replica that
+   * is still standalone, which starts later as a migration.
+   */
   private static boolean isAwaited(Slot slot) {
     return slot.status() != Status.RUNNING
         && slot.outcome() != Slot.Outcome.REMOVED
@@ -87,7 +90,7 @@ public final class StartupBarrier {
     return mesh.ranks(slot -> test.test(slot.status()));
   }
 
-  /** A member did not accept the request to start its ranks. */
+  /** Fails the spawn, because a member did not accept the request to start its ranks. */
   void refused(Placed placed, Throwable failure) {
     Subject subject = scope.subjectOf(placed.instance().member());
     Cause cause = Cause.of(DetectedBy.START, ReplyFailures.describe(failure));
@@ -152,7 +155,10 @@ public final class StartupBarrier {
         new MeshEvent(event.kind(), subject, event.status(), event.cause(), event.time()));
   }
 
-  /** "ranks 0-3: java.lang.ClassNotFoundException: X; rank 4: proc p4: no memory". */
+  /**
+   * Lists the causes, as in "ranks 0-3: java.lang.ClassNotFoundException: X; rank 4: proc p4: no
+   * memory".
+   */
   static String describe(List<MeshEvent> causes, Vocabulary vocabulary) {
     String text =
         causes.stream()

@@ -34,7 +34,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends the steps of plans, repeats them until they are acknowledged, and times out each start. */
+/**
+ * Sends the steps of plans (the requests to start and stop instances), repeats them until they are
+ * acknowledged, and times out each start.
+ */
 public final class StepSender {
 
   private static final Logger LOG = LoggerFactory.getLogger(StepSender.class);
@@ -65,7 +68,10 @@ public final class StepSender {
     }
   }
 
-  /** The actors that start with one incarnation. In each interval, some must finish starting. */
+  /**
+   * The actors that start with one incarnation. They time out only if none of them finishes
+   * starting within the start limit.
+   */
   private record Batch(int starting, long timer) {}
 
   public StepSender(MeshParts parts, MemberSteps members, Poller poller, StartupBarrier barrier) {
@@ -134,13 +140,19 @@ public final class StepSender {
     }
   }
 
-  /** Repeats a predecessor's start request only once the proc has shown that it remembers it. */
+  /**
+   * Whether a start may be sent. After a takeover, an actor's start is repeated only once its proc
+   * has answered a poll, which shows whether the proc remembers the earlier request.
+   */
   private boolean mayStart(Ranks ranks) {
     return mesh.noQuorum().isEmpty()
         && !(scope.kind() == Policy.Kind.ACTORS && mesh.unverified().intersects(ranks));
   }
 
-  /** Once a stop is acknowledged, no delayed start can arrive, so the next poll is conclusive. */
+  /**
+   * Handles the acknowledgment of a stop. No delayed start can arrive after it, so the next poll
+   * shows for certain whether the instance runs.
+   */
   private void onStopped(Placed placed, List<Report> observed) {
     Optional<Instance> known =
         mesh.assignments().instances().stream()
@@ -280,7 +292,10 @@ public final class StepSender {
     return starting().stream().filter(one -> one.instance().incarnation() == incarnation).toList();
   }
 
-  /** The report that a replica runs may have been lost, so its proc is asked. */
+  /**
+   * Whether the actor has certainly not started. For a restarting replica its proc is asked,
+   * because the report that it runs may have been lost.
+   */
   private Future<Boolean> isCertainlyLate(Placed actor) {
     if (!isOnlyReplica(actor)) {
       return Future.succeededFuture(true);

@@ -25,9 +25,9 @@ import org.slf4j.LoggerFactory;
  * Stores the state that a controller passes to its successor. If the mesh can fail over, a majority
  * of the hosts stores that state; changes in quick succession share one write.
  *
- * <p>A write that fails may have reached some hosts, where a successor would find it. So a refused
- * change is overwritten, and the termination of the mesh is written, until a majority has confirmed
- * that.
+ * <p>A write that fails may have reached some hosts, where a successor would find it. This class
+ * therefore retries two writes until a majority confirms them: the one that overwrites a refused
+ * change, and the one that records the termination of the mesh.
  */
 public final class Succession {
 
@@ -165,7 +165,10 @@ public final class Succession {
     return written;
   }
 
-  /** Falls back to memory if the disks of a persistent mesh fail: ranks must still be restarted. */
+  /**
+   * Writes the state durably. Falls back to memory if the disks of a persistent mesh fail, because
+   * ranks must still be restarted.
+   */
   private Future<Void> putWithFallback(Supplier<SavedMesh.Plan> state) {
     return put(state.get(), Durability.DISK)
         .recover(
@@ -196,7 +199,7 @@ public final class Succession {
                   written -> {
                     apply.run();
                     if (mesh.policy().persistent()) {
-                      // Only the next record can say that this one is confirmed.
+                      // Write again: only a later record can mark this command as confirmed.
                       write();
                     }
                     return null;
@@ -218,7 +221,8 @@ public final class Succession {
   }
 
   /**
-   * Even without quorum the first attempt helps: it overwrites the state on the reachable hosts.
+   * Overwrites a refused change with the current state, and then fails. The first attempt is made
+   * even without quorum, because it corrects the reachable hosts.
    */
   private Future<Void> withdraw(Throwable failure) {
     if (isFinal(failure)) {
@@ -238,7 +242,10 @@ public final class Succession {
             });
   }
 
-  /** The actors of a service follow a stored deployment, which must wait instead of failing. */
+  /**
+   * Builds the error for a failed write. For the actor mesh of a service it is always a temporary
+   * error, because the stored deployment that the mesh follows must wait instead of failing.
+   */
   private Future<Void> notStored(Throwable failure, String outcome) {
     return Future.failedFuture(
         ErrorCode.of(failure)
@@ -255,7 +262,7 @@ public final class Succession {
     return ErrorCode.STALE_EPOCH.matches(failure) || ErrorCode.NOT_FOUND.matches(failure);
   }
 
-  /** Whether the disks may have another state than this controller. */
+  /** Whether the state on the disks may differ from this controller's. */
   private boolean isUnconfirmed() {
     return unsettled || mesh.diskFailure.isPresent();
   }
@@ -331,7 +338,8 @@ public final class Succession {
     unsettled = false;
     failing = false;
     retry = FIRST_RETRY;
-    // What a spawn has stored terminates the mesh only if the spawn does not complete.
+    // A spawn's record is marked as terminating only in case the spawn does not complete, so it is
+    // not a stored stop.
     stopStored |= plan.desired().terminating() && !isOfSpawn;
     mesh.durable = Optional.of(plan.desired());
     mesh.diskFailure = Optional.empty();
@@ -371,7 +379,10 @@ public final class Succession {
         .compose(over -> awaitStopStored());
   }
 
-  /** A mesh that has terminated by itself may return until that is stored. */
+  /**
+   * Waits for the stop to be stored, and fails if it is not. Until then, another host may resume
+   * even a mesh that has terminated by itself.
+   */
   private Future<Void> awaitStopStored() {
     Future<?> written = stopStored ? Future.succeededFuture() : lastWrite;
     return written.map(
@@ -395,7 +406,7 @@ public final class Succession {
         });
   }
 
-  /** The desired state now terminates the mesh. */
+  /** Stores that the mesh is terminating, unless that is already stored. */
   void onTerminating() {
     if (!stopStored && mesh.isUp()) {
       write();
@@ -413,8 +424,9 @@ public final class Succession {
   }
 
   /**
-   * A tombstone outranks every term, so it may only follow a stop that a majority has stored, or a
-   * spawn, all of whose records terminate the mesh.
+   * Writes the tombstone of the mesh. A tombstone supersedes every term, so a majority must store
+   * the stop first. A failed spawn needs no such write, because all of its records are marked as
+   * terminating.
    */
   private Future<Void> delete() {
     Stop stop = new Stop("it has terminated", mesh.stopDeadline().toMillis(), false, false);

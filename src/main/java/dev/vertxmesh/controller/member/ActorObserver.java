@@ -53,7 +53,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Procs report their actors, and hosts the exits of those procs. */
+/**
+ * Observes an actor mesh. Procs report the states of their actors, and hosts report the exits of
+ * those procs.
+ */
 final class ActorObserver implements MemberObserver {
 
   private static final Logger LOG = LoggerFactory.getLogger(ActorObserver.class);
@@ -225,7 +228,10 @@ final class ActorObserver implements MemberObserver {
     }
   }
 
-  /** A proc that stops or exits takes its actors with it. */
+  /**
+   * Reads a host's report. The actors on a proc that is stopping or has exited get the status of
+   * that proc.
+   */
   private void readHost(StateReport report, Optional<ReportReader.Poll> poll) {
     if (report.known() && report.epoch().filter(epoch -> epoch < procs.epoch()).isPresent()) {
       return;
@@ -253,7 +259,7 @@ final class ActorObserver implements MemberObserver {
         reports.add(Reports.of(placed, state.status(), end, Evidence.REPORTED));
       }
     }
-    // A replacement comes first: it must not take over if it has terminated too.
+    // Report replacements first, so that one that has terminated too is not promoted.
     reports.sort(Comparator.comparingLong(Report::incarnation).reversed());
     loop.verify(
         proc -> stopping.containsKey(proc) && stopping.get(proc).status().isTerminated(), reports);

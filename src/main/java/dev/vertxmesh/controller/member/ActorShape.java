@@ -22,7 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** Actors on procs: each block of ranks belongs on one proc, which is its agent. */
+/**
+ * Maps the ranks of an actor mesh to procs. Each block of ranks belongs on one proc, which is the
+ * agent of those ranks.
+ */
 record ActorShape(MeshView mesh, ProcWatcher procs) implements MemberShape {
 
   @Override

@@ -89,7 +89,10 @@ final class ActorSteps extends AgentSteps {
         .filter(slot -> slot.current().member().equals(placed.instance().member()));
   }
 
-  /** A proc does not report such an actor while it starts, and remembers the outcome. */
+  /**
+   * Only a replacement in place may be sent again. The proc does not report the new actor while it
+   * starts, and remembers the outcome of the request.
+   */
   @Override
   public boolean isRepeatable(Placed placed) {
     return replacedInPlace(placed).isPresent();
@@ -101,7 +104,10 @@ final class ActorSteps extends AgentSteps {
     return sendStop(placed, kill ? Action.KILL_ACTORS : Action.STOP_ACTORS);
   }
 
-  /** A proc that is shutting down, or has just exited, is replaced by its own mesh. */
+  /**
+   * Treats a proc that is shutting down or has just exited as temporarily unavailable, because its
+   * own mesh replaces it.
+   */
   @Override
   public Evidence refusal(Member proc, Throwable failure) {
     boolean leaves =

@@ -20,7 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/** What the steps of procs and of actors have in common. */
+/** The base class for sending agents the requests to start and stop procs or actors. */
 abstract class AgentSteps implements MemberSteps {
 
   final MeshView mesh;

@@ -43,7 +43,10 @@ public final class HostSurvey {
   private Future<List<Host>> pending = Future.succeededFuture();
   private long invalidations;
 
-  /** The classes of the actors on these procs, and whether each host that has said so has them. */
+  /**
+   * The classes of the actors on these procs. The next field records which hosts have reported that
+   * they have or lack them.
+   */
   private List<String> classes = List.of();
 
   private Map<String, Boolean> hasClasses = Map.of();
@@ -85,9 +88,10 @@ public final class HostSurvey {
   }
 
   /**
-   * Embedded hosts differ in their classes while their application is updated. If no host has the
-   * classes, they may come from a factory, and are no reason to choose. A host of an earlier
-   * release does not say, and is passed over only at a spawn that names its actor.
+   * Requires a host to have the classes of the actors, because embedded hosts differ in their
+   * classes while their application is updated. There is no requirement if no host has the classes,
+   * which may then come from a verticle factory. A host of an earlier release does not report its
+   * classes, and is excluded only by a spawn that names its actor type.
    */
   private Optional<Requirement> classRequirement(SpawnMesh spec) {
     Set<String> metBy =

@@ -14,7 +14,10 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
 
-/** What the reconciler learns about the members of a mesh. */
+/**
+ * Observes the hosts or procs on which a mesh runs, and provides the results to the reconciler.
+ * Each kind of mesh has its own implementation.
+ */
 public interface MemberObserver {
 
   /** The requests of one polling round. */
@@ -33,7 +36,7 @@ public interface MemberObserver {
     return List.of();
   }
 
-  /** A check is used for one plan only. */
+  /** Returns the latest health check and clears it, so that only one plan uses it. */
   default Check check() {
     return Check.NONE;
   }

@@ -7,10 +7,10 @@ import dev.vertxmesh.reconciler.Slot;
 import io.vertx.core.Future;
 import java.util.List;
 
-/** The members of a mesh, and the ranks of each. */
+/** Maps the ranks of a mesh to the hosts or procs that run them. */
 public interface MemberShape {
 
-  /** What a successor needs beside the state of the reconciler. */
+  /** Returns the members to store for a failover, in addition to the state of the reconciler. */
   SavedMesh.Members save();
 
   /** Checks that the mesh can have the {@code next} shape, and returns the homes of its blocks. */

@@ -10,10 +10,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** How the members of a mesh start and stop instances. */
+/** Sends the hosts or procs of a mesh the requests to start and stop instances. */
 public interface MemberSteps {
 
-  /** A request that is not answered by then is sent again. */
+  /** The timeout of one attempt, after which an unanswered request is sent again. */
   Duration ATTEMPT = Duration.ofSeconds(5);
 
   /** Splits ranks into those that one request can start. */

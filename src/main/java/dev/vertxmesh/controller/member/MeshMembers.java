@@ -12,10 +12,10 @@ import dev.vertxmesh.controller.stored.SavedMesh;
 import java.util.Optional;
 
 /**
- * What differs between meshes of hosts, procs and actors.
+ * The parts of a controller that differ between meshes of hosts, procs and actors.
  *
  * @param health present for the procs of a service
- * @param procs present for actors: the procs under them
+ * @param procs present for an actor mesh: tracks the procs on which it runs
  */
 public record MeshMembers(
     MemberShape shape,

@@ -16,9 +16,10 @@ import java.util.Optional;
  * @param agent its display name, such as "proc NAME" or "host NAME"
  * @param states whether its answer has the states of ranks; otherwise only the fact that it answers
  *     counts
- * @param decides whether the ranks are unreachable if it does not answer; not for the host of a
- *     proc, which is asked itself
- * @param keep for the procs of a service, whether the one that is asked is start-first
+ * @param decides whether the ranks are unreachable if it does not answer; false for the host of a
+ *     proc, because the proc is polled too
+ * @param keep for the procs of a service, whether they are start-first, and so keep running without
+ *     a lease
  */
 public record PollRequest(
     String agent,

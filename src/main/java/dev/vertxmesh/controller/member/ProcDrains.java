@@ -55,7 +55,10 @@ record ProcDrains(MeshView mesh, PlanLoop loop, HostSurvey survey) {
                 loop.endDrains((host, one) -> host.equals(request.host()) && one.equals(drain)));
   }
 
-  /** After a merge, the procs of a host count as failed until it has answered a poll. */
+  /**
+   * Whether procs on this host may still be reinstated. After a merge, they count as failed until
+   * the host has answered a poll.
+   */
   private boolean mayFindAgain(String host) {
     return mesh.assignments().leftovers().stream()
         .map(Placed::instance)
@@ -78,7 +81,10 @@ record ProcDrains(MeshView mesh, PlanLoop loop, HostSurvey survey) {
                 && slot.current().member().name().equals(host));
   }
 
-  /** The ranks that have nowhere to go; if {@code alone}, only because there is no other host. */
+  /**
+   * The ranks that no other host can take. If {@code alone} is true, only the ranks for which there
+   * is no other host at all.
+   */
   private Ranks blocked(boolean alone) {
     return mesh.waiting().stream()
         .filter(

@@ -29,7 +29,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Hosts report their procs; the procs themselves are polled only to renew their leases. */
+/**
+ * Observes a proc mesh. Hosts report the states of their procs; the procs themselves are polled
+ * only to renew their leases.
+ */
 record ProcObserver(
     MeshView mesh,
     PlanLoop loop,
@@ -109,7 +112,8 @@ record ProcObserver(
                 polls.add(
                     PollRequest.ofHost(host.name(), mesh.scope().mesh(), ranks, timeout)
                         .keeping(service.map(any -> mesh.policy().startFirst()))));
-    // A lease begins with the JVM, which a host of an earlier release reports late.
+    // Renew slow starts too: a lease begins when the JVM starts, and a host of an earlier release
+    // reports that late.
     long overdue = mesh.now() - mesh.scope().lease().toMillis() / 3;
     for (Assignment one : mesh.assignments().slots()) {
       Slot slot = one.slot();
@@ -129,7 +133,10 @@ record ProcObserver(
     return polls;
   }
 
-  /** A replaced replica finishes its requests for as long as the stop timeout of its service. */
+  /**
+   * Whether a replaced replica still needs renewals, because it may finish its requests for the
+   * whole stop timeout of its service.
+   */
   private boolean outlastsItsLease(Instance proc) {
     return proc.stop().isPresent()
         && !mesh.isLost(proc.member())
@@ -140,7 +147,8 @@ record ProcObserver(
   private void renew(
       Ranks ranks, Instance proc, boolean decides, boolean always, List<PollRequest> polls) {
     boolean up = proc.status() == Status.RUNNING || proc.status() == Status.STOPPING;
-    // The wait for a lost host counts from its loss, so a host that has restarted must first adopt.
+    // The wait for a lost host counts from its loss, so no lease there is renewed until the
+    // restarted host has adopted the proc.
     if (!proc.isAlive() || !(up || always) || mesh.isLost(proc.member())) {
       return;
     }

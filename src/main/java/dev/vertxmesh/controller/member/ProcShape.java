@@ -21,7 +21,10 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Procs on hosts: each block of ranks has a home, and each proc is an agent. */
+/**
+ * Maps the ranks of a proc mesh to hosts. Each block of ranks has a home host, and each proc is the
+ * agent of its own rank.
+ */
 record ProcShape(
     MeshView mesh, HostSurvey survey, ActorCheck actors, Optional<ServiceActors> service)
     implements MemberShape {

@@ -86,9 +86,10 @@ final class ProcSteps extends AgentSteps {
   }
 
   /**
-   * Procs that may be started elsewhere exit at once when they resume after their lease. Those that
-   * are restarted also exit if an event loop is blocked, or memory has run out: the next actors
-   * would suffer from it too.
+   * Returns the settings of a new proc. If its rank may be started elsewhere, the proc exits at
+   * once when it resumes from a pause after its lease has expired. If the mesh has a restart
+   * policy, the proc also exits when an event loop is blocked or memory runs out, because its next
+   * actors would be affected too.
    */
   private Map<String, String> settings() {
     Map<String, String> settings = new HashMap<>();
@@ -114,7 +115,7 @@ final class ProcSteps extends AgentSteps {
         .orElseGet(() -> sendStop(placed, action));
   }
 
-  /** A conflict means that the host is stopping or full. */
+  /** Treats a conflict as temporary, because it means that the host is stopping or full. */
   @Override
   public Evidence refusal(Member host, Throwable failure) {
     survey.invalidate();

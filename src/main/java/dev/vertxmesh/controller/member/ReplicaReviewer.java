@@ -27,8 +27,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Detects when a service's replicas that serve no rank are no longer needed. It notifies the
- * reconciler about the replicas that it tracks, and a host about those that only the host knows.
+ * Detects when a service's replicas that serve no rank are no longer needed. If the reconciler
+ * tracks such a replica, this class notifies the reconciler. Otherwise it informs the replica's
+ * host when that host asks for a review.
  */
 final class ReplicaReviewer {
 
@@ -110,7 +111,10 @@ final class ReplicaReviewer {
         .filter(proc -> proc.isServing() && !mesh.isLost(proc.member()));
   }
 
-  /** Refuses the review if this controller cannot restart replicas; the host then restarts them. */
+  /**
+   * Answers a host with which of its replicas are assigned and which are unwanted. Refuses if this
+   * controller cannot restart replicas; the host then restarts them itself.
+   */
   Future<Verdict> onReview(ReplicaReview review) {
     mesh.requireOwn(review.mesh(), Ranks.none());
     Optional<String> obstacle =
@@ -149,7 +153,10 @@ final class ReplicaReviewer {
         .map(confirmed -> new Verdict(assigned, startFirst, unwanted));
   }
 
-  /** A superseded controller answers until it notices, and knows no replica of its successor. */
+  /**
+   * Fails if the mesh has a later controller. A superseded controller keeps answering until it
+   * notices, and would call the replicas of its successor unwanted.
+   */
   private Future<Void> requireLatest() {
     return scope
         .registry()

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Reads what a member says about the instances that it has started. */
+/** Converts the state reports of a host or a proc into observations for the reconciler. */
 public record ReportReader(MeshView mesh, PlanLoop loop, RankEvents events) {
 
   /**
@@ -68,8 +68,8 @@ public record ReportReader(MeshView mesh, PlanLoop loop, RankEvents events) {
   }
 
   /**
-   * A predecessor may have started the instance, and a proc that has forgotten it would start it
-   * again.
+   * Whether the previous controller may have started the actor on a proc that no longer knows the
+   * mesh. Repeating the request there would start the actor a second time.
    */
   private boolean mayBeForgotten(Placed unsent, StateReport report) {
     return mesh.scope().kind() == Policy.Kind.ACTORS
@@ -110,7 +110,10 @@ public record ReportReader(MeshView mesh, PlanLoop loop, RankEvents events) {
     return Optional.of(Reports.of(placed, status, end, evidence));
   }
 
-  /** An agent that has replaced an instance in place reports only the new one from then on. */
+  /**
+   * Infers the stop of instances that were replaced in place, because their agent then reports only
+   * the new instances.
+   */
   private List<Report> superseded(Member member, StateReport report) {
     List<Report> reports = new ArrayList<>();
     for (Assignment one : mesh.assignments().slots()) {

@@ -103,7 +103,10 @@ public final class ShapeFinder {
                     : actorsOn(procs));
   }
 
-  /** The procs of a service need not run yet: it may be changing its runtime. */
+  /**
+   * Takes the procs of a service from their listing. They need not run yet, because the service may
+   * be changing its runtime.
+   */
   private Future<Found> ofService(MeshRecord procMesh) {
     String below = procMesh.name();
     ProcListing.Query query = new ProcListing.Query(below, -1, 0, Duration.ZERO);
@@ -180,7 +183,7 @@ public final class ShapeFinder {
       survey.assume(hosts);
       return Future.succeededFuture(shape.apply(hosts.stream().map(HostRecord::name).toList()));
     }
-    // A host without room is still asked if there are no others, because it can say why.
+    // Fall back to hosts without room, because their refusal explains the problem.
     return survey
         .refresh(spec, () -> 0)
         .map(
@@ -200,7 +203,7 @@ public final class ShapeFinder {
       throw ErrorCode.BAD_REQUEST.because(
           "a new mesh needs at least 1 replica; it can be scaled to 0 afterwards");
     }
-    // An extent cannot be empty, so a service without replicas keeps the place of one.
+    // An extent cannot be empty, so a service without replicas gets an extent of one unused rank.
     int places = Math.max(1, replicas);
     Extent extent = Extent.of("replicas", places);
     return survey

@@ -11,10 +11,15 @@ import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
 
-/** Answers a proc that keeps the inboxes of terminated actors: which of them start there again. */
+/**
+ * Answers a proc that holds the inboxes of terminated actors, and asks which of those actors will
+ * be restarted on it.
+ */
 record SuccessorFinder(MeshView mesh, PlanLoop loop, ProcWatcher procs) {
 
-  /** How long a question waits for the report of the termination, which it may have overtaken. */
+  /**
+   * How long a query waits for the report of the termination, because the query may arrive first.
+   */
   private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(1);
 
   Future<Successors> find(FindSuccessors query) {

@@ -35,8 +35,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Hosts, or procs that an application has started. They ran before the mesh, and keep running when
- * it stops. Each is one rank; a host reports itself, and a proc only has to answer.
+ * The members of a mesh that only watches: hosts, or procs that an application has started. They
+ * ran before the mesh, and keep running when it stops. Each is one rank. A host reports its own
+ * status, and a proc only has to answer polls.
  */
 final class WatchedMembers implements MemberShape, MemberObserver, MemberSteps {
 
@@ -46,7 +47,10 @@ final class WatchedMembers implements MemberShape, MemberObserver, MemberSteps {
   private final List<Target> targets;
   private final boolean hosts;
 
-  /** A host runs again after a drain, so only this number orders its states. */
+  /**
+   * The latest generation of each host's state. A host runs again after a drain, so its status
+   * alone does not order its reports.
+   */
   private final Map<String, Long> generations = new HashMap<>();
 
   WatchedMembers(MeshView mesh, PlanLoop loop, List<Target> targets) {

@@ -1,5 +1,5 @@
 /**
- * Internal: what differs between hosts, procs and actors: their shape, how they are observed, and
- * the steps that start and stop them.
+ * Internal: the parts of a controller that differ between meshes of hosts, procs and actors. They
+ * map ranks to members, observe the members, and start and stop instances.
  */
 package dev.vertxmesh.controller.member;

@@ -34,8 +34,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The shared context of a controller's parts. Read from {@code spec} only what updates never
- * change.
+ * The shared context of a controller's parts. Updates do not change {@code spec}, so read from it
+ * only the fields that are the same in every version.
  */
 public record ControllerContext(
     ControllerNode node,
@@ -148,7 +148,10 @@ public record ControllerContext(
     return scheduler().after(delay, task);
   }
 
-  /** The limits of local health; failures are reported at most a quarter of the lease later. */
+  /**
+   * The limits for detecting that this node is stalled. A stall delays the report of a failure by
+   * at most a quarter of the lease.
+   */
   public LocalHealth.Limits healthLimits() {
     LocalHealth.Limits limits = LocalHealth.Limits.of(settings);
     return lease().isZero() ? limits : limits.holdAtMost(lease().dividedBy(4));
@@ -189,7 +192,7 @@ public record ControllerContext(
     return service().orElseGet(this::mesh);
   }
 
-  /** As in "mesh 'pool'" and "service shop". */
+  /** Names the mesh in a message, as in "mesh 'pool'" or "service shop". */
   public String title() {
     return service().map(name -> "service " + name).orElseGet(() -> "mesh '" + mesh() + "'");
   }

@@ -27,9 +27,12 @@ public interface MeshLifecycle {
   /** An endpoint that serves the users of this mesh under {@code name}; it is not open yet. */
   Endpoint endpointFor(String name);
 
-  /** This node may belong to another cluster now, which the registry entry must name. */
+  /**
+   * Updates the cluster id in the registry entry, because this node may have joined another
+   * cluster.
+   */
   void onClusterChanged();
 
-  /** A later controller holds the mesh. */
+  /** Called when a later controller has taken over the mesh or its name. */
   void onSuperseded(String why);
 }

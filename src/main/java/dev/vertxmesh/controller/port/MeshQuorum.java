@@ -8,7 +8,8 @@ import java.util.Optional;
 
 /**
  * The quorum as it applies to one controller. A partitioned host may join a cluster that was formed
- * separately; the quorum of that one does not count for the meshes that it brings along.
+ * separately; the quorum of that cluster does not count for the meshes that the host already
+ * controlled.
  */
 public final class MeshQuorum {
 
@@ -20,7 +21,10 @@ public final class MeshQuorum {
     this.clusterId = quorum.clusterIds().stream().findFirst();
   }
 
-  /** The cluster of the mesh: that of this node, unless the node has left it without the others. */
+  /**
+   * The id of the mesh's cluster. It follows this node's cluster, unless the node has changed to a
+   * cluster that has not absorbed the old one.
+   */
   public Optional<String> clusterId() {
     List<String> ids = quorum.clusterIds();
     if (clusterId.filter(id -> Quorum.isForeign(id, ids)).isEmpty()) {

@@ -23,8 +23,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * What the parts of a controller can read of their mesh. Nothing here changes it, and the values
- * are immutable. Each call gives the present state, so a callback never acts on an outdated one.
+ * A read-only view of a mesh for the parts of its controller. The returned values are immutable.
+ * Each call gives the present state, so a callback never acts on an outdated one.
  */
 public interface MeshView {
 
@@ -97,7 +97,10 @@ public interface MeshView {
   /** Whether this node has not been stalled, so that a missing reply counts as a failure. */
   boolean mayJudge();
 
-  /** Why nothing may be started: the other side of a partition may take this mesh over. */
+  /**
+   * Why this node has no quorum; empty if it has, or if the mesh is not resident. Nothing may start
+   * without quorum, because the other side of a partition may take the mesh over.
+   */
   default Optional<String> noQuorum() {
     MeshQuorum quorum = scope().quorum();
     return !scope().resident() || quorum.holds()

@@ -24,7 +24,10 @@ public interface PlanLoop {
     }
   }
 
-  /** May throw to fail the caller. It gets the failures since the caller began to wait. */
+  /**
+   * A condition that a caller waits for. It receives the failures since the wait began, and may
+   * throw to fail the wait.
+   */
   interface Condition {
     boolean holds(List<Plan.Failure> failures);
   }
@@ -38,8 +41,8 @@ public interface PlanLoop {
   void verify(Predicate<Member> member, List<Report> observed);
 
   /**
-   * Stores a change of the desired state, and then applies it. It is applied to the state as it is
-   * by then, because the reconciler continues meanwhile.
+   * Stores a change of the desired state, and then applies it. The function runs a second time
+   * after the write, on the state at that time, because the reconciler continues meanwhile.
    */
   Future<Void> edit(UnaryOperator<Intent> change);
 

@@ -21,7 +21,7 @@ public final class Reports {
 
   private Reports() {}
 
-  /** The instance has reached a status in which it is alive. */
+  /** Reports that the instance has reached a status in which it is alive. */
   public static Report of(Placed placed, Status status) {
     return of(placed, status, Optional.empty(), Evidence.REPORTED);
   }
@@ -38,7 +38,7 @@ public final class Reports {
     return of(placed, Status.FAILED, Optional.of(end), evidence);
   }
 
-  /** The instance has stopped as the controller wanted it. */
+  /** Reports that the instance has stopped at the controller's request. */
   public static Report stopped(Placed placed, Subject subject, String message) {
     Cause cause = Cause.of(DetectedBy.REQUEST, message);
     MeshEvent end = MeshEvent.ended(subject, Status.STOPPED, cause, Instant.now());
@@ -46,8 +46,8 @@ public final class Reports {
   }
 
   /**
-   * The instance has disappeared for an unknown reason. That is a failure unless it was asked to
-   * stop.
+   * Reports that the instance has disappeared for an unknown reason. That is a failure unless it
+   * was asked to stop.
    */
   public static Report vanished(Placed placed, Subject subject, String message) {
     return placed.instance().stop().isPresent()

@@ -48,7 +48,10 @@ public record ServiceRules(Versions versions, Rollout rollout) {
         .max(Comparator.naturalOrder());
   }
 
-  /** The numbers of the target, and of the last good version or the control. */
+  /**
+   * The numbers of the versions in use: the target, and either the control replica's version or the
+   * last good one.
+   */
   public Stream<Integer> inUse() {
     return Stream.of(
         rollout.target(), rollout.hasControl() ? rollout.previous() : rollout.lastGood());
@@ -66,7 +69,10 @@ public record ServiceRules(Versions versions, Rollout rollout) {
     return isStandalone(proc.version());
   }
 
-  /** False also for version 0, which a rank has before its first start. */
+  /**
+   * Whether the version is standalone. False for version 0, which a rank has before its first
+   * start.
+   */
   public boolean isStandalone(int number) {
     return versions.all().stream()
         .filter(version -> version.number() == number)

@@ -65,7 +65,7 @@ public record SavedMesh(State state, List<Subscriber> subscribers, SavedLog even
    */
   public record Members(List<String> hosts, List<Target> targets, long procEpoch) {}
 
-  /** What the old version of an actor mesh had served when the update began. */
+  /** The request and failure counts of an actor mesh's old version when the update began. */
   public record Baseline(String mesh, long requests, long failures) {
 
     public double share() {
@@ -129,7 +129,7 @@ public record SavedMesh(State state, List<Subscriber> subscribers, SavedLog even
         spec.mesh(), term.epoch(), term.takeovers(), spec, json, state.revision);
   }
 
-  /** Examines the stored format ahead of its first use. Blocks. */
+  /** Prepares the JSON mapping of the stored format ahead of its first use. Blocks. */
   public static void prepare() {
     Json.prepare(Format2.class);
   }

@@ -112,7 +112,7 @@ final class Twins {
       }
     }
     if (type == Target.State.class) {
-      // As in a listing: the proc takes no actors until a known state says so.
+      // As in a proc listing, an unknown state means that the proc takes no actors yet.
       return Target.State.PENDING;
     }
     throw ErrorCode.BAD_REQUEST.because("the stored word '%s' is not known".formatted(word));

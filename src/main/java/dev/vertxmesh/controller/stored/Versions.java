@@ -122,7 +122,10 @@ public record Versions(List<Version> all) {
         .sorted(Comparator.reverseOrder());
   }
 
-  /** A rollout names only two good versions, so they are marked before the next one begins. */
+  /**
+   * Marks the rollout's good versions as good. A rollout names only two, so this is called before
+   * the next rollout begins.
+   */
   public Versions rememberGood(Rollout rollout) {
     return revised(rollout.lastGood(), Version::asGood)
         .revised(rollout.previous(), Version::asGood);

@@ -34,7 +34,10 @@ final class Keepalive {
     this.subscribers = subscribers;
   }
 
-  /** A resident mesh fails over instead of expiring, and a lease of zero never expires. */
+  /**
+   * Starts the renewals. A resident mesh needs none, because it fails over instead of expiring; nor
+   * does a lease of zero, which never expires.
+   */
   void start() {
     if (!scope.resident() && !scope.lease().isZero()) {
       Duration interval = scope.lease().dividedBy(RENEWALS_PER_LEASE);
@@ -43,7 +46,7 @@ final class Keepalive {
     }
   }
 
-  /** Writes the entry ahead of its renewal if it lists other subscribers than the mesh has. */
+  /** Writes the entry before its next renewal if the subscribers have changed. */
   void updateSubscribers() {
     if (cancellation.isPresent() && !listed.equals(remoteSubscribers())) {
       renew();

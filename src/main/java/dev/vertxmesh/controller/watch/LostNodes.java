@@ -33,26 +33,32 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The nodes that have left the cluster or lost its quorum, and when the instances there have
- * certainly terminated: with proof of the host's death, when it has fenced itself in a mesh with
- * fast failover, and otherwise after their lease and a margin.
+ * Tracks the nodes that have left the cluster or lost its quorum, and decides when their instances
+ * have certainly terminated. That is the case once the host is proven dead, once it has fenced
+ * itself (only in a mesh with fast failover), or else after the lease and a margin.
  *
  * <p>Time in which this node was frozen or had no quorum does not count, because another controller
  * may have renewed the leases meanwhile.
  *
  * <p>The lease of a service's start-first replica never expires, and a standalone replica can
- * outlive its host. Those count as terminated only when the restarted host says so, or the host is
- * forgotten.
+ * outlive its host. Such replicas count as terminated only when the restarted host says so, or the
+ * host is forgotten.
  */
 public final class LostNodes {
 
-  /** How long it takes at most to learn who has taken over during a freeze. */
+  /**
+   * The longest that this node needs after a freeze to learn whether another controller has taken
+   * over.
+   */
   private static final Duration AWAKE = Duration.ofSeconds(10);
 
   /** Allows for one side noticing a partition later than the other, and for its ranks to stop. */
   private static final Duration MARGIN = Duration.ofSeconds(15);
 
-  /** Start-first instances may keep serving; they are stopped if their host returns within this. */
+  /**
+   * How long start-first instances on a lost host are tracked. They may keep serving, and are
+   * stopped if their host returns within this time.
+   */
   private static final Duration START_FIRST_MEMORY = Duration.ofHours(1);
 
   /** How long the standalone replicas of a host that is reloading stay assigned to it. */
@@ -201,7 +207,10 @@ public final class LostNodes {
         placed.ranks().minus(adopted.map(Placed::ranks).orElse(Ranks.none())), placed.instance());
   }
 
-  /** A host that shuts down reports its replicas as stopped before it leaves; this one has not. */
+  /**
+   * Whether the replica's host is reloading. A host that shuts down reports its replicas as stopped
+   * before it leaves, so a host that has stopped without doing so is expected back.
+   */
   private boolean isReloading(Instance instance) {
     Member host = instance.member();
     return mesh.serviceRules().isStandalone(instance)
@@ -245,7 +254,8 @@ public final class LostNodes {
     boolean answered = restarted.hasAnswered(member);
     boolean mayOutlive =
         mesh.serviceRules().isStandalone(instance) && !answered && !quorum.isForgotten(node);
-    // Only a host that has the state directory of its predecessor can vouch for a stop-first rank.
+    // Only a host that has the state directory of its predecessor can prove that a stop-first rank
+    // has stopped.
     if (observer.isGone(member) || (quorum.isDead(node) && !mayOutlive) || (kept && answered)) {
       return true;
     }

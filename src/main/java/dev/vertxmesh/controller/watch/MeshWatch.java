@@ -113,7 +113,10 @@ public final class MeshWatch implements Poller.Listener, NodeMonitor.Listener {
 
   // Agents
 
-  /** Without quorum the leases of ranks that the other side may restart have to expire. */
+  /**
+   * Whether polling is suspended. Without quorum, the leases must expire for ranks that the other
+   * side of the partition may restart.
+   */
   private boolean isSuspended() {
     Policy policy = mesh.policy();
     Optional<String> reason =
@@ -188,7 +191,10 @@ public final class MeshWatch implements Poller.Listener, NodeMonitor.Listener {
     lifecycle.onSuperseded(why);
   }
 
-  /** The mesh has terminated. Subscribers are still dropped when their nodes leave. */
+  /**
+   * Stops watching, because the mesh has terminated. Subscribers are still dropped when their nodes
+   * leave.
+   */
   public void stop() {
     poller.stop();
     keepalive.stop();

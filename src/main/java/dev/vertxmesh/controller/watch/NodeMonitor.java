@@ -93,9 +93,10 @@ final class NodeMonitor {
     }
 
     /**
-     * A node did not answer.
+     * Records that a node did not answer its probe.
      *
-     * @return whether it has terminated: not if it is back, or this node is not healthy
+     * @return whether the node counts as terminated; false if it has rejoined, or if this node is
+     *     not healthy
      */
     public boolean unanswered(String node, boolean trusted) {
       return trusted && suspects.remove(node);
@@ -124,7 +125,10 @@ final class NodeMonitor {
     this.quorumWatch = scope.resident() ? scope.node().quorum().watch(this::review) : () -> {};
   }
 
-  /** Hosts may have returned or been fenced, or this one may have regained its quorum. */
+  /**
+   * Reacts to a change of the cluster: hosts may have returned or been fenced, or this host may
+   * have regained its quorum.
+   */
   private void review() {
     if (mesh.phase() == Phase.ENDED) {
       return;
@@ -139,7 +143,10 @@ final class NodeMonitor {
     loop.run();
   }
 
-  /** Also finds the nodes that had left before the mesh learned that it uses them. */
+  /**
+   * Reviews the nodes in each polling round. This also finds nodes that left before the mesh
+   * learned that it uses them.
+   */
   void onRound() {
     lost.review();
     lost.used()
@@ -195,7 +202,10 @@ final class NodeMonitor {
     return mesh.members(observer.targets()).filter(member -> member.node().equals(node));
   }
 
-  /** A host or an external proc on another node may have taken over the name and its address. */
+  /**
+   * Checks that the answer came from the suspect node. A host or an external proc on another node
+   * may have taken over its name and address.
+   */
   private void checkWhoAnswered(String node) {
     membersOn(node)
         .findAny()

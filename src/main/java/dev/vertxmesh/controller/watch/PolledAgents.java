@@ -45,7 +45,10 @@ final class PolledAgents {
     this.maxWait = third.compareTo(interval) < 0 ? interval : third;
   }
 
-  /** Retains the agents that have ranks now. Others get their first lease with a start request. */
+  /**
+   * Forgets the agents that no longer have ranks. An agent that is added later gets its first lease
+   * with a start request, so its lease counts from now.
+   */
   void begin(Set<String> names, Duration now) {
     agents.keySet().retainAll(names);
     firstLease = now;
@@ -79,8 +82,8 @@ final class PolledAgents {
    * Records a missed poll, unless the agent has replied since or the poll was discarded.
    *
    * @param askedAt when the poll was sent
-   * @param gone whether its address has no handler: its host may be about to report why it exited,
-   *     so that counts only the second time
+   * @param gone whether the agent's address has no handler; the first such miss does not make the
+   *     agent unreachable, because its host may be about to report why it exited
    * @return whether the agent has just become unreachable
    */
   boolean missed(String name, Duration askedAt, boolean gone, Duration now) {

@@ -24,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls the agents in rounds, which find lost reports, renew the leases, and are the heartbeat.
- * While this node's own timers are late, no missing answer counts.
+ * Polls the agents of a mesh periodically. Each round recovers lost reports, renews the leases, and
+ * triggers the heartbeat to subscribers. A timeout is ignored while this node's own timers are
+ * late.
  */
 public final class Poller {
 
@@ -47,13 +48,13 @@ public final class Poller {
   public interface Listener {
 
     /**
-     * A round begins.
+     * Called at the start of each round.
      *
      * @param late how long this node was frozen before it; zero if it was not
      */
     void onRound(Duration late);
 
-    /** The ranks that are known to have terminated, as the agent that is asked numbers them. */
+    /** The ranks on the polled agent that the controller knows to have terminated. */
     Ranks ended(PollRequest request);
 
     /** Called when a poll is sent; returns the handler of its reply. */
@@ -116,12 +117,14 @@ public final class Poller {
         .toList();
   }
 
-  /** Answers to polls that are under way no longer count. */
+  /** Ignores the answers to all polls that are in flight. */
   public void discardPending() {
     generation++;
   }
 
-  /** The cluster has changed: agents that did not answer are asked again in the next round. */
+  /**
+   * Cancels all back-offs after a change of the cluster, so that the next round polls every agent.
+   */
   void retryAll() {
     agents.retryAll();
   }
@@ -200,7 +203,10 @@ public final class Poller {
         .onFailure(failure -> failed(request, failure, askedIn, askedAt));
   }
 
-  /** A renewal also makes a host refuse the predecessors of this controller. */
+  /**
+   * Whether the poll carries a renewal in order to make a host refuse the predecessors of this
+   * controller.
+   */
   private boolean fences(PollRequest request) {
     return request.states() && request.mesh().equals(scope.mesh()) && scope.term().takeovers() > 0;
   }

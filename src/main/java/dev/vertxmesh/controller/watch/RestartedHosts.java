@@ -19,8 +19,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Asks the next run of a lost host which replicas it has adopted. A host adopts them before it
- * registers, so its first answer is final.
+ * Asks a lost host, once it has restarted, which replicas it has adopted. The restarted host is
+ * called the successor here. A host adopts replicas before it registers, so its first answer is
+ * final.
  */
 final class RestartedHosts {
 
@@ -80,7 +81,10 @@ final class RestartedHosts {
     return answers.containsKey(lost.node());
   }
 
-  /** The ranks of {@code placed} that the successor of their host has adopted, as its instance. */
+  /**
+   * The ranks of {@code placed} that the successor of their host has adopted, with the instance
+   * moved to that successor.
+   */
   Optional<Placed> adopted(Placed placed) {
     return find(placed, proc -> proc.adopted().orElse(false));
   }
