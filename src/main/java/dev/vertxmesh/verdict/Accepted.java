@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The routes, addresses and ports that a release means to change. In a name, {@code *} stands for
- * any text, and a prefix such as {@code latency:} limits it to one kind of change.
+ * The routes, addresses and ports that a deployment changes on purpose, and exempts from the
+ * comparison with {@code --accept}. In a name, {@code *} matches any text, and a prefix such as
+ * {@code latency:} limits the exemption to one kind of change.
  */
 public record Accepted(List<String> names) {
 
@@ -55,7 +56,10 @@ public record Accepted(List<String> names) {
         .toList();
   }
 
-  /** {@code GET /items}, {@code address orders} and {@code port 80} also match their last part. */
+  /**
+   * Matches the subject with or without its first word, which is optional in {@code GET /items},
+   * {@code address orders} and {@code port 80}.
+   */
   private static boolean matches(String pattern, String subject) {
     return fits(pattern, subject) || fits(pattern, subject.substring(subject.indexOf(' ') + 1));
   }

@@ -27,12 +27,18 @@ final class Comparison {
   static final String ALL = Evidence.ALL;
   static final String EVENT_LOOP = "event loop";
 
-  /** The excess of bad requests that matters over all routes, which clients use unevenly. */
+  /**
+   * By how much the share of bad requests over all routes must rise to count. The value is high,
+   * because clients use the routes unevenly.
+   */
   private static final double OVERALL = 0.2;
 
   private static final int OVERALL_TESTS = 3;
 
-  /** A route is missing if the new version has had none of this many expected requests. */
+  /**
+   * A route counts as missing if the new version should have had at least this many requests for
+   * it, and had none.
+   */
   private static final int MISSED = 8;
 
   private static final int MIN_HOLDS = 5;
@@ -40,7 +46,10 @@ final class Comparison {
   private static final double HELD_SHARE = 0.15;
   private static final int HELD_FACTOR = 4;
 
-  /** A route with this share of the traffic is waited for, until it has had some requests. */
+  /**
+   * The trial waits for each route with at least this share of the traffic, until the new version
+   * has served it a few times.
+   */
   private static final double RARE = 0.02;
 
   private static final int TRIED = 3;
@@ -59,7 +68,10 @@ final class Comparison {
   private boolean cold;
   private final Sessions sessions = new Sessions();
 
-  /** Time, exceptions and holds; the routes are above. */
+  /**
+   * The observed time, exceptions and event-loop holds of each version. The routes are tracked
+   * separately.
+   */
   private Evidence old = Evidence.NONE;
 
   private Evidence fresh = Evidence.NONE;
@@ -73,7 +85,7 @@ final class Comparison {
     sessions.begin(reference);
   }
 
-  /** Another replica of the new version has become ready. */
+  /** Restarts the warm-up tracking, because another replica of the new version has become ready. */
   void onNewReplica() {
     routes.values().forEach(RouteComparison::onNewReplica);
     slow.onNewReplica();
@@ -128,7 +140,10 @@ final class Comparison {
         warmUp.judge(latencyTrend.hasPassed(slow.tolerated()), cold, latencyTrend.isSteady()));
   }
 
-  /** A cache may be filled on the event loop. */
+  /**
+   * Whether a held event loop is excused as warm-up, because an application may fill a cache on the
+   * event loop.
+   */
   private boolean excusesHolds() {
     return (warmUp.granted() && !warmUp.isOver())
         || (cold && routes.values().stream().noneMatch(RouteComparison::isSlowerThanEver));
@@ -219,13 +234,13 @@ final class Comparison {
     return warnings;
   }
 
-  /** Whether something is worse that may pass when the new replica has warmed up. */
+  /** Whether the new version has a symptom that may disappear once its replica has warmed up. */
   boolean isWarmingUp() {
     return slow.isAwaited()
         || routes.values().stream().anyMatch(route -> route.has(Symptom::isAwaited));
   }
 
-  /** Whether something looks worse, and more requests could show it. */
+  /** Whether the new version looks worse in some way that more requests could confirm. */
   boolean isSuspect() {
     return isHarmful()
         || routes.values().stream().anyMatch(route -> route.has(Symptom::isSuspect))
@@ -246,7 +261,10 @@ final class Comparison {
         .anyMatch(route -> route.old().requests() >= common && route.fresh().requests() < TRIED);
   }
 
-  /** Many routes with few requests each only show a fault together. */
+  /**
+   * Tests all routes together, which finds a fault that is spread over many routes with few
+   * requests each.
+   */
   private Optional<Finding> overall(double falseAlarms) {
     if (errors.isWorse(falseAlarms) && excess(route -> route.errors) >= OVERALL) {
       return Optional.of(
@@ -261,7 +279,10 @@ final class Comparison {
         : Optional.empty();
   }
 
-  /** The excess route by route, so that a replica is not blamed for the routes that it gets. */
+  /**
+   * The rise in the share of bad requests. It is computed per route and then averaged, so that a
+   * replica is not blamed for its mix of routes.
+   */
   private double excess(Function<RouteComparison, Symptom> test) {
     List<Counts> all = routes.values().stream().map(test).map(Symptom::total).toList();
     return all.stream().mapToDouble(counts -> counts.excess() * counts.newAll()).sum()
@@ -281,9 +302,9 @@ final class Comparison {
   }
 
   /**
-   * A request for an unknown path has no route. A lost route therefore has two signs: the new
-   * version never serves it, and has about as many additional not-found responses. A scanner causes
-   * only the second.
+   * Finds routes that the new version no longer has. Requests for them are recorded only as not
+   * found, so two signs are required: the new version never serves the route, and has about as many
+   * additional 404 responses. A scanner causes only the second sign.
    */
   private List<Finding> missingRoutes(int leastExpected) {
     Counts all = notFound.total();
@@ -308,7 +329,10 @@ final class Comparison {
         : missing;
   }
 
-  /** Requests that wait for a held event loop are not seen by the JVM, so latency can miss it. */
+  /**
+   * Finds code that holds an event loop much more in the new version. The latency can miss that,
+   * because the JVM does not see the requests that wait meanwhile.
+   */
   private Optional<Finding> heldLoop(int fewest) {
     double before = share(old.holds().stream().mapToLong(Hold::millis).sum(), old);
     return fresh.holds().stream()

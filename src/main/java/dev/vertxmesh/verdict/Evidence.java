@@ -10,15 +10,16 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * What one or more replicas have served. A replica reports totals since it started; {@link #since}
- * gives those of a period. Every list is bounded, and health probes are left out.
+ * The traffic statistics of one or more replicas. A replica reports totals since it started; {@link
+ * #since} gives the statistics of a period. Every list is bounded, and health probes are left out.
  *
  * @param millis how long the replicas were observed, summed over them
  * @param exceptions grouped by type and frame
  * @param holds the code that has held an event loop for 100 ms or more
  * @param unread how often clients sent something that could not be read; empty if they never did
- * @param firsts the first request of each connection for each route, and under {@link #ALL} its
- *     very first; empty if the replicas do not distinguish connections
+ * @param firsts the first request of each connection for each route, and under {@link #ALL} the
+ *     first request of each connection overall; empty if the replicas do not distinguish
+ *     connections
  */
 public record Evidence(
     long millis,
@@ -33,7 +34,7 @@ public record Evidence(
   /** What {@link Route#name} begins with for an event-bus address. */
   public static final String ADDRESS = "address ";
 
-  /** From this time on, a request without a response is {@link Route#overdue}. */
+  /** After waiting this long for a response, a request is {@link Route#overdue}. */
   public static final long OVERDUE_MICROS = 1_000_000;
 
   /** The name of the requests that matched no route. */
@@ -45,7 +46,7 @@ public record Evidence(
   /** The name of all routes and addresses together. */
   public static final String ALL = "(all requests)";
 
-  /** From this time on, a request without a response is {@link Route#stalled}. */
+  /** After waiting this long for a response, a request is {@link Route#stalled}. */
   public static final long STALLED_MICROS = 10_000_000;
 
   /** How many requests the first value of {@link Route#warmUp} covers. */
@@ -221,10 +222,10 @@ public record Evidence(
   }
 
   /**
-   * The times that code at one place has held an event loop.
+   * How often and for how long the code at one place has held an event loop.
    *
    * @param frame the application's top frame
-   * @param millis their sum
+   * @param millis the total duration
    * @param longestMillis the longest since the replica started
    */
   public record Hold(String frame, long count, long millis, long longestMillis) {

@@ -13,16 +13,23 @@ import java.util.stream.Stream;
 /** Finds the ports and addresses on which the new version should listen, and does not. */
 final class Listeners {
 
-  /** An address with such a part belongs to one instance or one client. */
+  /**
+   * Matches a generated id in an address. Such an address belongs to one instance or one client,
+   * and is not compared.
+   */
   private static final Pattern GENERATED = Pattern.compile("\\d{3}|(?=[a-f]*\\d)[0-9a-f]{6}");
 
-  /** As in "cannot bind TCP port 81" and "Address already in use: 127.0.0.1:81". */
+  /**
+   * Finds the port number in messages such as "cannot bind TCP port 81" and "Address already in
+   * use: 127.0.0.1:81".
+   */
   private static final Pattern PORT = Pattern.compile("(?:port |:)(\\d++)(?![.:]\\d)");
 
   private Listeners() {}
 
   /**
-   * A port that has only changed its number may be an ephemeral one.
+   * Returns what the old version listens on and the new one does not. A port that has only changed
+   * its number may be ephemeral, so it counts only if no request reaches the new version.
    *
    * @param unreached whether the old version has HTTP requests, and the new one none
    */

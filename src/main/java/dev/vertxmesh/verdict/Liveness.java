@@ -19,7 +19,10 @@ public final class Liveness {
   /** The usage ratio at which a heap counts as full. */
   public static final double FULL = 0.9;
 
-  /** If most replicas are unhealthy, the cause is probably outside, and may pass by itself. */
+  /**
+   * How long replacements wait when most replicas are unhealthy. The cause is then probably
+   * external, and may clear by itself.
+   */
   private static final long OUTAGE_GRACE = 60_000;
 
   private static final long FIRST_BACKOFF = 10_000;
@@ -37,17 +40,23 @@ public final class Liveness {
   private long notBefore = Long.MIN_VALUE;
   private long backoff = FIRST_BACKOFF;
 
-  /** {@code withdraw} is whether the others can take its traffic until its successor runs. */
+  /**
+   * The decision to replace a replica. {@code withdraw} is true if the other replicas can take its
+   * traffic until its successor runs.
+   */
   public record Replacement(String replica, String reason, boolean withdraw) {}
 
-  /** {@code blockedLimit} is for how long each replica may hold an event loop. */
+  /**
+   * Creates the check. {@code blockedLimit} gives the time for which each replica may block an
+   * event loop.
+   */
   public Liveness(ToLongFunction<String> blockedLimit) {
     this.blockedLimit = blockedLimit;
   }
 
   /**
    * Sets whether the service is down while its replica is replaced. A failing health path is then
-   * taken for an outage, for as long as the replica answers any request successfully.
+   * treated as an external outage, for as long as the replica answers any request successfully.
    */
   public void setIrreplaceable(boolean value) {
     irreplaceable = value;
@@ -118,7 +127,10 @@ public final class Liveness {
     return new LinkedHashMap<>(unhealthy);
   }
 
-  /** Whether most replicas are unhealthy at once, or the only one is spared. */
+  /**
+   * Whether the cause seems to be external: most replicas are unhealthy at once, or an
+   * irreplaceable replica fails only its health path.
+   */
   public boolean isOutage() {
     return outageSince.isPresent();
   }
@@ -134,7 +146,8 @@ public final class Liveness {
     notBefore = now + backoff;
     backoff = Math.min(2 * backoff, MAX_BACKOFF);
     String replica = unhealthy.keySet().iterator().next();
-    // If it cannot be replaced, the others have their turn first.
+    // Move the replica to the end of the queue, so that it does not block the others if it cannot
+    // be replaced.
     String reason = unhealthy.remove(replica);
     unhealthy.put(replica, reason);
     return Optional.of(new Replacement(replica, reason, healthy > 0 && !isOutage()));

@@ -5,12 +5,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Turns the totals of some replicas into what they have served since the previous samples. */
+/**
+ * Converts the running totals of replicas into the traffic of one period: the time since the
+ * previous samples.
+ */
 final class Periods {
 
   private Map<String, Evidence> previous = Map.of();
 
-  /** A replica counts from its second sample in a row, and only if it has not restarted. */
+  /**
+   * Returns the traffic since the previous call. A replica is included only if that call sampled it
+   * too, and it has not restarted.
+   */
   Evidence next(List<Sample> samples) {
     Map<String, Evidence> current = new HashMap<>();
     Evidence period = Evidence.NONE;

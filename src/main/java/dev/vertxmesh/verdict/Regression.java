@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Notices when a service does worse than it did before its update. That may be an outage as well,
- * so it is only a reason for a {@link Trial}.
+ * Detects that a service performs worse than before its update. An external outage looks the same,
+ * so a finding only starts a {@link Trial} against the previous version.
  */
 public final class Regression {
 
@@ -25,7 +25,10 @@ public final class Regression {
   private final Deque<Evidence> recent = new ArrayDeque<>();
   private Optional<Evidence> reference;
 
-  /** Without a {@code reference}, the replicas are compared with their own past. */
+  /**
+   * Creates the detector. Without a {@code reference}, the replicas are compared with their own
+   * past.
+   */
   public Regression(Accepted accepted, Optional<Evidence> reference) {
     this.accepted = accepted;
     this.reference = reference;

@@ -28,7 +28,8 @@ final class RouteComparison {
   private static final int COLD_FACTOR = 2;
 
   /**
-   * This many denials on connections that were denied before show that logging in does not help.
+   * After this many repeated denials (401 or 403) on existing connections, logging in again is
+   * assumed not to help.
    */
   private static final int REPEATED_DENIALS = 8;
 
@@ -51,7 +52,10 @@ final class RouteComparison {
       return new Counts(before.errors(), before.requests(), after.errors(), after.requests());
     }
 
-    /** An old replica may not report its denials separately, so all its rejections count. */
+    /**
+     * Counts either the new version's denials (401 and 403) or its other 4xx responses. For the old
+     * version all 4xx responses count, because it may not report denials separately.
+     */
     Counts rejected(boolean denied) {
       long denials = after.denied().orElse(0L);
       return new Counts(
@@ -182,7 +186,10 @@ final class RouteComparison {
     return new Totals(all(limit, route), above(limit, route), route.latency().sum() + waited);
   }
 
-  /** A request that is never answered shows as waiting long before it has an outcome. */
+  /**
+   * Counts the open requests that have waited longer than the limit. They reveal a hanging route
+   * long before they have an outcome.
+   */
   private static long waiting(long limit, Route route) {
     if (limit < Evidence.OVERDUE_MICROS) {
       return route.overdue();
@@ -210,7 +217,10 @@ final class RouteComparison {
     return test.test(errors) || test.test(rejections) || test.test(denials) || test.test(slow);
   }
 
-  /** {@code exception} is what the new version throws there, or empty. */
+  /**
+   * Describes the first symptom that is worse, if any. {@code exception} is what the new version
+   * throws on this route, or empty.
+   */
   Optional<Finding> finding(Predicate<Symptom> isWorse, String exception) {
     if (isWorse.test(errors)) {
       return Optional.of(failing(old, fresh, exception));

@@ -11,7 +11,8 @@ import java.util.Optional;
  * @param unhealthy why its health path fails
  * @param heap the share of its heap that is in use after a collection
  * @param blockedMillis for how long an event loop has been held
- * @param totals absent unless they were asked for, and from a host of an earlier release
+ * @param totals its traffic since its start; absent if it was not requested, or if the replica runs
+ *     on a host of an earlier release
  */
 public record Sample(
     String replica,

@@ -7,15 +7,15 @@ import java.util.stream.IntStream;
  * Tests whether the requests of the new version are bad more often than those of the old one.
  *
  * <p>Requests are compared in <em>blocks</em> that both versions served at the same time, so an
- * outage weighs on both alike, however the traffic is divided. If the versions are equally good,
- * the bad requests of a block fall on the new one by the hypergeometric distribution. Each block
- * multiplies the {@linkplain #evidence() evidence} by a likelihood ratio whose mean is then at most
- * 1. By Ville's inequality the evidence ever reaches {@code 1 / a} with a probability of at most
- * {@code a}, however often it is looked at.
+ * outage affects both equally, however the traffic is divided. If the versions are equally good,
+ * the number of a block's bad requests that hit the new version follows the hypergeometric
+ * distribution. Each block multiplies the {@linkplain #evidence() evidence} by a likelihood ratio
+ * whose mean is then at most 1. By Ville's inequality the evidence ever reaches {@code 1 / a} with
+ * a probability of at most {@code a}, however often it is looked at.
  */
 final class SequentialTest {
 
-  /** The alternatives: by how much the odds of a bad request have risen. */
+  /** The alternative hypotheses: the factors by which the odds of a bad request may have risen. */
   private static final double[] ODDS_RATIOS = {2, 5, 30, 1_000};
 
   private static final int SMALLEST_BLOCK = 8;
@@ -26,12 +26,15 @@ final class SequentialTest {
    */
   private static final int MAX_UNMATCHED = 16;
 
-  /** Replicas are sampled some milliseconds apart, which can make one block very convincing. */
+  /**
+   * The limit of one block's likelihood ratio. Replicas are sampled some milliseconds apart, which
+   * can make a single block misleadingly strong.
+   */
   private static final double STRONGEST_BLOCK = 500;
 
   private static final double LIKELY = 20;
 
-  /** Keeps a long run of bad blocks finite. */
+  /** The limit of the evidence, which keeps it finite after a long run of bad blocks. */
   private static final double CERTAIN = 1e100;
 
   private final double tolerance;
@@ -66,6 +69,8 @@ final class SequentialTest {
   }
 
   /**
+   * Creates a test without data.
+   *
    * @param tolerance the {@linkplain Counts#excess excess} from which a difference matters
    * @param persistence in how many blocks it must have been seen
    */
@@ -107,7 +112,10 @@ final class SequentialTest {
     return total.excess() >= tolerance && provisional() > 1;
   }
 
-  /** Whether it is worth naming, once another test has shown that the version is worse. */
+  /**
+   * Whether this test's result is strong enough to report, once another test has shown that the
+   * version is worse.
+   */
   boolean isLikelyWorse() {
     return total.excess() >= tolerance && provisional() > LIKELY;
   }
@@ -121,14 +129,20 @@ final class SequentialTest {
     return Arrays.stream(evidence).sum() / evidence.length;
   }
 
-  /** A fault may begin in any block, so each gets a part of the initial stake of 1. */
+  /**
+   * Returns the evidence for one odds ratio, including the incomplete block. A fault may begin in
+   * any block, so the initial weight of 1 is spread over all blocks.
+   */
   private double withOpenBlock(int index) {
     double stake = 1.0 / ((blocks + 1.0) * (blocks + 2.0));
     double ratio = Math.min(STRONGEST_BLOCK, likelihoodRatio(open, ODDS_RATIOS[index]));
     return Math.min(CERTAIN, (evidence[index] + stake) * ratio);
   }
 
-  /** Fisher's noncentral hypergeometric distribution over the central one, at what was seen. */
+  /**
+   * The probability of the block under Fisher's noncentral hypergeometric distribution, divided by
+   * its probability under the central one.
+   */
   private static double likelihoodRatio(Counts block, double odds) {
     long bad = block.oldBad + block.newBad;
     long fewest = Math.max(0, bad - block.oldAll);

@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Recognizes sessions that were lost with the memory of a replica. Their clients get 401 or 403 and
- * log in again, so some route succeeds more often than usual.
+ * Detects that an update has lost the user sessions that replicas kept in memory. The clients then
+ * get 401 or 403 and log in again, so some route succeeds more often than usual.
  */
 final class Sessions {
 

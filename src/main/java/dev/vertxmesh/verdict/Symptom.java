@@ -3,9 +3,10 @@ package dev.vertxmesh.verdict;
 import dev.vertxmesh.verdict.SequentialTest.Counts;
 
 /**
- * One way in which the new version may be worse. Its requests raise a suspicion, but prove nothing:
- * they may all come from one odd client. The proof counts each connection once. A new connection
- * reaches either version by chance, so a fault of the client weighs on both alike.
+ * Tests one way in which the new version may be worse, such as errors or latency. Bad requests only
+ * raise a suspicion, because they may all come from one faulty client. For proof, each connection
+ * counts once, by its first request. A new connection reaches either version by chance, so a faulty
+ * client affects both equally.
  */
 final class Symptom {
 
@@ -60,7 +61,10 @@ final class Symptom {
     standing = next;
   }
 
-  /** What was excused in one replica is not held against the next. */
+  /**
+   * Discards the counts of a symptom that was put down to warm-up, so that they do not count
+   * against the next replica.
+   */
   void onNewReplica() {
     if (standing != Standing.COUNTS && requests.isLikelyWorse()) {
       reset();
@@ -76,7 +80,11 @@ final class Symptom {
     return tolerance + (double) total().oldBad() / Math.max(1, total().oldAll());
   }
 
-  /** The unused connections of a pool flatter the old version, so the surplus must show it too. */
+  /**
+   * Whether both the requests and the connections show that the new version is worse. It must also
+   * have more than its share of the bad connections, because the unused connections of a pool make
+   * the old version look better than it is.
+   */
   boolean isWorse(double falseAlarms) {
     return standing == Standing.COUNTS
         && requests.isWorse(falseAlarms)

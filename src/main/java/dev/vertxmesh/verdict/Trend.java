@@ -3,10 +3,16 @@ package dev.vertxmesh.verdict;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How the requests of the new version have developed since its youngest replica became ready. */
+/**
+ * Tracks whether the new version has improved since its youngest replica became ready, which
+ * distinguishes a warm-up from a lasting fault.
+ */
 final class Trend {
 
-  /** The number of requests that show a trend if nearly all are bad. {@link #MANY} always do. */
+  /**
+   * How many requests suffice to judge the trend if nearly all of them are bad. Otherwise it takes
+   * {@link #MANY}.
+   */
   private static final int FEW = 16;
 
   static final int MANY = 100;
@@ -19,7 +25,10 @@ final class Trend {
   /** The totals after each period with requests. */
   private final List<Totals> history = new ArrayList<>(List.of(Totals.NONE));
 
-  /** {@code cost} is the sum of what should fall, such as latency. */
+  /**
+   * Counts of requests. {@code cost} is the sum of the value that should fall during a warm-up,
+   * such as latency.
+   */
   record Totals(long all, long bad, long cost) {
 
     static final Totals NONE = new Totals(0, 0, 0);
@@ -43,7 +52,10 @@ final class Trend {
     return history.get(history.size() - 1);
   }
 
-  /** The latest periods that hold the given part of the requests, and not just a few. */
+  /**
+   * Sums the latest periods that together contain the given fraction of all requests, subject to a
+   * minimum count.
+   */
   private Totals latest(double part) {
     long wanted = Math.max(FEW / 2, Math.round(part * total().all));
     int from = history.size() - 1;
@@ -53,7 +65,10 @@ final class Trend {
     return total().plus(history.get(from), -1);
   }
 
-  /** Whether less than that share of the latest requests is bad, and fewer than at first. */
+  /**
+   * Whether the symptom has gone: less than the given share of the latest requests is bad, and the
+   * cost is falling.
+   */
   boolean hasPassed(double share) {
     Totals recent = latest(0.25);
     return recent.bad < share * recent.all && isFalling();

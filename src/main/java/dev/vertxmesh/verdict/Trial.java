@@ -14,9 +14,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The controlled comparison of two versions: it takes samples of the replicas of both, says which
- * should give up connections so that both have traffic, and gives the verdict. Times are in
- * milliseconds.
+ * Compares two versions of a service while both serve. It takes samples of their replicas, decides
+ * which version should shed (close) connections so that both get traffic, and gives the verdict.
+ * Times are in milliseconds.
  */
 public final class Trial {
 
@@ -37,7 +37,10 @@ public final class Trial {
   /** How long a further replica of a proven version is on trial at least. */
   private static final long BRIEF = 1_000;
 
-  /** The health paths of two replicas are not probed at the same moment. */
+  /**
+   * How long only the new version must fail its health path to count as worse. Replicas are not
+   * probed at the same moment, so a short difference proves nothing.
+   */
   private static final long UNHEALTHY_FOR = 3_000;
 
   private static final long BALANCE_INTERVAL = 500;
@@ -94,7 +97,10 @@ public final class Trial {
     this(accepted, Optional.empty());
   }
 
-  /** {@code warmUp} is the time that the service asks for, or zero if the new version is warm. */
+  /**
+   * Creates a trial. {@code warmUp} is the warm-up time that the service asks for, or zero if the
+   * new version is already warm.
+   */
   public Trial(Accepted accepted, Optional<Long> warmUp) {
     this.warmUp = warmUp;
     this.accepted = accepted;
@@ -134,8 +140,9 @@ public final class Trial {
   }
 
   /**
-   * Clients keep their connections, so a new replica gets no requests by itself. A suspicion needs
-   * new connections for its proof, so then both versions shed in every round.
+   * Decides which version sheds connections. Clients keep their connections, so a new replica would
+   * otherwise get no requests. Confirming a suspicion needs new connections, so both versions then
+   * shed in every round.
    */
   private Shed balance(long before, long after) {
     oldRequests += before;
@@ -241,7 +248,10 @@ public final class Trial {
     return Optional.of(passed(requests));
   }
 
-  /** Traffic that cannot be moved is waited for once in an update, and not for each replica. */
+  /**
+   * Whether the trial must continue for a warm-up, a suspicion, or traffic that has not reached the
+   * new version. The wait for traffic applies once per update, not once per replica.
+   */
   private boolean needsMoreTime(long elapsed, long limit) {
     long begun = firstSeen.values().stream().min(Long::compare).orElse(now);
     boolean justWarm = warmingAt.filter(at -> now - at < limit / 2).isPresent();

@@ -18,7 +18,10 @@ public record Verdict(
 
   static final String HEALTH_PATH = "health path";
 
-  /** The two places where {@link #cause()} names a route. Its text is stored, and has no fields. */
+  /**
+   * Matches the two places where {@link #cause()} names a route. The cause is stored as plain text,
+   * so it has to be parsed.
+   */
   private static final Pattern ROUTE_IN_CAUSE =
       Pattern.compile("(?<=is worse: |--accept ')(([A-Z]+) /\\S*?)(?=[:']?(\\s|$))");
 
@@ -31,7 +34,7 @@ public record Verdict(
   }
 
   /**
-   * One row of the evidence.
+   * One way in which the new version is worse than the old one.
    *
    * @param subject a route, an address, a port, or the event loop
    * @param before what the old version did, as in {@code 0 of 41 failed}
@@ -67,7 +70,10 @@ public record Verdict(
       return "%s: %s (old version: %s)".formatted(subject, after, before);
     }
 
-    /** What {@code --accept} takes to exempt it; empty if only turning the comparison off does. */
+    /**
+     * The value for {@code --accept} that exempts this finding; empty if the only way is to turn
+     * the comparison off.
+     */
     public Optional<String> exemption() {
       return Optional.of(subject.replaceFirst("^(address|port) ", ""))
           .filter(name -> !name.equals(HEALTH_PATH) && !name.equals(Comparison.ALL));

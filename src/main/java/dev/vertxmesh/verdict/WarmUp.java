@@ -3,12 +3,13 @@ package dev.vertxmesh.verdict;
 import dev.vertxmesh.verdict.Symptom.Standing;
 
 /**
- * What is excused because the youngest replica of the new version has a new JVM. Times are in
- * milliseconds.
+ * Decides which symptoms are excused because the JVM of the newest replica is still warming up.
+ * Times are in milliseconds.
  *
  * @param age for how long that replica has been ready
  * @param limit for how long a trial waits for it to warm up; zero if it is warm already
- * @param granted whether the service asks for that time, so that it needs no sign of warming up
+ * @param granted whether the service has configured that time, which then applies even without
+ *     signs of improvement
  */
 record WarmUp(long age, long limit, boolean granted) {
 
@@ -32,7 +33,7 @@ record WarmUp(long age, long limit, boolean granted) {
    * Decides whether a symptom counts now.
    *
    * @param explained whether any new replica would have it
-   * @param steady whether it shows no sign of passing
+   * @param steady whether it shows no sign of improving
    */
   Standing judge(boolean passed, boolean explained, boolean steady) {
     if (passed) {
