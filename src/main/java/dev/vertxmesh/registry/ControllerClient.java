@@ -25,7 +25,10 @@ import java.util.function.Supplier;
 /** Sends requests to the controller of a mesh, wherever it runs. */
 public final class ControllerClient {
 
-  /** A controller answers at a request's deadline, and the answer needs time to arrive. */
+  /**
+   * Added to each timeout, because a controller may answer only at the request's deadline, and the
+   * answer needs time to arrive.
+   */
   private static final Duration MARGIN = Duration.ofSeconds(10);
 
   private static final Duration FAILOVER = Duration.ofMinutes(1);
@@ -62,7 +65,7 @@ public final class ControllerClient {
     String node = nodes.get(ThreadLocalRandom.current().nextInt(nodes.size()));
     return registry
         .whilePresent(node, request.mesh(), ask.apply(Addresses.spawn(node)))
-        // If this node is a host, it knows every field of its own request.
+        // An older host may refuse new fields. If this node is a host, it understands them.
         .recover(
             failure ->
                 Releases.isTooNew(failure)

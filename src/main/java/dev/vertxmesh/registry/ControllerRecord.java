@@ -17,7 +17,7 @@ import java.util.Objects;
  *
  * @param takeovers as in the {@link MeshRecord}
  * @param order the specification of the mesh
- * @param state as its controller writes it
+ * @param state the controller's state, in the controller's own format
  * @param generation rises with every write; 0 in records of the second release
  */
 public record ControllerRecord(
@@ -36,7 +36,8 @@ public record ControllerRecord(
   }
 
   /**
-   * Stores the list inside the state, because hosts of every release pass the state on unchanged.
+   * Encodes the list of jars as a part of the state. It is kept there because hosts of every
+   * release pass the state on unchanged.
    */
   public static JsonObject listing(List<String> jars) {
     return JsonObject.of(

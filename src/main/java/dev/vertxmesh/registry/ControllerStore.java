@@ -5,13 +5,13 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
 
-/** Holds what a failover needs, by mesh name. */
+/** Stores the state that another host needs to take over a controller, by mesh name. */
 public interface ControllerStore {
 
-  /** Where a majority of the hosts has a write when it succeeds. */
+  /** Where a majority of the hosts must hold a record before its write succeeds. */
   enum Durability {
     MEMORY,
-    /** The same as {@link #MEMORY} for a mesh that is not persistent. */
+    /** On disk. For a mesh that is not persistent, this is the same as {@link #MEMORY}. */
     DISK
   }
 
@@ -41,8 +41,8 @@ public interface ControllerStore {
   Future<Fenced> fence(MeshRecord lost);
 
   /**
-   * Deletes a mesh permanently. Unless a majority has stored a record that terminates it, no other
-   * kind of record may have been written.
+   * Deletes a mesh permanently. Call this only if a majority has stored that the mesh is
+   * terminating, or if every record ever written of the mesh says so.
    *
    * @param remnants its instances that may still run
    */

@@ -13,9 +13,9 @@ import java.util.Comparator;
 import java.util.function.Function;
 
 /**
- * After a partition the entry with the highest epoch or incarnation wins, then the later
- * generation, else that of the larger side. Named in {@code cluster-config}; every data member
- * needs this class.
+ * The Hazelcast split-brain merge policy of the registry. The entry with the highest term or
+ * incarnation wins, then the one with the later generation, and otherwise the entry of the larger
+ * side. The policy is named in {@code cluster-config}, so every data member needs this class.
  */
 public final class HighestTermMergePolicy
     implements SplitBrainMergePolicy<Object, MergingValue<Object>, Object> {

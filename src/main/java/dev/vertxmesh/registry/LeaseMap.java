@@ -48,7 +48,10 @@ final class LeaseMap implements Leases {
     return instance.getMap(NAME);
   }
 
-  /** The renewals of one turn share a worker thread, whose wake-up costs more than a write. */
+  /**
+   * Queues a renewal. The renewals of one event-loop turn are written together, because waking a
+   * worker thread costs more than a write.
+   */
   @Override
   public synchronized Future<Void> renew(LeaseRecord record) {
     Renewal renewal = new Renewal(record, registry.context(), Promise.promise());
@@ -71,7 +74,10 @@ final class LeaseMap implements Leases {
                 batch.forEach(one -> one.caller().runOnContext(turn -> one.done().handle(result))));
   }
 
-  /** Even the asynchronous calls of Hazelcast block while it assigns partitions. */
+  /**
+   * Writes a batch. Runs on a worker thread, because even Hazelcast's asynchronous calls block
+   * while it assigns partitions.
+   */
   private CompletableFuture<Void> write(List<Renewal> batch) {
     IMap<String, Object> map = map();
     return CompletableFuture.allOf(
@@ -105,7 +111,10 @@ final class LeaseMap implements Leases {
         () -> Optional.ofNullable(map().getEntryView(mesh)).flatMap(LeaseMap::entry));
   }
 
-  /** The expiry is a time of day on another member, whose clock may differ from ours. */
+  /**
+   * Decodes an entry. The time left is capped at the lease, because the expiry comes from the wall
+   * clock of another member, which may differ from ours.
+   */
   private static Optional<Entry> entry(EntryView<String, Object> view) {
     long left = Math.max(0, view.getExpirationTime() - System.currentTimeMillis());
     return decode(view.getValue())
@@ -155,7 +164,10 @@ final class LeaseMap implements Leases {
     return RecordMap.encode(value).getValue();
   }
 
-  /** The map as a proc reaches it. Its host watches for expiries, so the proc receives none. */
+  /**
+   * Gives a proc access to the map through its host. The host watches for expiries, so the proc is
+   * not notified of them.
+   */
   record ThroughHost(Registry registry) implements Leases {
 
     @Override

@@ -6,13 +6,13 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The commands from which a record of a persistent mesh descends. Every successor reads what a
- * majority has stored, so a later record that lacks a confirmed command stems from an outdated
- * disk.
+ * The history of commands behind a record of a persistent mesh, which is used to detect outdated
+ * disks. A controller that takes over reads what a majority has stored, so a later record that
+ * lacks a confirmed command must come from an outdated disk.
  *
  * @param since the generation up to which the commands are not listed, and count as included
- * @param commands the last one that each controller has proposed, oldest first
- * @param confirmed the last one that the disks of a majority are known to have stored
+ * @param commands the last command that each controller has proposed, oldest first
+ * @param confirmed the last command that the disks of a majority are known to have stored
  */
 public record Lineage(long since, List<Command> commands, Optional<Command> confirmed) {
 

@@ -24,9 +24,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The quorum rule of hosts that send no heartbeats: a majority of the listed hosts are members, and
- * a host whose machine refuses connections counts as dead. Every host is listed here, so that older
- * ones count it.
+ * The quorum rule of earlier releases, whose hosts send no heartbeats. A node has quorum if a
+ * majority of the listed hosts are cluster members, and a host whose machine refuses connections
+ * counts as dead. Newer hosts list themselves too, so that older hosts count them.
  */
 public final class Majority implements Quorum, Shareable {
 
@@ -193,7 +193,10 @@ public final class Majority implements Quorum, Shareable {
     return verdict.present().stream().map(Voter::node).toList();
   }
 
-  /** A majority of members proves nothing about the others: their leases have to expire. */
+  /**
+   * Always false. This rule cannot prove that an absent host is dead, so the leases there have to
+   * expire.
+   */
   @Override
   public boolean isDead(String node) {
     return false;

@@ -8,7 +8,9 @@ import java.util.List;
 /** The members of the cluster as one node sees them, by Vert.x node id. */
 public interface Members {
 
-  /** Up to this many hosts, each broadcasts every change, and reacts to it, immediately. */
+  /**
+   * The largest cluster in which every host broadcasts each change, and reacts to it, immediately.
+   */
   int SMALL_CLUSTER = 7;
 
   String localNode();

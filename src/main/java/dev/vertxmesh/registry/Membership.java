@@ -216,22 +216,25 @@ public final class Membership implements Members {
       MERGED
     }
 
-    /** The last data member has left: the cluster is lost to a lite node. */
+    /** Whether the last data member has left, so that a lite member has lost its cluster. */
     public boolean clusterLost() {
       return kind == Kind.LEFT && data && dataMembersLeft == 0;
     }
 
-    /** The first data member after none: addresses must be registered again. */
+    /**
+     * Whether a data member has joined a cluster that had none. Addresses must then be registered
+     * again.
+     */
     public boolean clusterBack() {
       return kind == Kind.JOINED && data && dataMembersLeft == 1;
     }
 
-    /** The cluster may have lost the addresses and the entries of this node. */
+    /** Whether the cluster may have lost the addresses and the entries of this node. */
     public boolean addressesForgotten() {
       return kind == Kind.MERGED || clusterBack();
     }
 
-    /** The cluster may have lost the entries of this node. */
+    /** Whether the cluster may have lost the entries of this node. */
     public boolean entriesForgotten() {
       return addressesForgotten() || (kind == Kind.LEFT && data);
     }

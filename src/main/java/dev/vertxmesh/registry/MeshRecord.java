@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param epoch identifies this spawn of the mesh; a failover keeps it
  * @param node where its controller runs
  * @param owner the node or the address of its owner, for display; "" if it is resident
- * @param on the mesh below, "" for none
+ * @param on the mesh on which it runs; "" for none
  * @param members host names or proc ids in rank order
  * @param perMember how many ranks each member has; 0 while the mesh is scaled to zero
  * @param type the class of its actors; for the procs of a service, its runtime; otherwise ""

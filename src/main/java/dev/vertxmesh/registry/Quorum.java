@@ -72,16 +72,18 @@ public interface Quorum {
   }
 
   /**
-   * The nodes that have been missing since a time when no host on this side had quorum. They may
-   * have had a majority with hosts that have restarted, and then alone know the latest records.
+   * The nodes whose decisions this host may have missed, because they have been absent since a time
+   * when this side had no quorum. They may have formed a majority with hosts that have since
+   * restarted, in which case only they know the latest records.
    */
   default List<String> unsyncedNodes() {
     return List.of();
   }
 
   /**
-   * The id of this node's cluster, then those of the clusters that it has absorbed. The quorum says
-   * nothing about the meshes of any other. Empty if this node does not tell clusters apart.
+   * The id of this node's cluster, followed by the ids of the clusters that it has absorbed. The
+   * quorum does not apply to meshes of other clusters. Empty if this node does not distinguish
+   * clusters.
    */
   default List<String> clusterIds() {
     return List.of();
@@ -93,8 +95,8 @@ public interface Quorum {
   }
 
   /**
-   * Reports the clusters of the meshes that were on this host's disk at its start. Without a voter
-   * list beside them they are a restored backup, and this cluster absorbs those clusters.
+   * Reports the clusters of the meshes that were on this host's disk at its start. If the disk had
+   * no voter list, the meshes are a restored backup, and this cluster absorbs those clusters.
    */
   default void onStoredMeshes(List<String> clusterIds) {}
 

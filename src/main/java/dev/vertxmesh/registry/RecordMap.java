@@ -138,7 +138,10 @@ public final class RecordMap<R> implements Records<R> {
                     : stored.term().compareTo(own.term()) < 0);
   }
 
-  /** A map that this node reaches itself, or through its host if there is no instance. */
+  /**
+   * Creates a map that uses the Hazelcast instance, or goes through this node's host if there is no
+   * instance.
+   */
   RecordMap(Kind<R> kind, Optional<HazelcastInstance> instance, Registry registry) {
     this.kind = kind;
     this.local = instance.map(own -> own.getMap(kind.map()));
@@ -320,7 +323,7 @@ public final class RecordMap<R> implements Records<R> {
     return get(Set.of(key)).map(found -> found.stream().findFirst());
   }
 
-  /** The records under {@code keys}, those that there are, ordered by key. */
+  /** The records that exist under {@code keys}, ordered by key. */
   @Override
   public Future<List<R>> get(Set<String> keys) {
     return call("get " + keys + " from " + kind.map(), Verb.GET, keys, List.of());
@@ -351,7 +354,10 @@ public final class RecordMap<R> implements Records<R> {
         .mapEmpty();
   }
 
-  /** Falls back to a query, because one unreadable value fails the whole bulk read. */
+  /**
+   * Reads the values of these keys. Falls back to a query if one is unreadable, because that fails
+   * the whole bulk read.
+   */
   private Collection<Object> valuesOf(Collection<String> keys) {
     try {
       // Each controller reads its own record periodically, and getAll costs more than get.

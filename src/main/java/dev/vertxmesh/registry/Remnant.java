@@ -5,15 +5,16 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The instances of a deleted mesh on one host or proc, which nobody has seen stop.
+ * Instances of a deleted mesh that may still run on one host or proc, because their stop was never
+ * confirmed.
  *
  * @param host the name of their host; empty on a proc that an application has started
  * @param procs the ids of the procs that they are, or that they run on
  * @param actors whether they are actors
  * @param standalone whether they are standalone replicas, which can outlive their host
  * @param fenced whether they are killed when their host loses its quorum
- * @param left for how long they may still run. Each holder counts this on its own monotonic clock,
- *     from when it has learned it, so no two clocks are compared
+ * @param left for how long they may still run. Each host counts this time on its own monotonic
+ *     clock, from when it received the remnant, so no two clocks are compared
  */
 public record Remnant(
     String host,

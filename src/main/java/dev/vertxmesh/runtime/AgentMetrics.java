@@ -45,10 +45,13 @@ public interface AgentMetrics extends Shareable {
   /** Records that an agent has checked its registry entries, and how many it has corrected. */
   default void reconciled(int corrected) {}
 
-  /** The actor with that inbox address is about to start; an earlier instance may still run. */
+  /**
+   * Records that the actor with that inbox address is about to start; an earlier instance may still
+   * run.
+   */
   default void actorStarting(String address) {}
 
-  /** The actor with that inbox address has stopped. */
+  /** Records that the actor with that inbox address has stopped. */
   default void actorStopped(String address) {}
 
   interface ControllerMetrics {

@@ -40,7 +40,10 @@ public final class Deadlines {
     return allButOne(PARTS_FOR_AGENTS, deadline);
   }
 
-  /** The deadline of a stop that leaves {@code time} for answers, and enough for a JVM to exit. */
+  /**
+   * Returns a stop deadline that leaves {@code time} for pending requests, and enough time for the
+   * JVM to exit.
+   */
   public static Duration toAnswerFor(Duration time) {
     Duration shared =
         time.multipliedBy(PARTS_FOR_ANSWERS * PARTS_FOR_AGENTS)
@@ -49,9 +52,9 @@ public final class Deadlines {
   }
 
   /**
-   * How long a replica of a service may answer within the deadline of its stop: its own stop
-   * timeout, or the longer one from which the deadline was derived {@linkplain #toAnswerFor for a
-   * later version}.
+   * How long a replica of a service may spend on pending requests during a stop with the given
+   * deadline. This is its own stop timeout, or the longer timeout from which the deadline was
+   * derived {@linkplain #toAnswerFor for a later version}.
    */
   public static Duration forRequests(Duration stopTimeout, Duration deadline) {
     Duration derived =

@@ -5,8 +5,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Runs an action when a deadline has passed, even if an extension arrives before that is noticed:
- * by then the other hosts may have replaced what runs here. Thread-safe.
+ * A deadline that can be extended, with an action that runs once it has passed. A late extension
+ * does not prevent the action, because the other hosts may already have replaced what runs here.
+ * Thread-safe.
  */
 public final class Fence {
 

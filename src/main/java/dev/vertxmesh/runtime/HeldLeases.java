@@ -62,8 +62,9 @@ public final class HeldLeases {
    *
    * @param retention how long the epoch of a removed lease still excludes older ones; with zero an
    *     older controller could be accepted again after a partition
-   * @param hasGrace whether a lease can be renewed after it has expired. If the ranks may have been
-   *     started elsewhere it must not be: the renewal may have waited in a socket during a freeze
+   * @param hasGrace whether a lease can be renewed after it has expired. Must be false if the ranks
+   *     may have been started elsewhere, because the renewal may have waited in a socket during a
+   *     freeze
    */
   public HeldLeases(Duration retention, boolean hasGrace) {
     this.retention = retention;

@@ -18,8 +18,9 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /**
- * Checks the leases of this proc, by its own clock, at a quarter of the shortest. If a check is
- * late, this JVM was frozen: renewals may be waiting in its sockets, and are read first.
+ * Expires the leases of this proc by its own clock, checking four times per shortest lease. A late
+ * check means that this JVM was frozen. If leases have grace, the renewals that may be waiting in
+ * its sockets are then read first.
  */
 public final class LeaseMonitor {
 
@@ -39,7 +40,10 @@ public final class LeaseMonitor {
   private Duration armed = NEVER;
   private boolean resuming;
 
-  /** The clock of {@code scheduler} must keep running while the machine is suspended. */
+  /**
+   * Creates a monitor without leases. The clock of {@code scheduler} must keep running while the
+   * machine is suspended.
+   */
   public LeaseMonitor(
       Scheduler scheduler, Settings settings, String proc, Consumer<Lease> onLapse) {
     this.scheduler = scheduler;
@@ -121,7 +125,10 @@ public final class LeaseMonitor {
     checks.stop();
   }
 
-  /** The other leases are covered already; reading them at each renewal would be quadratic. */
+  /**
+   * Shortens the check interval if a lease of this length needs that. The interval already suits
+   * the other leases, and reading them all at each renewal would take quadratic time.
+   */
   private void checkSooner(Duration length) {
     Duration wanted = length.isZero() ? NEVER : HeldLeases.interval(length);
     if (!checks.isRunning() || wanted.compareTo(armed) < 0) {

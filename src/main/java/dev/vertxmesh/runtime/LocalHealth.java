@@ -6,10 +6,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Decides whether an observer may treat a missing reply as a failure. If its own timers are late,
- * or more than half of its peers disappear at once, it is <em>degraded</em>, and ignores missing
- * replies for a while. Failures with evidence are always reported. Times are durations on a
- * monotonic clock.
+ * Decides whether an observer, such as a controller or a subscriber, may treat a missing reply as a
+ * failure. If its own timers are late, or more than half of its peers disappear at once, it is
+ * <em>degraded</em>, and ignores missing replies for a while. Failures with evidence are always
+ * reported. Times are durations on a monotonic clock.
  */
 public final class LocalHealth {
 

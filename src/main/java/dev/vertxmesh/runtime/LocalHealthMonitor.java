@@ -24,7 +24,10 @@ public final class LocalHealthMonitor {
   private Runnable stopBeats = () -> {};
   private Duration due = Duration.ZERO;
 
-  /** Calls {@code listener} when it becomes degraded or recovers, with the reason. */
+  /**
+   * Creates a monitor that calls {@code listener}, with the reason, when the observer becomes
+   * degraded or recovers.
+   */
   public LocalHealthMonitor(
       Scheduler scheduler,
       String observer,

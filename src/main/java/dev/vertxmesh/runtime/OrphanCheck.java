@@ -75,7 +75,10 @@ final class OrphanCheck {
     return finished.future();
   }
 
-  /** Lets a spawn wait for this check. It fails if the registry does, and the check continues. */
+  /**
+   * Lets a spawn wait for this check. If the registry fails, the wait fails, but the check
+   * continues.
+   */
   Future<Void> await() {
     return Future.future(spawns::add);
   }
@@ -85,7 +88,7 @@ final class OrphanCheck {
     lastEntry = Optional.of(entry);
   }
 
-  /** The lease of a mesh without an entry is unknown, and taken to be the usual one. */
+  /** The lease from the mesh's last known entry, or the configured default if no entry was seen. */
   private Duration lease() {
     return lastEntry
         .map(LeaseRecord::lease)
@@ -210,7 +213,10 @@ final class OrphanCheck {
 
   // Cleaning up
 
-  /** Several nodes may get here. The one that removes the record does the rest. */
+  /**
+   * Removes the record of the orphan. Several nodes may try; only the one that succeeds completes
+   * the clean-up.
+   */
   private Future<?> cleanUp() {
     return registry
         .meshes()
@@ -224,8 +230,9 @@ final class OrphanCheck {
   }
 
   /**
-   * Frees the name at once. Around a merge the node may only seem to have left; its controller then
-   * restores the record, but a subscription that was closed would stay closed.
+   * Frees the name of a mesh whose node has left, and notifies its subscribers only if the
+   * controller does not answer. Around a merge the node may only seem to have left. Its controller
+   * would then restore the record, but a closed subscription would stay closed.
    */
   Future<Void> cleanUpDeparted() {
     Future<Boolean> answered = askController();
@@ -246,7 +253,10 @@ final class OrphanCheck {
     removeOtherRecords();
   }
 
-  /** Without a host, nobody else removes the records of procs that have exited with the owner. */
+  /**
+   * Removes the lease entry, and the records of procs that have exited with the owner. In a cluster
+   * without hosts, nothing else would remove those records.
+   */
   private void removeOtherRecords() {
     lastEntry.ifPresent(registry.leases()::remove);
     registry
@@ -260,7 +270,10 @@ final class OrphanCheck {
                     .forEach(registry.procs()::remove));
   }
 
-  /** Only the controller numbers notices, so this one has the sequence number 0. */
+  /**
+   * Notifies the subscribers that the controller is lost. Only the controller numbers notices, so
+   * this notice has the sequence number 0.
+   */
   private void notifySubscribers(DetectedBy detectedBy, String reason) {
     if (mesh.hasEnded()) {
       return;

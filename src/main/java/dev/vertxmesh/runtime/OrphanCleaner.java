@@ -97,8 +97,8 @@ public final class OrphanCleaner implements Shareable {
   }
 
   /**
-   * Completes once {@code holder} has been cleaned up, or has proved to be no orphan. From any
-   * context.
+   * Completes once {@code holder} has been cleaned up, or has proved to be no orphan. Callable from
+   * any context.
    */
   public Future<Void> awaitVerdict(MeshRecord holder) {
     Executor caller = scheduler.here();
@@ -134,7 +134,10 @@ public final class OrphanCleaner implements Shareable {
     }
   }
 
-  /** The registry keeps its cache up to date after one listing, so a sweep sends no request. */
+  /**
+   * Looks for meshes whose node has left. After one successful listing this needs no request,
+   * because the registry keeps its cache up to date.
+   */
   private void sweep() {
     if (listening.failed()) {
       listening = registry.leases().onExpiry(this::onExpired);

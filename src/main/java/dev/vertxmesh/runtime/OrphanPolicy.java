@@ -5,8 +5,9 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Decides whether a mesh whose controller does not answer is an orphan. It counts the silence on
- * the observer's monotonic clock, so a lost entry or a step of the wall clock decides nothing.
+ * Decides whether a mesh whose controller does not answer is an orphan. It measures the time
+ * without an answer on this node's monotonic clock, so neither a lost lease entry nor a jump of the
+ * wall clock alone makes a mesh an orphan.
  */
 final class OrphanPolicy {
 
@@ -16,7 +17,10 @@ final class OrphanPolicy {
   private static final Duration SHORTEST_PAUSE = Duration.ofMillis(100);
   private static final int PROBES_PER_LEASE = 12;
 
-  /** What the agents report about the ranks. Among several answers, the later constant counts. */
+  /**
+   * What the agents report about the ranks. If their answers differ, the constant that is declared
+   * later wins.
+   */
   enum Agents {
     STOPPED,
     UNREACHABLE,
@@ -44,7 +48,8 @@ final class OrphanPolicy {
    * @param isMember whether the node of the controller is still in the cluster
    */
   Verdict onSilence(Duration lease, boolean isMember, Agents agents, Duration now) {
-    // A round has three probes. If it took longer than those, the observer was stalled itself.
+    // A round has three probes. Any time beyond their timeouts does not count, because this node
+    // was then stalled itself.
     Duration round = pause(lease).plus(PROBE_TIMEOUT.multipliedBy(3));
     silence = silence.plus(Collections.min(List.of(now.minus(probedAt), round)));
     probedAt = now;
@@ -54,7 +59,8 @@ final class OrphanPolicy {
     if (!timeLeft(lease).isZero()) {
       return Verdict.UNDECIDED;
     }
-    // A member whose entry or ranks outlast the lease is renewing them.
+    // If the node is still a member, and the entry or the ranks have outlasted the lease, the
+    // controller must be renewing them.
     return isMember && agents != Agents.UNREACHABLE ? Verdict.NO_ORPHAN : Verdict.ORPHAN;
   }
 
@@ -64,7 +70,10 @@ final class OrphanPolicy {
     return left.isNegative() ? Duration.ZERO : left;
   }
 
-  /** The first probes follow each other quickly, because the controller may just be starting. */
+  /**
+   * Returns the pause before the next probe. The first pauses are short, because the controller may
+   * just be starting.
+   */
   Duration pause(Duration lease) {
     Duration usual = lease.dividedBy(PROBES_PER_LEASE);
     Duration pause = Collections.min(List.of(silence, usual, LONGEST_PAUSE, timeLeft(lease)));

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The spawns that an agent has accepted and still checks, so that a stop can cancel them. A stop
- * that names an incarnation also cancels its spawn if that arrives later.
+ * Tracks the spawn requests that an agent is still validating, so that a stop can cancel them. A
+ * stop that names an incarnation also cancels a spawn of that incarnation which arrives after it.
  */
 public final class PendingSpawns {
 

@@ -21,7 +21,10 @@ public final class PeriodicTask {
     void run(Duration due, Duration now);
   }
 
-  /** Reads {@code interval}, which is at least 1 ms, before each round: it may change. */
+  /**
+   * Creates a stopped task. The {@code interval}, of at least 1 ms, is read before each round, so
+   * it may change.
+   */
   public PeriodicTask(Scheduler scheduler, Supplier<Duration> interval, Round round) {
     this.scheduler = scheduler;
     this.interval = interval;

@@ -133,7 +133,7 @@ public final class RegistrationKeeper {
         .onFailure(this::onNoAnswer);
   }
 
-  /** Logged once, until the registry answers again. */
+  /** Logs the failure once, until the registry answers again. */
   private void onNoAnswer(Throwable failure) {
     if (answered) {
       LOG.warn("cannot check the registry entries of {}: {}", who, failure.getMessage());

@@ -51,7 +51,8 @@ public final class StateReporter {
   }
 
   /**
-   * After {@code maxMisses} consecutive unanswered reports, retries pause until the next change.
+   * Creates a reporter without receivers. After {@code maxMisses} consecutive unanswered reports,
+   * retries pause until the next change.
    */
   public StateReporter(
       Transport client,
@@ -65,8 +66,8 @@ public final class StateReporter {
   }
 
   /**
-   * Sends the reports of {@code mesh} to {@code receiver}, each once. Each call also checks two
-   * other receivers, so that those that are gone are removed.
+   * Adds {@code receiver} to the receivers of {@code mesh}, unless it is known. Adding one also
+   * probes two others, so that receivers that are gone are removed.
    */
   public void open(String mesh, String receiver) {
     Map<String, Stream> present = streams.computeIfAbsent(mesh, first -> new LinkedHashMap<>());
@@ -95,7 +96,7 @@ public final class StateReporter {
     return List.copyOf(streams.getOrDefault(mesh, Map.of()).keySet());
   }
 
-  /** These ranks have changed: sends reports, without waiting for answers. */
+  /** Reports that these ranks have changed, without waiting for answers. */
   public void changed(String mesh, Ranks ranks) {
     Map<Ranks, EncodedMessage> encoded = new HashMap<>();
     for (Stream stream : List.copyOf(streams.getOrDefault(mesh, Map.of()).values())) {
@@ -149,7 +150,10 @@ public final class StateReporter {
             });
   }
 
-  /** A refused report was delivered, so it is not sent again; the receiver gets the next change. */
+  /**
+   * Queues an unanswered report again. A refused report was delivered, so it is not repeated; the
+   * receiver gets the next change.
+   */
   private void missed(Stream stream, Ranks reported, Throwable failure) {
     if (ErrorCode.of(failure).isPresent()) {
       LOG.warn("{} refused a report: {}", stream.receiver, failure.getMessage());

@@ -28,7 +28,10 @@ record VertxScheduler(Vertx vertx, Ticker ticker) implements Scheduler {
     return vertx.setTimer(Math.max(1, delay.toMillis()), fired -> task.run());
   }
 
-  /** Waking an idle event loop costs more than a poll, so rounds move to the nearest slot. */
+  /**
+   * Rounds the due time to a slot that other tasks share, because waking an idle event loop costs
+   * more than a poll.
+   */
   @Override
   public Duration coalesced(Duration interval) {
     if (interval.compareTo(COALESCED_FROM) < 0) {

@@ -47,7 +47,10 @@ public final class Advice {
     return incidents.stream().flatMap(Advice::interruptions).distinct().toList();
   }
 
-  /** What the comparison of the current version has not measured, or has let pass. */
+  /**
+   * The warnings from the comparison of the current version: what was not measured, or differed
+   * without causing a rollback.
+   */
   static List<String> ofVerdict(MeshState state) {
     return state.desired().stream()
         .flatMap(

@@ -21,10 +21,13 @@ public record BeforeUpdateLog(Services services) {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-  /** What a reader has already: the bytes of each stream of one run. */
+  /** How many bytes of each output stream of a run the reader already has. */
   public record Position(String run, long out, long err) {}
 
-  /** The run, if there is one, and the next part of each stream unless its host does not answer. */
+  /**
+   * Describes the latest run, if any, with the output after the given position. The output is
+   * omitted if the run's host does not answer.
+   */
   public Future<JsonObject> read(String service, Position position) {
     String mesh = ServiceMessages.procMesh(service);
     Future<JsonObject> none = Future.succeededFuture(JsonObject.of("running", false));
@@ -58,7 +61,10 @@ public record BeforeUpdateLog(Services services) {
         .map(json);
   }
 
-  /** A run that has not started yet has no log. */
+  /**
+   * Adds the next part of one stream to the reply. A missing log counts as empty, because the run
+   * may not have started yet.
+   */
   private Future<?> add(JsonObject json, LatestRun run, LogStream stream, long from) {
     ReadLog request = new ReadLog(run.run(), stream, false, from, null).withMasking();
     return services

@@ -71,8 +71,8 @@ record ClassFile(String name, List<String> supertypes, Set<String> members, Set<
   }
 
   /**
-   * A promise of Vert.x 4 is a handler too. Passing it as one counts as a use of its {@code
-   * handle(Object)}, which Vert.x 5 lacks.
+   * Collects the fields and methods that one method uses. In Vert.x 4 a promise is also a handler,
+   * so passing it as a handler counts as a use of its {@code handle(Object)}, which Vert.x 5 lacks.
    */
   private static final class UseCollector extends MethodVisitor {
 

@@ -107,7 +107,10 @@ record ClusteredFit(
                     .formatted(type));
   }
 
-  /** A codec that writes nothing is harmless if the application has local consumers for it. */
+  /**
+   * Finds a message codec that writes nothing to the wire. Such a codec is taken to be harmless if
+   * the application uses local consumers or local delivery.
+   */
   private static Optional<String> localCodec(List<ClassFile> classes) {
     boolean consumesLocally =
         classes.stream()

@@ -39,9 +39,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Creates and updates services. It reads a service, resolves the request against it, and has the
- * controller of its procs store the result if nothing has changed meanwhile; otherwise it begins
- * again. From then on it only waits, so the deployment completes without it.
+ * Creates and updates services. The deployer reads the service, resolves the request against it,
+ * and asks the controller of its procs to store the result. If the service has changed meanwhile,
+ * the deployer starts over. Once the deployment is stored, the controller completes it, even if the
+ * deployer is lost.
  */
 public final class Deployer {
 
@@ -94,7 +95,7 @@ public final class Deployer {
                     .formatted(request.service())));
   }
 
-  /** Completes with nothing if the service has to be read again. */
+  /** Makes one attempt to deploy. The result is empty if the service has to be read again. */
   private Future<Optional<Deployed>> attempt(DeployService request) {
     Future<Optional<SpawnMesh>> stored = host.stored(ServiceMessages.procMesh(request.service()));
     Future<List<MeshRecord>> meshes = stored.compose(read -> services.registry().meshes().list());
@@ -160,16 +161,19 @@ public final class Deployer {
     return failure -> when.test(failure) ? again() : Future.failedFuture(failure);
   }
 
-  /** Reads the store again: the registry may have been slow, and clusters may have merged. */
+  /**
+   * Removes an actor mesh whose proc mesh is missing. Checks the store again first, because the
+   * registry may have been slow, and clusters may have merged.
+   */
   private Future<Optional<Deployed>> removeActors(MeshRecord actors) {
     return host.stored(ServiceMessages.procMesh(actors.name()))
         .compose(procs -> procs.isPresent() ? again() : removeRemains(actors));
   }
 
   /**
-   * Removes half of a service, which a command of an earlier release has left behind. The stop does
-   * not wait for a controller: the registry may list half of another cluster's service, which a
-   * delayed stop would terminate after the merge.
+   * Stops a mesh that a command of an earlier release has left behind without the other mesh of its
+   * service. The stop does not wait for an unreachable controller: the mesh may belong to another
+   * cluster's service, which a delayed stop would terminate after the merge.
    */
   private Future<Optional<Deployed>> removeRemains(MeshRecord mesh) {
     StopMesh stop =
@@ -220,7 +224,10 @@ public final class Deployer {
         });
   }
 
-  /** Compares the request with the desired state, and waits for no deployment that is under way. */
+  /**
+   * Performs a dry run: compares the request with the desired state, without waiting for a
+   * deployment in progress.
+   */
   private Future<Deployed> preview(
       DeployService request,
       Optional<Service> service,
@@ -239,7 +246,8 @@ public final class Deployer {
   }
 
   /**
-   * A controller of an earlier release does not support deployments, so its host performs this one.
+   * Forwards the deployment to the host of the controller, because a controller of an earlier
+   * release does not support deployments.
    */
   private Future<Optional<Deployed>> handOver(
       DeployService request, Service service, Optional<SpawnMesh> stored, List<HostRecord> hosts) {
@@ -268,7 +276,8 @@ public final class Deployer {
   }
 
   /**
-   * Another host may have created the service first. Reading the store also restores the registry.
+   * Starts over if another host has created the service first. The store is read because that also
+   * restores the registry.
    */
   private Future<Optional<Deployed>> againIfCreated(Target target, Throwable failure) {
     if (!ErrorCode.CONFLICT.matches(failure)) {
@@ -280,7 +289,9 @@ public final class Deployer {
         .compose(all -> live(procs, all).isPresent() ? again() : Future.failedFuture(failure));
   }
 
-  /** A failure names a proc, so that the caller can read its log. */
+  /**
+   * Waits for the first deployment. A failure names a proc, so that the caller can read its log.
+   */
   private Future<Optional<Deployed>> awaitCreated(Target target, MeshState procs) {
     String log =
         target.spec().beforeUpdate().isPresent() || procs.agents().isEmpty()
@@ -309,7 +320,10 @@ public final class Deployer {
             againIf(Deployer::hasGone));
   }
 
-  /** The mesh has stopped, or a host of an earlier release has taken it over. */
+  /**
+   * Whether the failure means that the mesh has stopped, or that a host of an earlier release has
+   * taken it over.
+   */
   private static boolean hasGone(Throwable failure) {
     return Releases.isTooNew(failure) || ErrorCode.NOT_FOUND.matches(failure);
   }
@@ -336,7 +350,10 @@ public final class Deployer {
                     .recover(againIf(Releases::isTooNew)));
   }
 
-  /** A request whose controller was lost is repeated, and the successor knows if it was stored. */
+  /**
+   * Sends the deployment to the controller, and once more if there is no answer. A controller that
+   * has taken over knows whether the deployment was already stored.
+   */
   private Future<Ack> store(ApplyService edit) {
     Supplier<Future<Ack>> send =
         () -> services.ask(edit.mesh(), Action.APPLY_SERVICE, edit, Ack.class, FAILOVER_TIMEOUT);
@@ -417,7 +434,10 @@ public final class Deployer {
 
   // The answer
 
-  /** A later deployment may have begun, so the replicas are compared with what is desired now. */
+  /**
+   * Waits for the replicas to run, and builds the reply with its warnings. A later deployment may
+   * have begun, so the replicas are compared with what is desired now.
+   */
   private Future<Optional<Deployed>> report(Target target, String outcome, List<String> warnings) {
     String name = target.service();
     return services

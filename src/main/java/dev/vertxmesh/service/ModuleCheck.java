@@ -92,7 +92,10 @@ final class ModuleCheck {
         .map(name -> name.substring(0, name.length() - CLASS.length()));
   }
 
-  /** The host's modules precede the jar's copies, which therefore never run. */
+  /**
+   * The classes of the jar's Vert.x modules that the host lacks. The host's modules take
+   * precedence, so the jar's copies of them never run.
+   */
   private static List<String> classesOfOtherModules(ApplicationJar jar) {
     return classesOf(jar)
         .filter(name -> name.startsWith(VERTX) && !name.startsWith(VERTX + "core/"))
@@ -114,7 +117,10 @@ final class ModuleCheck {
     return HOST.getResource(type + CLASS) != null;
   }
 
-  /** A type that cannot be read is taken to have any member. */
+  /**
+   * Whether the type declares or inherits the member. A type that cannot be read is assumed to have
+   * it.
+   */
   private boolean has(String type, Use use) throws IOException {
     if (type.equals("java/lang/Object")) {
       return OF_OBJECT.contains(use.name());

@@ -44,7 +44,10 @@ public record Service(
     return Optional.of(new Service(name, procs, actors, released));
   }
 
-  /** The mesh that {@code name} stands for: that of a service's replicas, or the one so called. */
+  /**
+   * The mesh that {@code name} refers to: the mesh of the replicas if it names a service, and
+   * otherwise the mesh of that name.
+   */
   public static Optional<MeshRecord> resolve(String name, List<MeshRecord> meshes) {
     return of(name, meshes, List.of()).map(Service::replicas).or(() -> named(name, meshes));
   }
@@ -60,7 +63,10 @@ public record Service(
         .orElse(procs);
   }
 
-  /** Whether its actor mesh follows its procs by itself, as only this release's controllers do. */
+  /**
+   * Whether the controllers keep the actor mesh in step with the procs. Controllers of earlier
+   * releases do not.
+   */
   public boolean follows() {
     return releasedHost.isEmpty();
   }

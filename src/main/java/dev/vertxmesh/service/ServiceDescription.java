@@ -57,7 +57,10 @@ public final class ServiceDescription {
     return values;
   }
 
-  /** Omits all that may be secret, and the options that the description of each mesh has. */
+  /**
+   * Returns the options as JSON. Omits values that may be secret, and the options that the general
+   * description of a mesh already shows.
+   */
   public static JsonObject of(SpawnMesh procs) {
     JsonObject json = new JsonObject().put("jar", String.join(", ", procs.classPath()));
     options(procs)

@@ -43,8 +43,8 @@ import java.util.function.Supplier;
 
 /**
  * The operations on an existing service. Each is one command to its proc mesh, and completes with
- * the state of its {@linkplain Service#replicas replicas}. Where a deadline is optional, the
- * service's timeouts apply without one. {@link Deployer} creates and updates services.
+ * the state of its {@linkplain Service#replicas replicas}. If no deadline is given, the service's
+ * own timeouts apply. {@link Deployer} creates and updates services.
  */
 public record Services(Scheduler scheduler, Transport transport, MeshRegistry registry) {
 
@@ -120,7 +120,7 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
       return stop.apply(actors, ranks)
           .compose(first -> stop.apply(procs, ranks).map(second -> worse(second, first, ranks)));
     }
-    // The stop of an actor mesh whose procs have stopped confirms that it is removed too.
+    // After all procs have stopped, stop the actor mesh too, to confirm that it is removed.
     return stop.apply(procs, ranks)
         .compose(
             first ->
@@ -130,7 +130,10 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
                     .map(second -> worse(first, second, ranks)));
   }
 
-  /** An actor mesh that is stopped while it starts leaves no controller that could answer. */
+  /**
+   * Falls back to the state of the procs if the actor mesh is gone. One that is stopped while it
+   * starts leaves no controller that could answer.
+   */
   private static Future<MeshState> orIfGone(Future<MeshState> actors, MeshState procs) {
     return actors.recover(
         failure -> ErrorCode.NOT_FOUND.matches(failure) ? Future.succeededFuture(procs) : actors);
@@ -144,7 +147,10 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
 
   // Restart
 
-  /** Replaces the JVMs of some replicas, or of all without ranks. Stopped ones start again. */
+  /**
+   * Replaces the JVMs of the given replicas, or of all replicas if no ranks are given. Stopped
+   * replicas start again.
+   */
   public Future<MeshState> restart(
       Service service, Ranks ranks, String reason, Optional<Duration> deadline) {
     Duration begun = scheduler.now();
@@ -178,7 +184,10 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
     return command(mesh, Action.RESTART, request, deadline);
   }
 
-  /** Under a controller of an earlier release, stopped actors need a request of their own. */
+  /**
+   * Restarts the actors that are not running. Under a controller of an earlier release, they do not
+   * start with their procs.
+   */
   private Future<MeshState> startActors(
       Service service, Ranks ranks, String reason, Optional<Duration> deadline) {
     return stateOf(service.replicas())

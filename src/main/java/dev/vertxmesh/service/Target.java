@@ -20,9 +20,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a deployment asks for, once it is resolved against the service as it is.
+ * The state that a deployment asks for: its request, completed with the current options of the
+ * service and the defaults.
  *
- * @param version the change of the version, which may change nothing
+ * @param version the rolling update to the requested version, which may equal the current one
  * @param spec the specification of the procs with that version and the replicas
  * @param uploaded whether the request has named a jar
  */
@@ -89,7 +90,10 @@ record Target(
     return spec.service().orElseThrow();
   }
 
-  /** Whether it needs a rolling update. Naming the jar also resumes one that has halted. */
+  /**
+   * Whether the deployment needs a rolling update. A request that names the jar also resumes a
+   * halted update.
+   */
   boolean updates(ServiceState current) {
     return !current.spec().withReplicas(replicas()).equals(spec)
         || (uploaded && !current.uniform());
@@ -132,7 +136,10 @@ record Target(
     return OptionTable.START_TIMEOUT.of(definition()).orElse(otherwise);
   }
 
-  /** {@code base}, and the time to update and roll back each replica within its timeouts. */
+  /**
+   * The time limit of the deployment: {@code base}, plus the timeouts of the before-update and of
+   * updating and rolling back each replica.
+   */
   Duration limit(Duration base) {
     Duration each =
         Stream.of(

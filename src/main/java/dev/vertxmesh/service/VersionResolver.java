@@ -21,8 +21,8 @@ import java.util.Optional;
 
 /**
  * Inspects an uploaded application, and decides what the replicas of its service run. A service
- * keeps its runtime until a request names the other. A new one is clustered if its jar runs
- * correctly there, because scripts of earlier releases rely on the shared event bus.
+ * keeps its runtime until a request names the other runtime. A new service is clustered if its jar
+ * runs correctly that way, because scripts of earlier releases rely on the shared event bus.
  */
 public final class VersionResolver {
 
@@ -80,7 +80,10 @@ public final class VersionResolver {
         : resolver.requireProgram(resolver.clustered(previous));
   }
 
-  /** Before-update runs a main class, which the jar of a clustered service need not have. */
+  /**
+   * Refuses a before-update if the jar has no main class to run, which the jar of a clustered
+   * service may lack.
+   */
   private Resolved requireProgram(Resolved resolved) throws IOException {
     ServiceDefinition definition = resolved.definition();
     if (OptionTable.BEFORE_UPDATE.of(definition).isPresent()
@@ -112,7 +115,10 @@ public final class VersionResolver {
     return new Resolved(requireAgentAllowed(definition), List.of());
   }
 
-  /** A JVM that is to write a class archive exits at once if it has a Java agent. */
+  /**
+   * Refuses options that write a class archive for a standalone service. With a Java agent, such a
+   * JVM exits at once.
+   */
   private static ServiceDefinition requireAgentAllowed(ServiceDefinition definition) {
     List<String> options = OptionTable.JVM_OPTIONS.of(definition).orElse(List.of());
     Optional<String> conflict =
@@ -161,7 +167,10 @@ public final class VersionResolver {
 
   // Clustered
 
-  /** A verticle that came from the previous manifest follows the new one; a chosen one stays. */
+  /**
+   * Resolves a clustered service. If its verticle came from the previous jar's manifest, the new
+   * manifest decides; a verticle that the user has chosen is kept.
+   */
   private Resolved clustered(Optional<Path> previous) throws IOException {
     if (hasCommandLine()) {
       throw ErrorCode.BAD_REQUEST.because(
@@ -187,8 +196,8 @@ public final class VersionResolver {
   }
 
   /**
-   * A broken module may be unused, so it is refused only with an explicit runtime, which earlier
-   * releases never send.
+   * Checks that the jar can run clustered. A broken module may be unused, so it causes a refusal
+   * only if the request names the runtime, which earlier releases never do.
    */
   private Resolved clustered(ApplicationJar jar, String verticle, ClusteredFit fit)
       throws IOException {

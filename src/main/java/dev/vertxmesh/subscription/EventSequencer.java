@@ -98,7 +98,9 @@ final class EventSequencer {
     return ended;
   }
 
-  /** The mesh has a new controller, or a new mesh has the name of an old one. */
+  /**
+   * Starts a new epoch: the mesh has a new controller, or a new mesh has the name of an old one.
+   */
   private void begin(long next) {
     epoch = next;
     last = 0;

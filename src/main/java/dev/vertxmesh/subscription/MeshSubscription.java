@@ -120,7 +120,10 @@ final class MeshSubscription {
     }
   }
 
-  /** No host is left. The subscription stays, because the hosts may come back. */
+  /**
+   * Notifies the handlers that no host is left. The subscription stays, because the hosts may come
+   * back.
+   */
   void onClusterLost() {
     Cause cause =
         Cause.of(
@@ -129,7 +132,7 @@ final class MeshSubscription {
     subscribed.send(event(Kind.CLUSTER_LOST, Status.UNKNOWN, cause));
   }
 
-  /** Subscribes this node with the number of its handlers, also when that has changed. */
+  /** Subscribes this node, or updates the controller's count of its handlers. */
   void subscribe() {
     if (requesting || closed) {
       subscribeAgain = true;
@@ -300,7 +303,9 @@ final class MeshSubscription {
     return new MeshEvent(mesh, Ranks.none(), kind, subject, status, cause, Instant.now());
   }
 
-  /** Never fails: a controller that has gone needs no message. */
+  /**
+   * Closes the subscription. Never fails, because a controller that is gone need not be notified.
+   */
   private Future<Void> close() {
     closed = true;
     silence.stop();

@@ -110,7 +110,7 @@ public final class Subscription {
     subscribed.tryFail(cause);
   }
 
-  /** No more events will come; those on their way are still handled. */
+  /** Marks the subscription as inactive. Events that are already queued are still handled. */
   void end() {
     active = false;
     CloseHooks.remove(context, undeployed);
@@ -153,8 +153,8 @@ public final class Subscription {
   }
 
   /**
-   * The subscriptions to one mesh. Handlers on one event loop are called by one task for up to
-   * {@value #PER_TASK} of them, each on its own context. Used on one context.
+   * The subscriptions to one mesh. A single task calls up to {@value #PER_TASK} handlers that share
+   * an event loop, each on its own context. Confined to one context.
    */
   static final class Group {
 

@@ -172,7 +172,10 @@ public final class SubscriptionHub implements Shareable {
     return opening.get();
   }
 
-  /** The reply is sent when this returns; handlers are called later. */
+  /**
+   * Passes a notice to the subscription of its mesh. The reply is sent when this returns; handlers
+   * are called later.
+   */
   private Future<Void> onNotice(Notice notice) {
     MeshSubscription mesh = meshes.get(notice.mesh());
     if (mesh == null) {
@@ -202,7 +205,8 @@ public final class SubscriptionHub implements Shareable {
   }
 
   /**
-   * After a freeze of this node the others appear to leave, so only those that stay absent count.
+   * Notifies the subscriptions that a node has left. After a freeze of this node the others appear
+   * to leave, so a node then counts only if it stays absent.
    */
   private void onNodeLeft(String node) {
     boolean isReportedByHost = Members.isAttached(node) && cluster.isPresent(node);

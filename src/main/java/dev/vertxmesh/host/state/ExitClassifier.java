@@ -17,7 +17,9 @@ public record ExitClassifier(Status status, String message) {
 
   private static final int KILL = 9;
 
-  /** An exit that was {@code asked} for is not a failure, whatever the exit code. */
+  /**
+   * Classifies an exit. One that was {@code asked} for is not a failure, whatever the exit code.
+   */
   static ExitClassifier of(Exit exit, ExitEvidence found, boolean asked) {
     String how = exit.signal().isPresent() ? "was " + exit : exit.toString();
     if (asked) {

@@ -131,7 +131,10 @@ public record HostAgentOptions(
     return directory.resolve("services").resolve(name);
   }
 
-  /** The program {@code java} for a service whose jar needs at least that version. Blocks. */
+  /**
+   * The path of the {@code java} executable for a service whose jar needs at least that version.
+   * Blocks.
+   */
   public String javaFor(ServiceDefinition service, int compiledFor) {
     JavaRequirement needed =
         service
@@ -206,8 +209,8 @@ public record HostAgentOptions(
   }
 
   /**
-   * {@code <cluster>/<host>} in the directory of this user: the same after each start, so that a
-   * host finds what an earlier run left.
+   * Creates {@code <cluster>/<host>} in the directory of this user. The path is the same at each
+   * start, so that a host finds the files of its earlier run.
    */
   static Path defaultDirectory(Path parent, String cluster, String host) throws IOException {
     return Files.createDirectories(

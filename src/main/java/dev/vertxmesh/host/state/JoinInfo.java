@@ -4,7 +4,10 @@ import dev.vertxmesh.settings.MeshSettings;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What procs need to know of the cluster, and the address of this node; "" if unknown. */
+/**
+ * The cluster name and this node's address, which a host passes to its procs. Each is "" if
+ * unknown.
+ */
 public record JoinInfo(String clusterName, String address) {
 
   /** The system property by which the launchers of Vert.x name Hazelcast's configuration. */

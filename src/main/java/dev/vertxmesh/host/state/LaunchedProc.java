@@ -123,8 +123,8 @@ public final class LaunchedProc {
   }
 
   /**
-   * Completes when the start may complete. A standalone replica serves without its entry in the
-   * registry, so a failed write does not fail it: the host registers it again later.
+   * Waits for the proc's registration, which its start needs. A standalone replica serves without a
+   * registry entry, so it ignores a failed write, and the host registers it again later.
    */
   public Future<?> afterRegistration(Future<?> written) {
     registering = true;

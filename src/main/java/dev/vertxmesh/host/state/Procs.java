@@ -44,8 +44,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * The procs of this host, and the reports of their changes. The host itself is also reported, as
- * the rank of a mesh of its own. Belongs to the agent's context.
+ * Tracks the procs of this host, and reports their changes to the controllers. The host's own
+ * status is reported too, as the only rank of an internal mesh. Confined to the host agent's
+ * context.
  */
 public final class Procs {
 
@@ -185,8 +186,8 @@ public final class Procs {
   }
 
   /**
-   * A standalone replica that an earlier run of this host launched. The replicas of one rank must
-   * be adopted in the order of their epochs and incarnations.
+   * Adds a standalone replica that an earlier run of this host launched. The replicas of one rank
+   * must be adopted in the order of their epochs and incarnations.
    */
   public LaunchedProc adopt(ProcPlan plan) {
     reporter.open(plan.mesh(), plan.request().controller());
@@ -214,7 +215,7 @@ public final class Procs {
     proc.plan().request().keep().ifPresent(any -> onService.accept(proc.plan().mesh()));
   }
 
-  /** A controller that reviews replicas has taken over {@code mesh}. */
+  /** Notifies the listener that a controller which reviews replicas has taken over {@code mesh}. */
   public void serviceTakenOver(String mesh) {
     onService.accept(mesh);
   }
@@ -224,7 +225,10 @@ public final class Procs {
     return procs.values().stream().filter(proc -> proc.plan().mesh().equals(mesh)).toList();
   }
 
-  /** How many procs count against the limit of this host. A stand-in gives way to another proc. */
+  /**
+   * How many procs count against the limit of this host. Stand-ins, the replicas that the host has
+   * restarted by itself, do not count, so that they cannot block another proc.
+   */
   public int load() {
     return (int) live().stream().filter(proc -> !proc.plan().isStandIn()).count();
   }
@@ -393,7 +397,10 @@ public final class Procs {
     return report(mesh, proc -> ranks.contains(proc.plan().rank()));
   }
 
-  /** Excludes any earlier mesh of that name, which may have had other ranks. */
+  /**
+   * Builds the report of a mesh. Omits the procs of any earlier mesh of that name, which may have
+   * had other ranks.
+   */
   private StateReport report(String mesh, Predicate<LaunchedProc> reported) {
     if (mesh.equals(hostMesh)) {
       return new StateReport(mesh, host, true, List.of(new RankReport(Ranks.of(0), hostState)));

@@ -17,10 +17,13 @@ public interface Replica {
   /** Asks the application to finish its requests within {@code drain}, and then to exit. */
   Future<Void> stop(String reason, Duration drain);
 
-  /** Tells the agent that this host knows it, and how long to wait for the next one. */
+  /**
+   * Notifies the Java agent that this host has claimed the replica, and of how long to wait for the
+   * host's next run if this one exits.
+   */
   void claim(Duration wait);
 
-  /** The reason with which an earlier run of this host has asked it to stop, if one has. */
+  /** The reason for the stop, if an earlier run of this host has asked the replica to stop. */
   Optional<String> earlierStop();
 
   /** Renews the lease on behalf of a controller that is failing over. */

@@ -75,7 +75,8 @@ public final class UploadedJars implements JarCache {
   private volatile Set<String> retained = Set.of();
 
   /**
-   * Accepts uploads by default if {@code isLoopback}, because no other machine can then send one.
+   * Creates the jar store of a host. It accepts uploads by default if {@code isLoopback}, because
+   * no other machine can then send one.
    */
   public UploadedJars(
       Vertx vertx,
@@ -210,7 +211,7 @@ public final class UploadedJars implements JarCache {
         .compose(name -> replicate(name).map(new Uploaded(name)));
   }
 
-  /** Keeps what {@code fill} writes to a new file. */
+  /** Has {@code fill} write a new file, stores that file as a jar, and returns the jar's name. */
   private Future<String> take(String file, Instant modified, Function<Path, Future<Void>> fill) {
     return vertx
         .executeBlocking(() -> newFile(file), false)
@@ -414,7 +415,7 @@ public final class UploadedJars implements JarCache {
     return null;
   }
 
-  /** The modification time of a folder records its last use. */
+  /** Records the use of a folder in its modification time. */
   private static void touch(Path folder) throws IOException {
     Files.setLastModifiedTime(folder, FileTime.from(Instant.now()));
   }
