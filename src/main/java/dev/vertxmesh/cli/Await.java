@@ -32,7 +32,7 @@ final class Await {
 
   private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
 
-  /** The limits of the clean-ups that have begun. */
+  /** The timeouts of the clean-ups that have begun. */
   private final List<Supplier<Duration>> cleanUps = new CopyOnWriteArrayList<>();
 
   private int ownCode = ExitCode.OK.number();
@@ -66,7 +66,7 @@ final class Await {
     return cleanUps.stream().mapToLong(one -> one.get().toSeconds() + SECONDS_AFTER_CLEAN_UP).sum();
   }
 
-  /** Has this JVM exit with a code outside {@link ExitCode}, unless the command fails. */
+  /** Makes this JVM exit with a code outside {@link ExitCode}, unless the command fails. */
   void exitWith(int code) {
     ownCode = code;
   }
@@ -85,7 +85,7 @@ final class Await {
   }
 
   /**
-   * The result of a stage.
+   * Waits for a stage, and returns its result.
    *
    * @param what a description of the operation, such as "joining the cluster"
    * @throws CliException if the stage fails or times out, or the JVM begins to shut down first

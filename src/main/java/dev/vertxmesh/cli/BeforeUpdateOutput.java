@@ -6,7 +6,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Prints the output of a before-update while its deployment is under way. */
+/**
+ * Prints the output of a service's before-update task, such as a database migration, during a
+ * deployment.
+ */
 final class BeforeUpdateOutput {
 
   private static final int MAX_LINE = 8192;

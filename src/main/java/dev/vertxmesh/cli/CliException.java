@@ -30,7 +30,10 @@ final class CliException extends RuntimeException {
     return new CliException(ExitCode.USAGE, message, cause);
   }
 
-  /** Reads what a user gave; if that is invalid, the error has {@code prefix} before the reason. */
+  /**
+   * Parses user input. If it is invalid, the error message is {@code prefix} followed by the
+   * reason.
+   */
   static <T> T reading(String prefix, Supplier<T> input) {
     try {
       return input.get();
@@ -39,7 +42,7 @@ final class CliException extends RuntimeException {
     }
   }
 
-  /** Any failure, with the exit code of the first of its causes that is known. */
+  /** Converts any failure. The first recognized cause determines the exit code. */
   static CliException of(Throwable failure) {
     ExitCode code = ExitCode.FAILED;
     for (Throwable each = failure; each != null; each = each.getCause()) {

@@ -37,7 +37,7 @@ abstract class ClientCommand extends MeshCommand {
   @Option(names = "--json", description = "Prints JSON.")
   boolean json;
 
-  /** Connects to a host, which each call looks up again. */
+  /** Connects to a host. Each call looks the host up again. */
   ClusterSession session() {
     ClusterAddress address = address();
     return address.api().isPresent()
@@ -57,7 +57,10 @@ abstract class ClientCommand extends MeshCommand {
         Optional.ofNullable(file).map(Path::toString));
   }
 
-  /** The service file that an option names, which other commands would not find. */
+  /**
+   * Returns the service file if an option names one. Other commands would not find that file by
+   * themselves.
+   */
   Optional<Path> namedFile() {
     return Optional.empty();
   }
@@ -66,7 +69,7 @@ abstract class ClientCommand extends MeshCommand {
     return ServiceFile.clusterOf(namedFile().orElse(Path.of(ServiceFile.NAME)));
   }
 
-  /** The list of meshes also has those that have recently stopped. */
+  /** Whether a listed mesh has terminated. The list includes recently stopped meshes. */
   static boolean hasEnded(JsonObject mesh) {
     return Phase.ENDED.is(mesh.getString("status"));
   }
@@ -96,7 +99,9 @@ abstract class ClientCommand extends MeshCommand {
     }
   }
 
-  /** Another command for the same cluster, to be pasted. */
+  /**
+   * Formats a command line with the options for the same cluster, so that the user can paste it.
+   */
   String hint(String command) {
     return console.program() + command + (namedFile().isPresent() ? address() : given()).options();
   }
@@ -129,7 +134,7 @@ abstract class ClientCommand extends MeshCommand {
       this(mesh, ranks, false);
     }
 
-    /** The same target, knowing whether one of {@code meshes} makes it a service. */
+    /** Returns this target, marked as a service if {@code meshes} lists a service of its name. */
     Target among(List<JsonObject> meshes) {
       return new Target(
           mesh, ranks, meshes.stream().anyMatch(one -> mesh.equals(one.getString("service-name"))));
@@ -143,7 +148,7 @@ abstract class ClientCommand extends MeshCommand {
       return isService ? "replicas" : "ranks";
     }
 
-    /** As in "rank 1" or "replicas 0-2". */
+    /** Names the given ranks, as in "rank 1" or "replicas 0-2". */
     String members(Ranks some) {
       return Vocabulary.of(isService).named(some);
     }

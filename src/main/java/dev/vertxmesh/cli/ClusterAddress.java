@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /**
  * How a command reaches its cluster, as the options, the environment or {@code mesh.yaml} say.
  *
- * @param name of a cluster with a host on this machine; {@code api} takes precedence
+ * @param name the name of a cluster with a host on this machine; {@code api} takes precedence
  * @param certificate a PEM file, or its text
  */
 record ClusterAddress(

@@ -50,13 +50,14 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
 /**
- * The HTTP API of one host, with a connection for each request, in HTTP/1.0. The clients of Vert.x
- * and of the JDK take longer to start than the rest of a command.
+ * A minimal client for the HTTP API of one host. It uses HTTP/1.0, with one connection per request.
+ * The clients of Vert.x and of the JDK would take longer to start than the rest of a command takes
+ * to run.
  */
 final class ClusterSession {
   private static final Duration READ_LIMIT = Duration.ofSeconds(30);
 
-  /** After this another host of this machine is asked, if there is one. */
+  /** How long to wait for a local host before trying another one on this machine. */
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
 
   /** Extra time for the response, which may be sent only at the request's deadline. */
@@ -146,7 +147,7 @@ final class ClusterSession {
         });
   }
 
-  /** A frozen host accepts connections, and never answers. */
+  /** Whether the host answers a request in time. A frozen host still accepts connections. */
   private boolean answers() {
     return send("GET", "config", "")
         .handle((settings, failure) -> failure == null)
@@ -154,7 +155,10 @@ final class ClusterSession {
         .join();
   }
 
-  /** The host at a URL. Without a file, the environment has the token. */
+  /**
+   * Connects to the host at a URL. The token comes from the token file, or else from the
+   * environment.
+   */
   static ClusterSession at(Await await, ClusterAddress address) {
     String url = address.api().orElseThrow();
     Server server = Server.parse(url);
@@ -179,7 +183,7 @@ final class ClusterSession {
         });
   }
 
-  /** Without TLS the network could read the token. */
+  /** Rejects a remote peer, because without TLS the token could be read on the network. */
   static InetAddress requireLocal(InetAddress peer) {
     if (!peer.isLoopbackAddress() && !peer.isAnyLocalAddress()) {
       throw CliException.usage(
@@ -209,7 +213,10 @@ final class ClusterSession {
     return token;
   }
 
-  /** Further lines would be sent as separate headers. */
+  /**
+   * Requires the token to be a single line, because further lines would be sent as separate
+   * headers.
+   */
   private static String token(String source, String text) {
     String token = text.strip();
     long lines = token.lines().count();

@@ -55,7 +55,10 @@ record Console(PrintWriter answers, PrintWriter remarks, boolean hasColours, Str
   private static final String REST_OF_LINE = "\u001b[K";
   private static final String REST_OF_SCREEN = "\u001b[J";
 
-  /** stdout and stderr; in colours on a terminal, unless NO_COLOR is set. */
+  /**
+   * Returns the console for stdout and stderr. It uses colours on a terminal, unless NO_COLOR is
+   * set.
+   */
   static Console ofProcess() {
     Charset charset = Charset.defaultCharset();
     return new Console(
@@ -65,12 +68,12 @@ record Console(PrintWriter answers, PrintWriter remarks, boolean hasColours, Str
         System.getProperty("launcher.command", "mesh"));
   }
 
-  /** A variable of the environment; an empty one is not set. */
+  /** Returns an environment variable; an empty one counts as unset. */
   static Optional<String> variable(String name) {
     return Optional.ofNullable(System.getenv(name)).filter(value -> !value.isBlank());
   }
 
-  /** Whether stdout is a terminal; the launcher knows. */
+  /** Whether stdout is a terminal, as the launcher script reports it. */
   static boolean isTerminal() {
     return Boolean.getBoolean("launcher.terminal");
   }
@@ -147,7 +150,10 @@ record Console(PrintWriter answers, PrintWriter remarks, boolean hasColours, Str
     print(remarks, paint(Colour.RED, ERROR) + plain(withProgram(text)));
   }
 
-  /** One line for each row under a line of titles; if there is no row, {@code none} or nothing. */
+  /**
+   * Prints a table with a header line. Without rows, prints only {@code none}, unless that is
+   * empty.
+   */
   void table(String none, List<JsonObject> rows, String... columns) {
     List<String> lines = align(rows, columns);
     if (!rows.isEmpty() || !none.isEmpty()) {
@@ -163,7 +169,7 @@ record Console(PrintWriter answers, PrintWriter remarks, boolean hasColours, Str
     for (String column : columns) {
       lines.get(0).append(column.toUpperCase(Locale.ROOT));
       for (int row = 0; row < rows.size(); row++) {
-        // A text with line breaks could pass for rows of its own.
+        // Escape line breaks, which would make one cell look like several rows.
         lines.get(row + 1).append(LogText.escape(String.valueOf(rows.get(row).getValue(column))));
       }
       int width = lines.stream().mapToInt(StringBuilder::length).max().orElse(0) + 2;
@@ -172,7 +178,7 @@ record Console(PrintWriter answers, PrintWriter remarks, boolean hasColours, Str
     return lines.stream().map(line -> line.toString().stripTrailing()).toList();
   }
 
-  /** The text in that colour, or as it is where colours would be noise. */
+  /** Returns the text in the given colour, or unchanged if colours are off. */
   String paint(Colour colour, String text) {
     return hasColours && !objects ? "\u001b[" + colour.code + "m" + text + "\u001b[0m" : text;
   }

@@ -28,7 +28,10 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code mesh demo}: fails if anything that it shows does not happen. */
+/**
+ * {@code mesh demo}: demonstrates a supervised mesh, and fails if a step does not have the expected
+ * result.
+ */
 @Command(
     name = "demo",
     description = {
@@ -166,7 +169,10 @@ final class DemoCommand extends MeshCommand.NodeCommand {
     return Ranks.range(proc.rank() * ACTORS_PER_PROC, (proc.rank() + 1) * ACTORS_PER_PROC);
   }
 
-  /** An exited process remains visible until its parent has reaped it. */
+  /**
+   * Whether a process still runs after a short wait. An exited process remains visible until its
+   * parent has reaped it.
+   */
   private static boolean lives(ProcessHandle process) {
     return process
         .onExit()

@@ -106,7 +106,10 @@ final class DeployCommand extends ClientCommand {
     }
   }
 
-  /** A line that was deleted from an env file does not remove its variable. */
+  /**
+   * Warns of variables that remain from an earlier deployment: deleting a line from an env file
+   * does not remove its variable.
+   */
   private void warnOfOtherVariables(Rollout rollout, DeployService request) {
     List<String> others =
         rollout.read(ClusterSession.path("meshes", request.service())).stream()
@@ -157,7 +160,10 @@ final class DeployCommand extends ClientCommand {
     printResults(results, List.of());
   }
 
-  /** The cluster may complete a deployment whose answer the command has not received. */
+  /**
+   * Describes a deployment that did not succeed. Without an answer its outcome is unknown, because
+   * the cluster may still complete it.
+   */
   private static JsonObject outcome(ServiceFile.Service service, CliException failure) {
     boolean unanswered =
         failure.exitCode() == ExitCode.INTERRUPTED || failure.exitCode() == ExitCode.UNAVAILABLE;

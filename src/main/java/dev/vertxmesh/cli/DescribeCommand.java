@@ -112,7 +112,7 @@ final class DescribeCommand extends ClientCommand {
     }
   }
 
-  /** What is known of the cause of an event, indented so that no line passes for another event. */
+  /** Returns the details of an event's cause, indented so that no line looks like another event. */
   static List<String> evidence(JsonObject event) {
     List<String> lines = new ArrayList<>();
     String cause = event.getString("cause", "");

@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
 final class DoctorCommand extends MeshCommand.NodeCommand {
   private static final long MIN_MEBIBYTES = 500;
 
-  /** Files and sockets, with room for clients. */
+  /** The file descriptors that a host needs for files and sockets, with a margin for clients. */
   private static final int FILES_PER_HOST = 300;
 
   /**
@@ -124,7 +124,10 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
             .formatted(limit, procs, needed, MeshSettings.HOST_MAX_PROCS));
   }
 
-  /** Several hosts may share a machine, so another one's state is only a warning. */
+  /**
+   * Checks for stored meshes that this host would not use. They only cause a warning, because they
+   * may belong to another host on this machine.
+   */
   private static JsonObject state(Settings settings) {
     String none = "no stored meshes would be left behind";
     JsonObject finding = check("state", () -> HostNode.strayState(settings).orElse(none));
@@ -133,7 +136,10 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
         : finding;
   }
 
-  /** Detached replicas keep serving, and the next host adopts them, so they are only a warning. */
+  /**
+   * Checks for replicas that run without a host. They only cause a warning, because they keep
+   * serving and the next host adopts them.
+   */
   private static JsonObject replicas(Settings settings) {
     String none = "no replica runs without a host";
     JsonObject finding =
@@ -151,7 +157,10 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
         : finding;
   }
 
-  /** The default suits a cluster that starts with one host, so it is only a warning. */
+  /**
+   * Checks {@code mesh.quorum.initial-hosts}. The default causes at most a warning, because it
+   * suits a cluster that starts with one host.
+   */
   static JsonObject quorum(Settings settings) {
     Optional<String> advice = InitialHosts.advice(settings);
     String value =
@@ -162,7 +171,10 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
     return advice.isPresent() ? finding.put("warning", true) : finding;
   }
 
-  /** A host works without this kernel setting, so its absence is only a warning. */
+  /**
+   * Checks {@code net.ipv4.tcp_migrate_req}. A host works without this kernel setting, so its
+   * absence is only a warning.
+   */
   static JsonObject sysctl(Path file) {
     String name = "net.ipv4.tcp_migrate_req";
     JsonObject finding = JsonObject.of("check", "sysctl", "found", name + " is 1", "ok", true);
@@ -183,7 +195,9 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
         .put("warning", true);
   }
 
-  /** Where the host would keep its files, or the nearest directory above that exists. */
+  /**
+   * Checks the directory in which the host would keep its files, or its nearest existing ancestor.
+   */
   private static String directory(Settings settings) {
     String given = settings.get(MeshSettings.HOST_DIRECTORY);
     String name = given.isEmpty() ? System.getProperty("java.io.tmpdir") : given;

@@ -127,7 +127,10 @@ final class EndCommands {
     }
   }
 
-  /** A restart needs time for a stop, and for the start of a JVM on a busy machine. */
+  /**
+   * Sets the default deadline of a restart, which must cover a stop and the start of a JVM on a
+   * busy machine.
+   */
   static final class RestartDefaults implements IDefaultValueProvider {
     @Override
     public String defaultValue(ArgSpec option) {

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 /** The replicas of a service that have exited, oldest first, as the hosts remember them. */
 record ExitedReplicas(List<JsonObject> all) {
 
-  /** Hosts of earlier releases remember none. */
+  /** Fetches the exited replicas of a service. Hosts of earlier releases do not record them. */
   static ExitedReplicas of(String service, ClusterSession session, Console console) {
     JsonObject found;
     try {

@@ -86,7 +86,9 @@ final class ExplainCommand extends MeshCommand.NodeCommand {
     return ofPoll("a proc is killed", how, settings);
   }
 
-  /** A controller polls at least three times in the length of a lease. */
+  /**
+   * The bound for a fault that polling detects. A controller polls at least three times per lease.
+   */
   private static Bound ofPoll(String fault, String how, Settings settings) {
     Duration poll = settings.get(SUPERVISION_POLL_FREQUENCY);
     Duration third = settings.get(ORPHAN_TIMEOUT).dividedBy(3);
@@ -114,7 +116,10 @@ final class ExplainCommand extends MeshCommand.NodeCommand {
             + " at once.");
   }
 
-  /** A lost host is fenced once it has left the cluster and its quorum has expired. */
+  /**
+   * The bound for a fast failover. A lost host is fenced once it has left the cluster and its
+   * quorum has expired.
+   */
   private static Bound ofFastFailover(Settings settings) {
     Duration timeout = settings.get(QUORUM_TIMEOUT);
     Duration expired = Voter.fencedAfter(timeout).plus(Voter.heartbeatInterval(timeout));

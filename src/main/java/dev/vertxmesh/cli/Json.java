@@ -24,12 +24,12 @@ final class Json {
 
   private Json() {}
 
-  /** The value that a person wrote. */
+  /** Parses JSON that a user wrote. */
   static Object decode(String text) {
     return UserJson.decode(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The JSON object that a host sent. */
+  /** Parses a JSON object that a host sent. */
   static JsonObject object(String text) {
     if (CODEC.fromString(text, Object.class) instanceof JsonObject object) {
       return object;

@@ -106,7 +106,10 @@ final class ListCommands {
           "service version runtime ready state ports requests/s messages/s errors/s");
     }
 
-    /** One controller that does not answer must not hide the other services. */
+    /**
+     * Fetches the details of a service. A failure is only printed, so that one unresponsive
+     * controller does not hide the other services.
+     */
     private JsonObject details(ClusterSession session, String name) {
       try {
         return names

@@ -21,7 +21,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** The {@code mesh} command: the table of its commands. */
+/** The entry point of the {@code mesh} command, which lists its subcommands. */
 @Command(
     name = "mesh",
     description = {
@@ -36,7 +36,10 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "  ${COMMAND-FULL-NAME} logs shop --follow"
     })
 public final class Main {
-  /** Longer than a host takes to kill its procs. */
+  /**
+   * How long JVM shutdown waits for a command. It exceeds the time that a host needs to kill its
+   * procs.
+   */
   private static final Duration STOP_LIMIT = Duration.ofSeconds(100);
 
   private static final int WIDTH = 100;

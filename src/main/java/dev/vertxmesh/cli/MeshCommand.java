@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** A command. {@link Main} sets the fields. */
+/** The base class of all subcommands. {@link Main} sets its fields. */
 abstract class MeshCommand implements Callable<Integer> {
   Console console;
   Await await;

@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Messages to actors. */
+/** The commands that send messages to actors. */
 final class MessageCommands {
   private MessageCommands() {}
 
@@ -87,7 +87,10 @@ final class MessageCommands {
       return rows.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    /** A host of an earlier release reports only the problem. */
+    /**
+     * Formats the kind and code of a failed message. A host of an earlier release reports no kind,
+     * so its result is empty.
+     */
     private static String details(JsonObject row) {
       if (!row.containsKey("kind")) {
         return "";

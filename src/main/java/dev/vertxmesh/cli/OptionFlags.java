@@ -96,8 +96,8 @@ abstract class OptionFlags {
   }
 
   /**
-   * Zero turns a check off. For a timeout it would restore the default, so a timeout requires
-   * "none" for that.
+   * Parses the duration of an option. Zero is accepted where it turns a check off. Where zero would
+   * restore the default, as for a timeout, the user must write "none" instead.
    */
   private static Duration duration(ServiceOption<?> option, String text) {
     try {

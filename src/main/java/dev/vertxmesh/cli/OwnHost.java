@@ -64,7 +64,7 @@ final class OwnHost implements AutoCloseable {
     return mesh;
   }
 
-  /** The command that describes a mesh here, to be pasted. */
+  /** Returns a command line that describes a mesh of this cluster, for the user to paste. */
   String describe(String name) {
     return command.console.program() + " describe " + name + " --cluster " + cluster();
   }

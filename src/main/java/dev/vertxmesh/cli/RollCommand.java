@@ -114,7 +114,8 @@ final class RollCommand extends ClientCommand {
     if (jar != null) {
       JsonObject described = session.get("asking mesh " + name, mesh);
       requireProcs(described);
-      // Other procs have their libraries in class path entries, which these would override.
+      // Only a service gets the jar's Class-Path libraries. Other procs have theirs in class path
+      // entries, which bundled libraries would override.
       request.put(
           "jar",
           described.containsKey("service") || !jar.toString().endsWith(".jar")
@@ -146,7 +147,10 @@ final class RollCommand extends ClientCommand {
     }
   }
 
-  /** Such a jar may still replace other classes, so this is not an error. */
+  /**
+   * Warns if the jar lacks the verticle of an actor mesh on these procs. That is not an error,
+   * because the jar may still replace other classes.
+   */
   private void warnOfMissingVerticles(ClusterSession session) {
     List<JsonObject> actors = session.list("meshes");
     actors.removeIf(mesh -> !name.equals(mesh.getString("on")) || hasEnded(mesh));

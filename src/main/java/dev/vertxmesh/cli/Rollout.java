@@ -35,11 +35,14 @@ record Rollout(Console console, Await await, ClusterSession session) {
       Pattern.compile(
           "\\b(INFO|DEBUG)\\b.*( (d|dev)\\.(v|vertxmesh)\\.(audit|([a-z]+\\.)+[A-Z]\\w*) - |\"dev\\.vertxmesh\\.)");
 
-  /** What the error repeats, and what a JVM says about its options. */
+  /** Matches log lines that the error message repeats, and the JVM's notes about its options. */
   private static final Pattern NOISE =
       Pattern.compile("\\.proc\\.SpawnedActors - .* → failed: |^(NOTE: )?Picked up \\w+_OPTIONS: ");
 
-  /** Frames of the platform would push the exception itself out of the last lines. */
+  /**
+   * Matches the platform's stack frames, which would push the exception itself out of the last
+   * lines.
+   */
   private static final Pattern PLATFORM_FRAME =
       Pattern.compile(
           "^\\s+at (java\\.base/|io\\.netty\\.|io\\.vertx\\.core\\.|org\\.springframework\\.)");

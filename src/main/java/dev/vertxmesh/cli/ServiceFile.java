@@ -183,7 +183,10 @@ final class ServiceFile {
     return entries;
   }
 
-  /** An implausible key is not quoted, because it may be a misplaced secret. */
+  /**
+   * Builds the error for an unknown key. An implausible key is not quoted, because it may be a
+   * misplaced secret.
+   */
   private static String unknown(String name, List<String> keys, String owner) {
     if (!name.matches("[A-Za-z_. -]{1,30}")) {
       return "%s has no such key; it takes %s".formatted(owner, String.join(", ", keys));
@@ -299,7 +302,7 @@ final class ServiceFile {
     request.mergeIn(field, 2);
   }
 
-  /** Applies the rules of the request, which name its fields. */
+  /** Validates the request. An error names the YAML key instead of the request's field. */
   private static void check(Entry entry, JsonObject request) {
     try {
       read(DeployService.class, Json.encode(request, false));
@@ -436,7 +439,10 @@ final class ServiceFile {
     return variables;
   }
 
-  /** An export that has failed leaves an empty file, which would remove all its variables. */
+  /**
+   * Parses an env file, and rejects an empty one: a failed export leaves an empty file, which would
+   * remove all its variables.
+   */
   private static Map<String, String> envFile(String text) {
     if (text.isBlank()) {
       throw new IllegalArgumentException(
@@ -445,7 +451,9 @@ final class ServiceFile {
     return EnvFile.parse(text);
   }
 
-  /** Takes NAME: value, or a list of NAME=value. A name alone has its value from the shell. */
+  /**
+   * Reads a mapping, or a list of NAME=value. A name without a value takes it from the environment.
+   */
   private JsonObject variables(Entry entry) {
     JsonObject variables = new JsonObject();
     for (Entry variable : declared(entry)) {
@@ -521,7 +529,10 @@ final class ServiceFile {
     return value == null ? new JsonObject() : (JsonObject) value;
   }
 
-  /** A plain scalar is a number, a boolean or null only in its usual form: 01234 stays a text. */
+  /**
+   * Converts YAML to JSON. A plain scalar is a number, a boolean or null only in its usual form:
+   * 01234 stays a text.
+   */
   private static Object json(YamlNode node) {
     if (node instanceof Entries mapping) {
       Map<String, Object> fields = new LinkedHashMap<>();

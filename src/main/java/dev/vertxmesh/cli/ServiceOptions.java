@@ -56,7 +56,8 @@ final class ServiceOptions extends OptionFlags {
     @Override
     public boolean preprocess(
         Stack<String> words, CommandSpec command, ArgSpec option, Map<String, Object> info) {
-      // The next word is the last of the stack. A leading -- ends the options, as it always did.
+      // The next argument is at the end of the stack. A leading -- only ends the options, as in
+      // earlier releases.
       int separator = words.lastIndexOf("--");
       if (separator >= 0 && separator < words.size() - 1) {
         List<String> given = new ArrayList<>(words.subList(0, separator));

@@ -89,13 +89,16 @@ record ServiceReport(ClientCommand command, JsonObject details) {
     return rows;
   }
 
-  /** A service that is scaled to zero still lists one rank. */
+  /**
+   * Whether the service has this rank. One that is scaled to zero has none, although its details
+   * still list one.
+   */
   private boolean isListed(int rank) {
     return desired().getInteger("ranks", -1) != 0
         && find(details, "ranks", rank, "status").isPresent();
   }
 
-  /** A field of the first row in that list that is about this rank. */
+  /** Returns a field of the first row in {@code list} that covers {@code rank}. */
   private static Optional<String> find(JsonObject json, String list, int rank, String field) {
     return Json.rows(json, list).stream()
         .filter(row -> Ranks.parse(row.getString("ranks")).contains(rank))
@@ -223,7 +226,9 @@ record ServiceReport(ClientCommand command, JsonObject details) {
     }
   }
 
-  /** A repeated event is one row, at the time of its last occurrence. */
+  /**
+   * Prints the latest events. Consecutive repetitions share one row, with the time of the last one.
+   */
   private void printEvents() {
     List<JsonObject> rows = new ArrayList<>();
     for (JsonObject event : Json.rows(details, "events")) {

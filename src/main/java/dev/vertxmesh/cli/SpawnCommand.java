@@ -51,7 +51,10 @@ final class SpawnCommand {
   }
 
   private abstract static class SpawnsMesh extends ClientCommand {
-    /** Starting JVMs on a busy machine takes long; the host gives up before that. */
+    /**
+     * The client's timeout. It is long, because JVMs start slowly on a busy machine; the host times
+     * out first.
+     */
     private static final Duration LIMIT = Duration.ofMinutes(10);
 
     @Parameters(index = "0", description = "The name of the new mesh.")

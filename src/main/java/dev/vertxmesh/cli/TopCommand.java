@@ -179,7 +179,10 @@ final class TopCommand extends ClientCommand {
     return lines;
   }
 
-  /** Both meshes of a clustered service report the crash of a JVM. */
+  /**
+   * Whether an event comes from the other mesh of a listed service. The proc mesh and the actor
+   * mesh of a clustered service both report the crash of a JVM.
+   */
   private static boolean isRepeated(JsonObject event, Map<String, JsonObject> services) {
     String mesh = event.getString("mesh", "");
     JsonObject service = services.get(ServiceMessages.serviceOf(mesh));

@@ -77,11 +77,14 @@ final class UpCommand extends MeshCommand.NodeCommand {
         .onSuccess(gone -> Runtime.getRuntime().halt(ExitCode.FAILED.number()));
   }
 
-  /** The same command again; absent if no launcher has started this JVM. */
+  /**
+   * Returns the command that starts this host again after a reload; empty if the launcher script
+   * did not start this JVM.
+   */
   private Optional<Successor> successor(HostNode node, Settings settings) {
     List<String> arguments =
         new ArrayList<>(spec.root().commandLine().getParseResult().originalArgs());
-    // A host without a name takes the first free one, but must return with the one that it has.
+    // An unnamed host takes the first free name, but must keep its name across a reload.
     if (host == null && settings.get(MeshSettings.HOST_NAME).isEmpty()) {
       arguments.add("--host=" + node.name());
     }

@@ -62,7 +62,7 @@ record VerdictText(JsonObject version, Optional<JsonObject> before) {
     return verdict().getString("result", "").equals("worse");
   }
 
-  /** A few words; empty if the version was not compared. */
+  /** Summarizes the verdict in a few words; empty if the version was not compared. */
   String summary() {
     Stream<String> watch =
         Stream.ofNullable(version.getLong("watch-ms"))
@@ -97,7 +97,7 @@ record VerdictText(JsonObject version, Optional<JsonObject> before) {
     return "Rolled back " + service + " to " + target + ": the new version is worse.";
   }
 
-  /** The findings, under the two versions. */
+  /** Formats the findings as a table with one column for each of the two versions. */
   List<String> table() {
     List<List<String>> rows = new ArrayList<>(List.of(titles()));
     for (JsonObject finding : Json.rows(verdict(), "findings")) {
@@ -114,7 +114,10 @@ record VerdictText(JsonObject version, Optional<JsonObject> before) {
     return row.get(column) + " ".repeat(width + GAP - row.get(column).length());
   }
 
-  /** The releases in the jars' names if they differ, and otherwise the numbers of the versions. */
+  /**
+   * Returns the column titles: the release numbers in the jar names if they differ, or else the
+   * version numbers.
+   */
   private List<String> titles() {
     Optional<String> old = before.flatMap(VerdictText::release);
     Optional<String> next = release(version);

@@ -73,7 +73,7 @@ sealed interface YamlNode {
     private static final int MAX_DEPTH = 32;
     private static final int MAX_SIZE = 4_000_000;
 
-    /** What a value counts towards the size, beside its text. */
+    /** The size that each value adds to the document's expanded size, in addition to its text. */
     private static final int VALUE_SIZE = 20;
 
     private static final String MERGE = "<<";
@@ -100,7 +100,10 @@ sealed interface YamlNode {
       events = new Parse(settings).parseString(text).iterator();
     }
 
-    /** Browsers and word processors leave no-break spaces. Quoted texts and blocks keep theirs. */
+    /**
+     * Replaces the no-break spaces that browsers and word processors leave, except in quoted
+     * strings and block scalars.
+     */
     private static String withPlainBlanks(String given) {
       StringBuilder plain = new StringBuilder();
       int block = Integer.MAX_VALUE;

@@ -35,7 +35,7 @@ final class AccessCheck {
 
   private final String token;
 
-  /** Blocks, if a file has the token. */
+  /** Creates the check. Blocks if the token is read from a file. */
   AccessCheck(Settings settings) {
     this.settings = settings;
     this.token = token(settings);

@@ -178,7 +178,7 @@ public class ApiServer extends VerticleBase {
     return url;
   }
 
-  /** The cluster that it shows; tests replace it. */
+  /** Creates the server's access to the cluster; tests override this method. */
   Cluster connect() {
     MeshOptions options = new MeshOptions();
     settings.explicit().forEach(options::set);
@@ -236,7 +236,10 @@ public class ApiServer extends VerticleBase {
     events = new EventStream(vertx, cluster, host, streams);
   }
 
-  /** A host also works without its API. */
+  /**
+   * Serves a host's API on its socket and, if enabled, over TCP. Failures are only logged, because
+   * a host also works without its API.
+   */
   private Future<Void> serveHost(String host) {
     Future<Void> local =
         bind(host)
@@ -254,7 +257,10 @@ public class ApiServer extends VerticleBase {
         : local;
   }
 
-  /** May fail once if another host has just removed the empty directory. */
+  /**
+   * Listens on the host's Unix-domain socket. May fail once if another host has just removed the
+   * empty directory.
+   */
   private Future<Void> bind(String host) {
     return vertx
         .executeBlocking(() -> ApiSocket.prepare(cluster.name(), host), false)
@@ -366,7 +372,7 @@ public class ApiServer extends VerticleBase {
     return router;
   }
 
-  /** HEAD is GET whose body is not sent. */
+  /** Answers a HEAD request like a GET, but without the body. */
   private static void answerWithoutBody(RoutingContext request) {
     request.put(SseResponse.WITHOUT_BODY, true);
     reroute(request, request.request().path());

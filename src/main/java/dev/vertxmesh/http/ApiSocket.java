@@ -23,16 +23,19 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Where the hosts of this machine serve the HTTP API for their own user: {@code
- * api/<cluster>/<host>.sock} in the {@linkplain UserDirectory#in directory of that user}, which
- * nobody else can enter. Blocks.
+ * Locates the Unix-domain sockets on which the hosts of this machine serve the HTTP API for their
+ * own user: {@code api/<cluster>/<host>.sock} in the {@linkplain UserDirectory#in directory of that
+ * user}, which nobody else can enter. Blocks.
  */
 public final class ApiSocket {
 
   private static final String DIRECTORY = "api";
   private static final String SUFFIX = ".sock";
 
-  /** Systems allow 104 or 108 bytes, including the terminating NUL. */
+  /**
+   * The maximum length of a socket path. Systems allow 104 or 108 bytes, including the terminating
+   * NUL.
+   */
   private static final int MAX_PATH_BYTES = 103;
 
   private static final int MIN_NAME_LENGTH = 10;
@@ -91,7 +94,10 @@ public final class ApiSocket {
         .toList();
   }
 
-  /** A process may have its own mount namespace, which is visible under {@code /proc/<pid>}. */
+  /**
+   * Finds this user's socket directories that are in use anywhere on the machine. A process may
+   * have its own mount namespace, which is visible under {@code /proc/<pid>}.
+   */
   private static Collection<Path> otherDirectories() {
     Map<Object, Path> found = new LinkedHashMap<>();
     try {
@@ -163,7 +169,9 @@ public final class ApiSocket {
     return start.substring(0, kept) + hash;
   }
 
-  /** Allows for shortened names, whose length depends on the directory. */
+  /**
+   * Whether a file has this name or a shortened form of it, whose length depends on the directory.
+   */
   private static boolean isNamed(Path file, String name) {
     String found = file.getFileName().toString();
     return found.equals(name) || found.endsWith(hash(name));
@@ -181,7 +189,10 @@ public final class ApiSocket {
     }
   }
 
-  /** Removes the socket if no host has served it for a while: a new host may not listen yet. */
+  /**
+   * Whether a host accepts connections on the socket. A refusing socket is removed only if it is
+   * old, because a new host may not listen yet.
+   */
   private static boolean accepts(Path socket) {
     try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
       return channel.connect(UnixDomainSocketAddress.of(socket));

@@ -91,7 +91,7 @@ class Cluster {
   private final EventBusClient client;
   private final OlderTrafficHosts traffic;
 
-  /** Something that a client follows; {@code ended} fails if its source was lost. */
+  /** A stream that a client follows; {@code ended} fails if its source was lost. */
   record Followed(Future<Void> ended, Runnable cancel) {}
 
   Cluster(Vertx vertx, Mesh mesh) {
@@ -152,7 +152,7 @@ class Cluster {
     return mesh.list();
   }
 
-  /** The mesh of that name, or the one that has the replicas of such a service. */
+  /** Finds a mesh by name. The name of a service finds the mesh of its replicas. */
   final Future<MeshRecord> mesh(String name) {
     return meshes()
         .map(meshes -> Service.resolve(name, meshes).orElseThrow(() -> unknown(name, meshes)));
@@ -198,7 +198,10 @@ class Cluster {
                 Stream.concat(Stream.concat(placed, listed), more), of.serviceName().isPresent()));
   }
 
-  /** Only its host knows a replacement that is not ready yet. */
+  /**
+   * Returns the ids of a mesh's starting procs. Until a replacement is ready, only its host knows
+   * it.
+   */
   private static Stream<String> starting(String mesh, Stream<HostState.Proc> procs) {
     return procs
         .filter(proc -> proc.mesh().equals(mesh) && proc.status() == Status.INITIALIZING)
@@ -235,7 +238,10 @@ class Cluster {
                     client.ask(to, Action.DESCRIBE_PROC, question, ProcState.class, PROC_TIMEOUT)));
   }
 
-  /** Distinguishes a service from an earlier one of the same name; costs no request. */
+  /**
+   * Returns the cached epoch of a service, which distinguishes it from an earlier service of the
+   * same name.
+   */
   long epochOf(String service) {
     String procs = ServiceMessages.procMesh(service);
     return Registry.of(vertx).meshes().cached().stream()
@@ -323,7 +329,10 @@ class Cluster {
     }
   }
 
-  /** The procs whose logs are those of a mesh or of one rank; or the proc of that name. */
+  /**
+   * Returns the procs that hold the logs of a mesh, or of one rank. If no mesh has this name, it is
+   * tried as a proc id.
+   */
   Future<List<String>> logs(String name, OptionalInt rank) {
     return mesh(name)
         .compose(listed -> mesh.find(name))
@@ -431,7 +440,10 @@ class Cluster {
         .compose(new ControllerClient(vertx)::roll);
   }
 
-  /** A handle does not suffice for a service: an older controller commands only its own mesh. */
+  /**
+   * Runs a command on the service or the mesh of that name. A service is not commanded through a
+   * mesh handle, because an older controller applies a command only to its own mesh.
+   */
   private Future<MeshState> command(
       String name,
       Function<Service, Future<MeshState>> ofService,
@@ -534,7 +546,10 @@ class Cluster {
         host.address(), Action.DESCRIBE_HOST, new JsonObject(), HostState.class, timeout);
   }
 
-  /** Completes once the host has checked the installed version, and is about to stop. */
+  /**
+   * Reloads a host. Completes once the host has checked the installed version, and is about to
+   * stop.
+   */
   Future<Reloading> reload(HostRecord host, String reason) {
     return client
         .ask(

@@ -36,7 +36,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The values of the library as JSON; {@code openapi.json} has the schemas. */
+/**
+ * Converts the library's values to the JSON of the HTTP API; {@code openapi.json} has the schemas.
+ */
 final class ClusterJson {
 
   private static final String RANKS = "ranks";
@@ -67,7 +69,10 @@ final class ClusterJson {
         .put("java", new JsonArray(host.java().stream().filter(one -> one > 0).toList()));
   }
 
-  /** The pid and the start time distinguish the exiting run from its successor. */
+  /**
+   * Describes a reload that has begun. The pid and the start time distinguish the exiting run from
+   * its successor.
+   */
   static JsonObject reloading(HostRecord host, Reloading begun) {
     return new JsonObject()
         .put("host", host.name())
@@ -120,7 +125,7 @@ final class ClusterJson {
     return json;
   }
 
-  /** Omits the events, and the leases, which change constantly. */
+  /** Describes a mesh without its events, and without its leases, which change constantly. */
   static JsonObject meshWithoutEvents(MeshRecord mesh, MeshState state, List<Backlog> behind) {
     MeshSummary summary =
         mesh.isService() || mesh.isStandalone()
@@ -183,7 +188,7 @@ final class ClusterJson {
     return json;
   }
 
-  /** The events of a service speak of replicas. */
+  /** Describes an event. For a service, the sentence refers to replicas instead of ranks. */
   static JsonObject event(MeshRecord mesh, MeshEvent event) {
     Optional<ServiceText> service = mesh.serviceName().map(ServiceText::new);
     Cause cause = event.cause();
@@ -227,7 +232,7 @@ final class ClusterJson {
     return json;
   }
 
-  /** One rank, where it runs or ran, and how it ended last. */
+  /** Describes one rank: where it runs or ran, and how it last terminated. */
   static JsonObject rank(
       MeshRecord mesh, MeshState state, List<ProcRecord> procs, List<MeshEvent> events, int rank) {
     String agent =
@@ -255,7 +260,10 @@ final class ClusterJson {
     return event.concerns(Ranks.of(rank)) && (event.isEnd() || event.kind() == Kind.ENDED);
   }
 
-  /** An exited proc is no longer listed, so its host is taken from the exit evidence. */
+  /**
+   * Returns the host of a proc. An exited proc is no longer listed, so its host is taken from the
+   * exit evidence.
+   */
   private static String host(List<ProcRecord> procs, String proc, Optional<MeshEvent> last) {
     return procs.stream()
         .filter(each -> each.id().equals(proc))

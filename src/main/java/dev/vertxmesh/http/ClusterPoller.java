@@ -129,7 +129,10 @@ final class ClusterPoller {
     }
   }
 
-  /** For hosts and procs, whose names are in the field {@code type}. */
+  /**
+   * Reports the changes in a list of hosts or procs. {@code type} is also the field that holds each
+   * row's name.
+   */
   private Map<String, JsonObject> compare(
       String type, Map<String, JsonObject> before, List<JsonObject> rows) {
     return compare(
@@ -164,7 +167,9 @@ final class ClusterPoller {
     }
   }
 
-  /** A mesh that is spawned again under the same name counts as a new mesh. */
+  /**
+   * Starts watching a mesh. A mesh that is spawned again under the same name counts as a new mesh.
+   */
   private void watch(MeshRecord mesh) {
     WatchedMesh known = watched.get(mesh.name());
     if (known == null || !known.mesh.startedAt().equals(mesh.startedAt())) {
@@ -185,10 +190,10 @@ final class ClusterPoller {
 
   private final class WatchedMesh {
 
-    /** Whether clients know already what has happened to the mesh before. */
+    /** Whether the clients already know the mesh's past events. */
     private final boolean pastIsKnown;
 
-    /** Completed once it is subscribed, or cannot be. */
+    /** Completes once the subscription has succeeded or failed. */
     private final Promise<Void> begun = Promise.promise();
 
     private final Set<String> reported = new LinkedHashSet<>();
@@ -244,7 +249,10 @@ final class ClusterPoller {
       followed.onComplete(heard -> begun.tryComplete());
     }
 
-    /** A new subscription replays past events. */
+    /**
+     * Reports an event unless it was already reported, because a new subscription replays past
+     * events.
+     */
     private void onEvent(MeshEvent event) {
       if (!over && reported.add(key(event))) {
         if (reported.size() > MAX_REMEMBERED_EVENTS) {

@@ -16,7 +16,10 @@ import java.util.concurrent.TimeUnit;
 /** Streams cluster events to all clients. Nothing is polled while there are no clients. */
 final class EventStream {
 
-  /** A controller that does not answer must not delay the events of other meshes. */
+  /**
+   * Limits the wait for polling to start, so that an unresponsive controller does not delay the
+   * events of other meshes.
+   */
   private static final long START_TIMEOUT_MS = 3000;
 
   private final Vertx vertx;

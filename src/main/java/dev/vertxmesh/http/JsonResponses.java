@@ -15,7 +15,10 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers requests in JSON, within bounds; every problem has the same form. */
+/**
+ * Sends JSON responses, with limits on concurrent requests and their duration. All errors have the
+ * same format.
+ */
 final class JsonResponses {
 
   private static final Logger LOG = LoggerFactory.getLogger(JsonResponses.class);

@@ -60,7 +60,7 @@ final class MeshDetails {
         .map(json);
   }
 
-  /** A service's versions and rolling updates are those of its proc mesh. */
+  /** Adds the details of a service. Its versions and rolling updates are those of its proc mesh. */
   private Future<?> addService(JsonObject json, MeshRecord mesh, MeshState actors) {
     if (mesh.isStandalone()) {
       return addOptions(json, mesh.name());
@@ -154,7 +154,7 @@ final class MeshDetails {
         });
   }
 
-  /** Takes a second sample if there is no recent one. */
+  /** Returns the current traffic rates. Takes a second sample if there is no recent one. */
   private Future<Reading> rates(MeshRecord mesh, MeshState state, Map<String, Traffic> byProc) {
     return meter
         .record(mesh.name(), byProc, Ticker.system().now())

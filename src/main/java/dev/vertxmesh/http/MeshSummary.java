@@ -41,7 +41,10 @@ record MeshSummary(String state, String sentence) {
     return of(mesh, mesh.kind().text());
   }
 
-  /** Ranks are also pending during their first start, which must not count as a restart. */
+  /**
+   * Returns the ranks that are starting for the first time. They are pending too, but must not
+   * count as restarting.
+   */
   private static Ranks firstStarts(MeshState mesh) {
     boolean hasRestarted = mesh.restarts().filter(restarts -> restarts.recent() > 0).isPresent();
     return mesh.statuses().stream()
@@ -73,7 +76,10 @@ record MeshSummary(String state, String sentence) {
             + mesh.roll().map(roll -> "; " + roll.message()).orElse(""));
   }
 
-  /** An extent has at least one rank. */
+  /**
+   * Whether the mesh is scaled to zero. Its extent cannot show that, because it always has at least
+   * one rank.
+   */
   static boolean isScaledToZero(MeshState state) {
     return state.status() == Status.STOPPED
         && state.message().isEmpty()

@@ -18,7 +18,8 @@ import java.util.function.Supplier;
 
 /**
  * Makes each replica of this host a Prometheus target of its own: lists them for HTTP service
- * discovery, and relays their metrics. Nothing of a request reaches the application.
+ * discovery, and relays their metrics. No part of the client's request is forwarded to the
+ * application.
  */
 public final class MetricsRelay {
 
@@ -50,7 +51,10 @@ public final class MetricsRelay {
         .onFailure(request::fail);
   }
 
-  /** The proc is the instance, so that an old and a new JVM of one replica never share a series. */
+  /**
+   * Builds a Prometheus target group. Its instance label is the proc id, so that the old and the
+   * new JVM of a replica never share a series.
+   */
   private static JsonObject group(Target target, HttpServerRequest request) {
     JsonObject labels =
         new JsonObject()
@@ -84,13 +88,19 @@ public final class MetricsRelay {
                         .formatted(proc)));
   }
 
-  /** Concurrent requests share one scrape, which bounds the load on the application. */
+  /**
+   * Scrapes a replica. Concurrent requests share one scrape, which bounds the load on the
+   * application.
+   */
   private Future<ApplicationMetrics> scrape(Target target) {
     Future<ApplicationMetrics> scrape = running.computeIfAbsent(target, scraper);
     return scrape.andThen(done -> running.remove(target, scrape));
   }
 
-  /** The application cannot choose another type, such as HTML on the origin of the dashboard. */
+  /**
+   * Sends the scraped metrics. The application cannot choose an arbitrary content type, so it
+   * cannot serve HTML on the dashboard's origin.
+   */
   private static Future<Void> expose(RoutingContext request, ApplicationMetrics metrics) {
     if (metrics.failure().isPresent()) {
       throw Kind.SERVICE_UNAVAILABLE.because(

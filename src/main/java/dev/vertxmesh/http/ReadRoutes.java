@@ -190,7 +190,10 @@ record ReadRoutes(
                     .compose(Future::failedFuture));
   }
 
-  /** Without its controller, all that is known about an owned mesh is when it expires. */
+  /**
+   * Adds the keepalive's remaining time to an error. Nothing else is known about an owned mesh
+   * whose controller does not answer.
+   */
   private static Throwable withExpiry(Throwable failure, Duration left) {
     HttpProblem problem = HttpProblem.of(failure);
     String message =
@@ -304,7 +307,10 @@ record ReadRoutes(
     return query.text("since").map(given -> query.anyDuration("since", Duration.ZERO));
   }
 
-  /** Hosts remember exits even after the service has been removed. */
+  /**
+   * Lists the exited replicas of a service. Hosts remember exits even after the service has been
+   * removed.
+   */
   private Future<JsonObject> exits(RoutingContext request) {
     ListExits question = new ListExits(request.pathParam("service"));
     List<ReplicaExit> exits = new ArrayList<>();

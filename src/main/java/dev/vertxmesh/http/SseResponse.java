@@ -19,7 +19,7 @@ final class SseResponse {
   private static final int MAX_QUEUED_BYTES = 8 * 1024 * 1024;
   private static final long HEARTBEAT_MS = 5000;
 
-  /** Clients ignore it. */
+  /** An SSE comment that keeps the connection alive. Clients ignore it. */
   static final Buffer HEARTBEAT = Buffer.buffer(":\n\n");
 
   /** Marks a HEAD request. */

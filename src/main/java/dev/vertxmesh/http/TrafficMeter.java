@@ -22,7 +22,7 @@ final class TrafficMeter {
 
   private static final Duration MAX_WINDOW = Duration.ofSeconds(15);
 
-  /** By mesh, oldest first. */
+  /** The samples of each mesh, oldest first. */
   private final Map<String, List<Sample>> samples = new HashMap<>();
 
   private record Sample(Duration time, Map<String, Served> byProc, Optional<Reading> reading) {

@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches the traffic history of a service from its controller. While that does not answer, as
- * during a failover, each request samples the replicas from here. Used on one context.
+ * Fetches the traffic history of a service from its controller. While the controller does not
+ * answer, as during a failover, each request samples the replicas from this node. Used on one
+ * context.
  */
 final class TrafficRecorder {
 

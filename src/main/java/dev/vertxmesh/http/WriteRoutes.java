@@ -43,7 +43,10 @@ record WriteRoutes(
   /** The default deadline. */
   private static final Duration DEADLINE = Duration.ofSeconds(10);
 
-  /** Allows for a stop, and for the start of a JVM on a busy machine. */
+  /**
+   * The default deadline of a restart. It allows for a stop, and for the start of a JVM on a busy
+   * machine.
+   */
   private static final Duration RESTART_DEADLINE = Duration.ofMinutes(1);
 
   private static final Duration SPAWN_TIMEOUT = Duration.ofMinutes(5);
@@ -125,7 +128,10 @@ record WriteRoutes(
                 }));
   }
 
-  /** curl sends a form content type by default, which would make Vert.x apply its form limits. */
+  /**
+   * Ignores the request's content type. By default curl sends that of a form, which would make
+   * Vert.x apply its form limits.
+   */
   private static void ignoreType(RoutingContext request) {
     request.request().headers().remove(HttpHeaders.CONTENT_TYPE);
     request.next();
@@ -156,7 +162,10 @@ record WriteRoutes(
     return cluster.deploy(deployment).map(Json::toJson);
   }
 
-  /** Hosts of earlier releases are always eligible, and do not know the request. */
+  /**
+   * Makes all hosts eligible for ranks again. Hosts of earlier releases are skipped: they are
+   * always eligible, and do not support the request.
+   */
   private Future<JsonObject> rebalance(RoutingContext request) {
     Parameters.ofBody(request);
     request.put(ORDER, "rebalancing");
@@ -190,7 +199,7 @@ record WriteRoutes(
     return warnings;
   }
 
-  /** Answered once the new ranks run, or the surplus ranks have stopped. */
+  /** Scales a mesh, and responds once the new ranks run, or the surplus ranks have stopped. */
   private Future<JsonObject> scale(RoutingContext request) {
     Parameters body = Parameters.ofBody(request, "dimension", "size", "reason");
     String mesh = request.pathParam("mesh");
@@ -217,7 +226,10 @@ record WriteRoutes(
     return found.serviceName().equals(Optional.of(name));
   }
 
-  /** A controller answers at the deadline, even if the added ranks do not run yet. */
+  /**
+   * Fails if the added ranks do not run yet, because a controller answers at the deadline even
+   * then.
+   */
   private static MeshState requireStarted(MeshRecord before, MeshState after) {
     Ranks late =
         Ranks.range(0, after.extent().ranks())
@@ -243,7 +255,10 @@ record WriteRoutes(
           body.text("deadline").map(given -> body.duration("deadline", DEADLINE)));
     }
 
-    /** A service has timeouts of its own, which take the place of a default. */
+    /**
+     * Returns the requested deadline, or else the default for a mesh. A service gets no default,
+     * because it has its own timeouts.
+     */
     Optional<Duration> deadline(MeshRecord found, Duration ofMesh) {
       return isService(mesh, found) ? deadline : Optional.of(deadline.orElse(ofMesh));
     }
@@ -254,7 +269,10 @@ record WriteRoutes(
     }
   }
 
-  /** Creates the handler of such a request, which passes it to {@code change} with its mesh. */
+  /**
+   * Creates the handler of a stop, kill or restart request, which passes it to {@code change} with
+   * its mesh.
+   */
   private Function<RoutingContext, Future<JsonObject>> order(
       String verb, String done, BiFunction<RankCommand, MeshRecord, Future<JsonObject>> change) {
     return request -> {
@@ -283,7 +301,9 @@ record WriteRoutes(
         .map(state -> warnings(state).put("away", ranks.minus(state.running()).toString()));
   }
 
-  /** Answered once all ranks have the new version, or after the deadline. */
+  /**
+   * Runs a rolling update, and responds once all ranks have the new version, or after the deadline.
+   */
   private Future<JsonObject> roll(RoutingContext request) {
     String mesh = request.pathParam("mesh");
     RollMesh order = Json.read(RollMesh.class, Parameters.body(request).put("mesh", mesh));
@@ -326,7 +346,7 @@ record WriteRoutes(
     return given.isEmpty() ? all : given;
   }
 
-  /** The replicas of a service are killed with their JVMs. */
+  /** Kills ranks. The replicas of a service are killed with their JVMs. */
   private Future<JsonObject> kill(RankCommand order, MeshRecord found) {
     Ranks ranks = ranks(found, order.ranks());
     String mesh = found.serviceName().map(ServiceMessages::procMesh).orElse(found.name());

@@ -30,7 +30,9 @@ final class ChatPayload {
     return message;
   }
 
-  /** Leaves out whole lines, so that no quotation is left open. */
+  /**
+   * Truncates a text to Discord's limit. It drops whole lines, so that no quotation is left open.
+   */
   private static String firstLines(String text) {
     if (text.length() <= DISCORD_LIMIT) {
       return text;
@@ -39,7 +41,7 @@ final class ChatPayload {
     return text.substring(0, end < 0 ? DISCORD_LIMIT - 2 : end) + "\n…";
   }
 
-  /** An Adaptive Card has no markup for code, and needs a block for each line. */
+  /** Builds an Adaptive Card, which has no markup for code and needs a block for each line. */
   private static JsonObject card(String text) {
     JsonArray blocks = new JsonArray();
     text.replace("`", "")

@@ -11,16 +11,17 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * What the cluster has reported, as JSON in the memory of its hosts.
+ * Records which changes the cluster has already posted to the webhook, as JSON in a clustered map.
  *
  * @param quorum whether a majority confirms this host; each side of a partition has its own map
  */
 record Ledger(Vertx vertx, Supplier<Future<Boolean>> quorum) {
-  /** The number is the format of the records. */
+  /** The name of the map. Its number is the format version of the records. */
   private static final String MAP = "mesh.reported.1";
 
   /**
-   * Reads a record, then compares, then replaces the record unless another host has meanwhile.
+   * Reads a record, passes it to {@code compare}, and stores the result unless another host has
+   * changed the record meanwhile.
    *
    * @return the changes that this host has to send; empty if the record could not be replaced
    */

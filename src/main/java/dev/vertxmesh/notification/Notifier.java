@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Looks for changes of state once a second, and posts those that no other host has. */
+/** Looks for changes of state once a second, and posts those that no other host has posted. */
 public final class Notifier extends VerticleBase {
 
   private static final Logger LOG = LoggerFactory.getLogger(Notifier.class);
@@ -114,7 +114,10 @@ public final class Notifier extends VerticleBase {
     }
   }
 
-  /** Skips a turn while the last one waits, so that nothing piles up behind a slow cluster. */
+  /**
+   * Runs {@code work} unless the previous run for {@code key} is unfinished, so that work does not
+   * pile up behind a slow cluster.
+   */
   private void once(String key, Supplier<Future<?>> work) {
     if (busy.add(key)) {
       Future.succeededFuture()
@@ -152,7 +155,10 @@ public final class Notifier extends VerticleBase {
                     .forEach(service -> once(key(service), () -> checkService(service))));
   }
 
-  /** A service that is created again has another epoch, and begins anew. */
+  /**
+   * Returns the ledger key of a service. It includes the epoch, so a service that is created again
+   * gets a new record.
+   */
   private static String key(Service service) {
     return "service " + service.name() + " " + service.procs().epoch();
   }

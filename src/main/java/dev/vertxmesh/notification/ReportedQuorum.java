@@ -18,11 +18,14 @@ record ReportedQuorum(Phase phase, Duration since) {
 
   static final ReportedQuorum INITIAL = new ReportedQuorum(Phase.QUIET, Duration.ZERO);
 
-  /** Hosts lose their quorum, and see others as unreachable, a few heartbeats apart. */
+  /**
+   * How long the hosts' views may take to settle. Hosts lose their quorum, and see others as
+   * unreachable, a few heartbeats apart.
+   */
   private static final Duration SETTLING = Duration.ofSeconds(5);
 
   enum Phase {
-    /** It has not had quorum yet, or another host reports the loss. */
+    /** This host has not had quorum yet, or another host reports the loss. */
     QUIET,
     HELD,
     LOST,

@@ -28,12 +28,18 @@ record ReportedService(
 
   private static final int CRASHES = 3;
 
-  /** Longer than three turns of the longest back-off. */
+  /**
+   * The period in which repeated crashes count as a crash loop. It covers three turns of the
+   * longest back-off.
+   */
   private static final Duration CRASH_WINDOW = Duration.ofMinutes(3);
 
   private static final Duration RECOVERY = Duration.ofSeconds(10);
 
-  /** Restarts back off for up to a minute, and a new controller has to judge the health again. */
+  /**
+   * How long a service must stay healthy to count as recovered after a crash loop or a failover.
+   * Restarts back off for up to a minute, and a new controller has to judge the health again.
+   */
   private static final Duration SLOW_RECOVERY = Duration.ofMinutes(1);
 
   private static final String CURRENT = "current";
@@ -46,7 +52,7 @@ record ReportedService(
   /**
    * The problems that were reported.
    *
-   * @param takeovers of the service, when a problem was last seen
+   * @param takeovers the service's failover count when a problem was last seen
    * @param quietSince since when all replicas have been ready and healthy
    */
   record Alarm(List<Event> events, long takeovers, Optional<Instant> quietSince) {}
@@ -112,7 +118,10 @@ record ReportedService(
     return new ReportedService(outcomes, changes.isEmpty() ? since : now, alarm, beforeUpdate);
   }
 
-  /** The first version is current before it has started, and a rollback is listed as it begins. */
+  /**
+   * Whether a version's outcome is ready to be reported. The first version is listed as current
+   * before it has started, and a rollback is listed as soon as it begins.
+   */
   private static boolean isSettled(ServiceState service, VersionSummary version, String before) {
     return switch (version.outcome()) {
       case CURRENT -> version.number() > 1 || !before.isEmpty() || service.hasStarted();
@@ -213,7 +222,10 @@ record ReportedService(
         .or(() -> Optional.of(now));
   }
 
-  /** The latest crash of a replica that keeps crashing. Those of an update end in its rollback. */
+  /**
+   * The latest crash of a replica that keeps crashing. Crashes during an update are ignored,
+   * because they lead to its rollback.
+   */
   private Optional<MeshEvent> crashLoop(ServiceState service, Instant now) {
     if (service.isRolling()) {
       return Optional.empty();

@@ -45,14 +45,17 @@ record ServiceState(
     return procs.roll().filter(MeshState.Roll::underWay).isPresent();
   }
 
-  /** Whether all replicas that should run do. */
+  /** Whether all desired replicas are running. */
   boolean isReady() {
     boolean lacksActors = clustered && actors.isEmpty();
     return desired()
         .allMatch(one -> one.ready() >= one.ranks() && (!lacksActors || one.ranks() == 0));
   }
 
-  /** A new service has no replicas until its migration has run. */
+  /**
+   * Whether the service is ready with at least one replica. A new service has none until its
+   * before-update task has run.
+   */
   boolean hasStarted() {
     return isReady() && desired().allMatch(one -> one.ready() > 0);
   }

@@ -51,7 +51,10 @@ final class Webhook {
   private final Duration firstRetry;
   private final Deque<JsonObject> queue = new ArrayDeque<>();
 
-  /** Created in the background, because that loads the trust store. Its threads are daemons. */
+  /**
+   * The client is created in the background, because it loads the trust store. Its threads are
+   * daemons.
+   */
   private final CompletableFuture<HttpClient> client;
 
   private long timer = Scheduler.NO_TIMER;
@@ -61,8 +64,8 @@ final class Webhook {
   /**
    * Creates a webhook with an empty queue.
    *
-   * @param timeout of one attempt
-   * @param firstRetry doubles with each further attempt
+   * @param timeout the timeout of one attempt
+   * @param firstRetry the delay before the first retry, which doubles with each further attempt
    */
   Webhook(
       URI url,
@@ -156,7 +159,9 @@ final class Webhook {
     return request.build();
   }
 
-  /** The body is not read: the timeout does not cover it. */
+  /**
+   * Reads the status and Retry-After. The body is discarded, because the timeout does not cover it.
+   */
   private static Answer answer(HttpResponse<InputStream> response) {
     try {
       response.body().close();
