@@ -99,7 +99,7 @@ public final class ApplicationJar {
     return elements;
   }
 
-  /** Returns it without the libraries that its manifest names as {@code Class-Path}. */
+  /** Returns this jar without the libraries that its manifest names as {@code Class-Path}. */
   public ApplicationJar withoutLibraries() throws IOException {
     return inner.equals(elements) ? this : new ApplicationJar(file, inner, List.of());
   }
@@ -125,7 +125,10 @@ public final class ApplicationJar {
     return options;
   }
 
-  /** A URL, because the name alone would find the file of an application that embeds the host. */
+  /**
+   * Returns the URL of the jar's Logback configuration. A resource name alone would find the file
+   * of an application that embeds the host.
+   */
   private String loggingConfiguration() throws IOException {
     for (Path element : elements) {
       if (list(element).contains(LOGBACK)) {
@@ -223,7 +226,10 @@ public final class ApplicationJar {
     return before;
   }
 
-  /** A shaded jar also copies the platform's resources, which is no reason to precede it. */
+  /**
+   * Whether this jar must precede {@code element} because both have files of the same name. The
+   * resources of a platform library do not count, because every shaded jar copies them.
+   */
   private static boolean overrides(List<String> names, Path element) throws IOException {
     try (ZipFile zip = openIfJar(element)) {
       if (zip == null) {

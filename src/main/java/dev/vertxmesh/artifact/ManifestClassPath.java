@@ -20,9 +20,9 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Takes the files that a manifest names as its {@code Class-Path} to the hosts. They travel inside
- * a copy of the jar, so that it keeps the runtime and the working directory of a jar. A host
- * unpacks them beside it, where the JVM looks for them. Every call blocks.
+ * Ships the files in a manifest's {@code Class-Path} to the hosts. They are added to a copy of the
+ * jar, so that the upload still gets the runtime and the working directory of a jar. A host unpacks
+ * them beside the jar, where the JVM looks for them. Every call blocks.
  */
 final class ManifestClassPath {
 
@@ -40,7 +40,8 @@ final class ManifestClassPath {
   private ManifestClassPath() {}
 
   /**
-   * Returns a copy in {@code scratch} with those files, or {@code jar} itself if there are none.
+   * Returns a copy of the jar in {@code scratch} that includes its {@code Class-Path} files, or
+   * {@code jar} itself if there are none to add.
    */
   static Path bundle(Path jar, Path scratch) throws IOException {
     if (!Files.isRegularFile(jar) || attribute(jar, "Main-Class").startsWith(QUARKUS)) {

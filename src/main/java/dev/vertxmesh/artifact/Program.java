@@ -38,7 +38,10 @@ public record Program(
   private static final List<String> VERTX_LAUNCHERS =
       List.of("io/vertx/core/Launcher", "io/vertx/launcher/application/VertxApplication");
 
-  /** The Java agent needs this module, which only a class path has by default. */
+  /**
+   * Adds the module that the Java agent needs. The JVM resolves it by default only for a program on
+   * the class path.
+   */
   private static final String AGENT_MODULE = "--add-modules=java.instrument";
 
   /**
@@ -89,7 +92,10 @@ public record Program(
         .isPresent();
   }
 
-  /** Jars that the application has written to its directory are not part of the program. */
+  /**
+   * Unpacks an archive and finds its program. Jars that the application has written to its
+   * directory are not part of the program.
+   */
   private static Program unpack(Path upload, Path directory, Optional<String> main)
       throws IOException {
     try (ZipFile zip = new ZipFile(upload.toFile())) {
@@ -107,7 +113,10 @@ public record Program(
     }
   }
 
-  /** Gradle and Maven distributions wrap their files in one top-level directory. */
+  /**
+   * Returns the single top-level directory, if any, in which Gradle and Maven distributions wrap
+   * their files.
+   */
   private static Optional<String> topDirectory(ZipFile zip) {
     List<String> names =
         zip.stream().map(ZipEntry::getName).filter(name -> !name.startsWith("__MACOSX/")).toList();
@@ -209,7 +218,8 @@ public record Program(
   }
 
   /**
-   * {@code path} is the module path if {@code main} names a module, and otherwise the class path.
+   * Creates the program for a main class. {@code path} is the module path if {@code main} names a
+   * module, and otherwise the class path.
    */
   private static Program ofClass(String name, String main, List<Path> path, Optional<Path> home)
       throws IOException {

@@ -120,7 +120,10 @@ final class Unpacker {
         && (Files.isDirectory(path.getParent()) || isVacant(path.getParent()));
   }
 
-  /** Concurrent syncs share a commit of the file system, which makes them several times faster. */
+  /**
+   * Syncs the files to disk concurrently. They then share a commit of the file system, which makes
+   * them several times faster.
+   */
   private static void syncAll(Collection<Path> files) throws IOException {
     ExecutorService threads = Executors.newFixedThreadPool(CONCURRENT_SYNCS);
     try {

@@ -56,13 +56,19 @@ import org.slf4j.LoggerFactory;
  */
 final class ClassArchives {
 
-  /** The C2 compiler only slows the training proc down, unless the archive stores profiles. */
+  /**
+   * The JVM options that write an archive. The C2 compiler only slows the training proc down,
+   * unless the archive stores profiles.
+   */
   private static final List<String> MAKE =
       List.of(
           "17-24:-XX:ArchiveClassesAtExit=%s",
           "17-24:-XX:TieredStopAtLevel=1", "25-99:-XX:AOTCacheOutput=%s");
 
-  /** Keeps the JVM's messages about the archive out of the proc's output. */
+  /**
+   * The JVM options that use an archive. They keep the JVM's messages about the archive out of the
+   * proc's output.
+   */
   private static final List<String> USE =
       List.of(
           "17-24:-XX:SharedArchiveFile=%s",
@@ -80,7 +86,8 @@ final class ClassArchives {
   private static final String AGENT = "(\\$\\{hidden})?-(java)?agent.*";
 
   /**
-   * This option names a file of one upload, and would otherwise cost an archive for each version.
+   * Matches the option that names an upload's logging configuration. It is ignored, because each
+   * version would otherwise need its own archive.
    */
   private static final String OWN_LOGGING = "-Dlogback.configurationFile=(jar:)?file:.*";
 
@@ -179,7 +186,10 @@ final class ClassArchives {
                 Optional.of(new Start(archive.listing(), process -> onListing(process, archive))));
   }
 
-  /** Only a replica that has become ready, and still runs, is worth an archive. */
+  /**
+   * Queues an archive for a replica that is listing its loaded classes, once the replica is ready.
+   * The job is dropped if the replica exits.
+   */
   private void onListing(LaunchedProcess replica, ReplicaArchive archive) {
     Supplier<Future<?>> job = () -> write(archive);
     replica.ready().onSuccess(ready -> missing.put(archive.key(), job));
@@ -235,7 +245,10 @@ final class ClassArchives {
     vertx.executeBlocking(archive::discard, false);
   }
 
-  /** A proc needs the most CPU for its first actors, which are spawned once it is ready. */
+  /**
+   * Starts the idle timer once no proc is starting. Archiving must still wait, because a proc needs
+   * the most CPU for its first actors, which are spawned once it is ready.
+   */
   private void onStarted() {
     if (--starting == 0 && !givenUp) {
       timer = vertx.setTimer(idle.toMillis(), due -> makeNext());
@@ -248,7 +261,10 @@ final class ClassArchives {
     stopTraining.run();
   }
 
-  /** A JVM that crashes at startup may have a damaged archive. */
+  /**
+   * Returns a handler that runs {@code action} if the JVM has left a crash report. A crash at
+   * startup may be due to a damaged archive.
+   */
   private static Handler<LaunchedProcess> onCrash(Runnable action) {
     return process ->
         process.remains().onSuccess(left -> left.crashReport().ifPresent(crash -> action.run()));

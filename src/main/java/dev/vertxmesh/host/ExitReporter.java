@@ -175,7 +175,10 @@ final class ExitReporter {
     procs.failed(proc, cause.exited(exit).printed(output).found(found));
   }
 
-  /** Omits the name of a replica, because the code that reports its cause adds it. */
+  /**
+   * Returns the subject of a message about the proc. A replica is just "it", because the code that
+   * reports the cause adds its name.
+   */
   private static String subjectOf(LaunchedProc proc) {
     return vocabularyOf(proc).choose(proc.plan().place(), "it");
   }

@@ -37,7 +37,10 @@ final class HeapDumps {
     }
   }
 
-  /** A compressed dump has a comment of its own in the gzip header. */
+  /**
+   * Whether a file begins like a heap dump. A compressed dump is recognized by the comment in its
+   * gzip header.
+   */
   private static boolean hasHeader(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       String header = new String(in.readNBytes(HEADER_BYTES), StandardCharsets.ISO_8859_1);

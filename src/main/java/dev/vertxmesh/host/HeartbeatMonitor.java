@@ -127,7 +127,10 @@ final class HeartbeatMonitor implements StandaloneReplica.Monitor {
     }
   }
 
-  /** Every controller that listens gets it; those of other meshes ignore it. */
+  /**
+   * Sends a report to a controller, and retries after a timeout. Every listening controller is sent
+   * the report; those of other meshes ignore it.
+   */
   private void forward(String receiver, StateReport report, int attempts) {
     client
         .tell(receiver, Action.REPORT, report, reportTimeout)

@@ -467,7 +467,10 @@ public final class HostAgent extends AgentVerticle {
           .map(why -> why.map(text -> "host " + record.name() + " cannot start procs: " + text));
     }
 
-    /** A proc secures its event bus only with the cluster's keys. A standalone replica has none. */
+    /**
+     * Refuses procs if the host's event bus uses TLS without the cluster's keys, because a proc can
+     * secure its event bus only with those keys. A standalone replica is not on that event bus.
+     */
     private void requireReachableProcs(SpawnProcs request) {
       if (!request.isStandalone()
           && settings.get(MeshSettings.CLUSTER_KEYS).isEmpty()
@@ -493,8 +496,9 @@ public final class HostAgent extends AgentVerticle {
     }
 
     /**
-     * The ports of the other replicas of a standalone service. A slow start must not be taken for a
-     * program without those ports, which would replace them before it serves.
+     * Returns the ports of the other replicas of a standalone service, for which a new replica
+     * waits. A slow replica could otherwise be mistaken for a program without ports, and replace an
+     * old one before it serves.
      */
     private Future<List<Integer>> expectedPorts(SpawnProcs request) {
       Optional<Replica> local = procs.predecessor(request);
@@ -558,7 +562,10 @@ public final class HostAgent extends AgentVerticle {
           .onFailure(failure -> LOG.warn("the files of old versions were not removed", failure));
     }
 
-    /** The request for a description may have any body. */
+    /**
+     * Returns the classes that a {@code describe-host} request asks about. Any other body is
+     * accepted too, and names none.
+     */
     private static List<String> classesIn(Object body) {
       try {
         return Json.readNews(DescribeHost.class, body).classes();

@@ -29,7 +29,7 @@ final class HostReload {
     return accepted.future();
   }
 
-  /** Runs on the agent's context. */
+  /** Handles a reload request. Runs on the agent's context. */
   Future<Reloading> onRequest(
       ReloadHost request, Vertx vertx, Procs procs, ReplicaHandover handover) {
     String host = "host " + procs.host();

@@ -87,7 +87,10 @@ final class LaunchPlanner {
     return options;
   }
 
-  /** The configuration file may have new entries since the host started. */
+  /**
+   * Reads the class path and JVM option entries again, because the configuration file may have
+   * changed since the host started.
+   */
   private void readEntries() {
     try {
       options = options.withRenewedEntries();
@@ -209,7 +212,7 @@ final class LaunchPlanner {
             Optional.of(workdir.orElse(usual)));
   }
 
-  /** The JVM options of an entry, unless that is empty, and of a service. */
+  /** Returns the JVM options of the named entry, if any, followed by those of the service. */
   private List<String> flags(String entry, Optional<ServiceDefinition> service) {
     List<String> flags = new ArrayList<>();
     if (!entry.isEmpty()) {
@@ -281,7 +284,10 @@ final class LaunchPlanner {
     return classPath;
   }
 
-  /** Only warns, because earlier releases start procs with such an entry, and it may work. */
+  /**
+   * Warns if a class path entry contains a different Vert.x. That is not an error, because earlier
+   * releases accept such an entry, and it may work.
+   */
   private static void warnOfOtherVertx(ClassPathVersion entry) throws IOException {
     try {
       ApplicationJar.checkVertx(
@@ -346,7 +352,8 @@ final class LaunchPlanner {
   }
 
   /**
-   * Some launchers hide the application's class path. A directory of jars may contain the library.
+   * Checks that the class path contains vertx-mesh, because some launchers hide the application's
+   * class path. A path with a wildcard is assumed to contain it.
    */
   private void requireLibrary(List<String> classPath) throws IOException {
     if (classPath.stream().anyMatch(element -> element.endsWith(WILDCARD))) {
@@ -444,7 +451,7 @@ final class LaunchPlanner {
             options.settings().get(MeshSettings.HOST_TAIL_LINES));
   }
 
-  /** A spawn may give its procs less time than the host does. */
+  /** Returns how long a proc may take to become ready. A spawn may shorten the host's timeout. */
   private Duration readyTimeout(SpawnProcs request) {
     Duration own = options.settings().get(MeshSettings.HOST_SPAWN_READY_TIMEOUT);
     if (!request.settings().containsKey(MeshSettings.PROC_SPAWN_MAX_IDLE.name())) {

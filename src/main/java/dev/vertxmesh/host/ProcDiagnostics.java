@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Diagnoses procs: dumps their threads, and kills or freezes them to test how that is noticed.
+ * Diagnoses procs: dumps their threads, and kills or freezes them to test failure detection.
  * Belongs to the agent's context.
  */
 final class ProcDiagnostics {

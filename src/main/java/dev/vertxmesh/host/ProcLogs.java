@@ -140,7 +140,7 @@ final class ProcLogs {
             failure -> LOG.warn("cannot store the history of exits: {}", failure.toString()));
   }
 
-  /** The history has a queue of its own, because it waits for the disk. */
+  /** Queues a call to the exit history, which has its own queue because it waits for the disk. */
   private <T> Future<T> enqueue(Callable<T> call) {
     Future<T> result = lastHistoryTask.transform(done -> vertx.executeBlocking(call, false));
     lastHistoryTask = result;
@@ -198,7 +198,7 @@ final class ProcLogs {
             });
   }
 
-  /** What is left of a deleted log is read in one part. */
+  /** Returns the saved tail of a deleted log as a single part. */
   private static LogPart part(String text, ReadLog request) {
     long end = Math.max(request.from(), text.getBytes(StandardCharsets.UTF_8).length);
     return new LogPart(request.previous() || request.from() > 0 ? "" : text, end, end, false);

@@ -144,7 +144,10 @@ final class ProcReplacer {
         .mapEmpty();
   }
 
-  /** The registry, which may be slow, is only read if the controller is not where it was. */
+  /**
+   * Sends the request to a controller. The registry may be slow, so it is read only if the
+   * controller has moved.
+   */
   private Future<Void> notifyController(String controller, LeaveHost leave) {
     return client
         .tell(controller, Action.LEAVE_HOST, leave, leave.deadline())
@@ -159,7 +162,7 @@ final class ProcReplacer {
             });
   }
 
-  /** Waits for a failover that is under way. */
+  /** Sends the request to the mesh's current controller, waiting for any failover in progress. */
   private Future<Void> notifyCurrentController(String mesh, LeaveHost leave) {
     return directory.tellController(
         mesh,
@@ -220,7 +223,10 @@ final class ProcReplacer {
         .transform(over -> Future.succeededFuture(new TreeMap<>(refusals)));
   }
 
-  /** A controller that is lost with its host does not answer, and its successor has to be asked. */
+  /**
+   * Asks one controller to migrate its ranks. The request is repeated whenever a host leaves,
+   * because the controller may have been lost with that host, and its successor must be asked.
+   */
   private Future<Void> moveOut(String controller, LeaveHost leave) {
     Promise<Void> answer = Promise.promise();
     Registration losses =

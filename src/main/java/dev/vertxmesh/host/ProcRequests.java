@@ -149,7 +149,10 @@ final class ProcRequests {
             });
   }
 
-  /** Controllers of earlier releases leave the whole replacement to the host. */
+  /**
+   * Handles {@code replace-procs}, with which controllers of earlier releases delegate a whole
+   * replacement to the host.
+   */
   private Future<Ack> onReplace(SpawnProcs request) {
     refuseWhileStopping();
     procs.requireEpoch(request.mesh(), request.epoch());
@@ -162,7 +165,10 @@ final class ProcRequests {
             });
   }
 
-  /** A proc that replaces one on this host may exceed the limit until that one has exited. */
+  /**
+   * Starts successors beside the procs that they replace. If the old proc is on this host, the proc
+   * limit may be exceeded until it has exited.
+   */
   private void acceptBeside(SpawnProcs request, List<ProcPlan> plans) {
     for (ProcPlan plan : plans) {
       if (procs.find(plan.id()).isEmpty() && !procs.hasIncarnation(plan)) {
@@ -276,7 +282,8 @@ final class ProcRequests {
   }
 
   /**
-   * A drain leaves the procs that cannot migrate running, and fails with the reason.
+   * Migrates the procs of this host, and stops the rest. A drain leaves the procs that cannot
+   * migrate running, and fails with the reason.
    *
    * @param migrationTimeout how long to wait for migrations
    * @param ownTimeouts whether the stop timeout of a service overrides the request's deadline

@@ -196,8 +196,8 @@ final class ProcRunner implements ProcLauncher {
   }
 
   /**
-   * The first request to a JVM loads its network and TLS code, and takes longer than migrating an
-   * actor. A successor gets it while its predecessor still serves; the answer does not matter.
+   * Sends a dummy request to a successor while its predecessor still serves. The first request to a
+   * JVM loads its network and TLS code, which takes longer than migrating an actor.
    */
   private Future<Void> warmUp(LaunchedProc proc) {
     if (!proc.isSuccessor() || proc.replica().isPresent()) {

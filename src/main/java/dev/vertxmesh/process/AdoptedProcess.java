@@ -49,7 +49,7 @@ final class AdoptedProcess extends Process {
     this.alive = identity.isRunning();
   }
 
-  /** Its control socket has closed, so its exit is imminent. */
+  /** Notes that the control socket has closed, which means that the process is about to exit. */
   void onDisconnected() {
     disconnected.countDown();
   }
@@ -91,7 +91,10 @@ final class AdoptedProcess extends Process {
     return ExitReport.of(identity).read().orElseGet(this::inferExit);
   }
 
-  /** A JVM runs no Java code when it runs out of memory, crashes or is killed. */
+  /**
+   * Infers an exit that was not reported. A JVM cannot write a report when it runs out of memory,
+   * crashes or is killed.
+   */
   private Exited inferExit() {
     if (ProcessExit.saysOutOfMemory(output.get())) {
       return new Exited(ProcessExit.OUT_OF_MEMORY, Optional.empty(), Optional.empty());

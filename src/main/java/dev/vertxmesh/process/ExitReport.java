@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The file, beside its control socket, in which a replica that has outlived its parent says how it
+ * A file beside the control socket, in which a replica that has outlived its parent records how it
  * exits. Unlike a message, it also reaches a host that starts later. Every method blocks.
  */
 public final class ExitReport {
@@ -35,7 +35,7 @@ public final class ExitReport {
     return new ExitReport(identity.socket(), identity.token());
   }
 
-  /** Also works on a thread that has been interrupted. */
+  /** Writes the report, even on an interrupted thread. */
   public void write(Exited exited) throws IOException {
     try (OutputStream out = new FileOutputStream(file.toFile())) {
       out.write(exited.message().encode().getBytes(StandardCharsets.UTF_8));

@@ -24,17 +24,23 @@ public record JavaInstallations(Settings settings) {
           "/opt/java",
           System.getProperty("user.home") + "/.sdkman/candidates/java");
 
-  /** Their feature versions in ascending order, with 0 if that of the default is unknown. */
+  /**
+   * Returns the installed feature versions in ascending order. 0 stands for a default Java of
+   * unknown version.
+   */
   public List<Integer> versions() {
     return List.copyOf(programs().keySet());
   }
 
-  /** The program {@code java} of exactly that version. */
+  /** Returns the {@code java} executable of exactly that version. */
   public Optional<String> of(int version) {
     return Optional.ofNullable(programs().get(version));
   }
 
-  /** The host's default unless that is known to be too old, and otherwise the oldest that fits. */
+  /**
+   * Returns the host's default Java unless it is known to be too old, and otherwise the oldest
+   * suitable one.
+   */
   public Optional<String> atLeast(int version) {
     int own = LaunchPlan.version(byDefault());
     return own == 0 || own >= version
@@ -61,7 +67,10 @@ public record JavaInstallations(Settings settings) {
     return found;
   }
 
-  /** Of several installations of one version, the one that was installed last comes first. */
+  /**
+   * Lists a directory and then its entries, newest first, so that the latest installation of a
+   * version is preferred.
+   */
   private static Stream<File> homes(File place) {
     return Stream.concat(
         Stream.of(place),

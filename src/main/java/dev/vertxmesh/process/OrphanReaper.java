@@ -211,7 +211,7 @@ public final class OrphanReaper {
       return Json.readNews(PidFile.class, Files.readString(file));
     }
 
-    /** Removes it, and the files that Vert.x cached for the process. */
+    /** Removes the pid file, and the files that Vert.x cached for the process. */
     void remove(Path directory) {
       delete(directory);
       removeCache(directory, name);

@@ -198,7 +198,9 @@ public final class ProcessGroup {
     return fields.length > START && isLiving(fields) && fields[START].equals(Long.toString(start));
   }
 
-  /** Looks at state and group, the first and the third field. */
+  /**
+   * Whether a process is alive and in the group, by the first and third field of its {@code stat}.
+   */
   private static boolean isLiveMember(Path process, long group) {
     String[] fields = stat(process);
     return fields.length > 2 && isLiving(fields) && fields[2].equals(Long.toString(group));
@@ -231,7 +233,7 @@ public final class ProcessGroup {
     }
   }
 
-  /** Empty if the process is gone, or another user's. */
+  /** Reads a file of a process; empty if the process is gone or belongs to another user. */
   private static String read(Path file) {
     try {
       return new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
@@ -240,7 +242,9 @@ public final class ProcessGroup {
     }
   }
 
-  /** Uses the shell's own {@code kill}: small images have no such command. */
+  /**
+   * Signals a group with the shell's built-in {@code kill}, because small images lack the program.
+   */
   private static boolean kill(String signal, long group) {
     try {
       Process command =

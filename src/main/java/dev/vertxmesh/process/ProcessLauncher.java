@@ -220,7 +220,10 @@ public final class ProcessLauncher {
             });
   }
 
-  /** Changes with each update of the Java that runs this JVM; 0 if it is not there any more. */
+  /**
+   * Returns a timestamp that changes with each update of this JVM's Java installation; 0 if it was
+   * removed.
+   */
   private static long installation() {
     return Path.of(System.getProperty("java.home"), "lib", "modules").toFile().lastModified();
   }
@@ -323,7 +326,10 @@ public final class ProcessLauncher {
     }
   }
 
-  /** A failed write means that the process has exited, which is reported separately. */
+  /**
+   * Writes to the stdin of a process. A failed write means that the process has exited, which is
+   * reported separately.
+   */
   private static void write(String input, Process process) {
     try (Writer writer = process.outputWriter(StandardCharsets.UTF_8)) {
       writer.write(input);
@@ -333,8 +339,9 @@ public final class ProcessLauncher {
   }
 
   /**
-   * In the C locale (cron, systemd, minimal images) or a locale that is not installed, a JVM cannot
-   * open files with non-ASCII names, and prints question marks.
+   * Selects a UTF-8 locale if the native encoding is ASCII. In the C locale (cron, systemd, minimal
+   * images) or a locale that is not installed, a JVM cannot open files with non-ASCII names, and
+   * prints question marks.
    */
   private static void useUnicode(Map<String, String> environment) {
     Charset own = Charset.forName(System.getProperty("native.encoding"));
@@ -343,7 +350,7 @@ public final class ProcessLauncher {
     }
   }
 
-  /** A process does not inherit secret settings. */
+  /** Removes the secret settings, so that a process does not inherit them. */
   static void removeSecrets(Map<String, String> environment) {
     MeshSettings.all().stream()
         .filter(Setting::isSecret)

@@ -22,17 +22,20 @@ public final class Successor {
   /** The exit code with which a host asks its supervisor to start it again. */
   public static final int RELOAD = 75;
 
-  /** A supervisor sets this to its own pid. Processes further down inherit it, and ignore it. */
+  /**
+   * The environment variable that a supervisor sets to its own pid. Descendants of the host inherit
+   * it, and ignore it.
+   */
   private static final String SUPERVISOR = "VERTX_MESH_SUPERVISOR";
 
-  /** In a checkout, the launcher may have to build first. */
+  /** The timeout of the check. In a checkout, the launcher may have to build first. */
   private static final Duration CHECK_LIMIT = Duration.ofMinutes(4);
 
   private static final int LINES = 5;
 
   private final List<String> command;
 
-  /** The launcher is the installed one, and the arguments start the host. */
+  /** Takes the installed launcher script, and the arguments with which it starts the host. */
   public Successor(String launcher, List<String> arguments) {
     this.command = Stream.concat(Stream.of(launcher), arguments.stream()).toList();
   }

@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Launches a before-update in its own JVM. The Java agent terminates it at its deadline, or when
- * this host exits.
+ * Launches a service's before-update task, such as a database migration, in its own JVM. The Java
+ * agent terminates it at its deadline, or when this host exits.
  */
 public record BeforeUpdateLauncher(
     Vertx vertx, UploadedJars jars, Planner planner, ProcessLauncher launcher)
@@ -35,8 +35,8 @@ public record BeforeUpdateLauncher(
   private static final int QUOTED_LINES = 10;
 
   /**
-   * A head start for the host, so that it kills the process and knows the cause, unless it is
-   * frozen.
+   * How much later the Java agent's deadline is than the host's. The host thus kills the process
+   * itself and knows the cause, unless the host is frozen.
    */
   private static final Duration HOST_FIRST = Duration.ofSeconds(1);
 
@@ -67,7 +67,7 @@ public record BeforeUpdateLauncher(
         .map(lines -> new End(failure.result(), last(lines).stream().map(secrets::mask).toList()));
   }
 
-  /** The frames of a stack trace would push its exception out of the last lines. */
+  /** Returns the last lines without stack frames, which would push out the exception itself. */
   private static List<String> last(List<String> lines) {
     List<String> kept =
         lines.stream()

@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Runs the before-update of services: each run at most once, and one of a service at a time. */
+/**
+ * Runs the before-update tasks of services, such as database migrations. Each run starts at most
+ * once, and a service has one run at a time.
+ */
 public final class BeforeUpdateRuns {
 
   private static final int REMEMBERED = 256;
@@ -89,7 +92,7 @@ public final class BeforeUpdateRuns {
     return over.otherwiseEmpty().map(any -> state(run));
   }
 
-  /** Empty if this host does not remember that run. */
+  /** Returns the secrets to mask in a run's output; empty if this host does not know the run. */
   Optional<Secrets> secrets(String run) {
     return Optional.ofNullable(runs.get(run)).map(known -> known.secrets);
   }

@@ -22,17 +22,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How the replicas of services on this host have exited, with their last lines: one file each, in
- * the state directory. Every call blocks, and calls must not overlap.
+ * Records how the replicas of services on this host have exited, with their last lines: one file
+ * each, in the state directory. Every call blocks, and calls must not overlap.
  */
 public final class ExitHistory {
 
   /** The logs of the procs of this host. */
   public interface Logs {
-    /** At most {@link #TAIL_BYTES}; empty if there is no such log. */
+    /** Returns the end of a log, at most {@link #TAIL_BYTES}; empty if there is no such log. */
     String tail(String proc, LogStream stream) throws IOException;
 
-    /** Milliseconds since the epoch; 0 if there is no log. */
+    /**
+     * Returns the time of the last write, in milliseconds since the epoch; 0 if there is no log.
+     */
     long lastWrite(String proc);
   }
 
@@ -60,7 +62,10 @@ public final class ExitHistory {
     this.logs = logs;
   }
 
-  /** Reads the files. A replica that they list as running has died with its host, or is adopted. */
+  /**
+   * Loads the history. A replica that is stored as running and was not {@code adopted} is recorded
+   * as having died with its host.
+   */
   public void open(Set<String> adopted) throws IOException {
     List<Stored> all =
         UserDirectory.list(folder).stream()
@@ -99,8 +104,8 @@ public final class ExitHistory {
   }
 
   /**
-   * Picks the closest repetition of an exit for eviction, so that a crash loop does not evict other
-   * crashes.
+   * Picks the exit to evict: the one that repeats the previous exit soonest, or else the oldest. A
+   * crash loop thus does not evict other crashes.
    */
   private static ReplicaExit leastInformative(List<ReplicaExit> oldestFirst) {
     return IntStream.range(1, oldestFirst.size() - ALWAYS_KEPT)
@@ -115,7 +120,10 @@ public final class ExitHistory {
         .orElse(oldestFirst.get(0));
   }
 
-  /** Process ids and times differ between repetitions. */
+  /**
+   * Returns a key that is equal for repetitions of an exit. Digits in the cause are ignored,
+   * because process ids and times differ.
+   */
   private static String kind(ReplicaExit exit) {
     return exit.jar() + exit.cause().replaceAll("\\d+", "");
   }

@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The replicas of one service on this host. The host has the controller review them, and drains
- * those that are no longer wanted. While it has no quorum or gets no answer, {@link StandIns}
- * restarts those that fail.
+ * Supervises the replicas of one service on this host. The host periodically asks the controller
+ * which replicas are still wanted (a review), and drains the others. While the host has no quorum
+ * or gets no answer, {@link StandIns} restarts failed replicas.
  */
 final class KeptService {
 
@@ -42,7 +42,7 @@ final class KeptService {
   private Duration nextReview;
   private Optional<Duration> unsupervisedSince = Optional.empty();
 
-  /** Since when the controller is of an earlier release, which reviews nothing. */
+  /** When the controller was found to run an earlier release, which does not support reviews. */
   private Optional<Duration> olderSince = Optional.empty();
 
   private boolean reviewing;
@@ -62,7 +62,10 @@ final class KeptService {
     return since.filter(begin -> now().minus(begin).compareTo(time) >= 0).isPresent();
   }
 
-  /** Whether nothing is left to look after, or the leases of an earlier release apply. */
+  /**
+   * Whether this service needs no more supervision: no replica is left, or the remaining ones
+   * depend on the leases of an older controller.
+   */
   boolean isOver() {
     return standIns.failed().isEmpty()
         && host.procs().of(mesh).stream()
@@ -145,8 +148,8 @@ final class KeptService {
   }
 
   /**
-   * A controller of an earlier release restarts failed ranks as well, but cannot say when they are
-   * ready.
+   * Handles a controller of an earlier release. It restarts failed ranks too, but cannot report
+   * when they are ready, so stand-ins are drained after their start limit.
    */
   private void onOlderController(List<LaunchedProc> replicas) {
     unsupervisedSince = Optional.empty();

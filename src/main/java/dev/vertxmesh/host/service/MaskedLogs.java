@@ -35,7 +35,10 @@ public record MaskedLogs(
     return logs.apply(request).map(part -> mask(part, secrets.get(), running));
   }
 
-  /** An unfinished line may end within a secret, so it is left to the next part. */
+  /**
+   * Masks one part of a log. An unfinished line may end within a secret, so it is left to the next
+   * part.
+   */
   static LogPart mask(LogPart part, Secrets secrets, boolean running) {
     String text = part.text();
     String rest = text.substring(text.lastIndexOf('\n') + 1);

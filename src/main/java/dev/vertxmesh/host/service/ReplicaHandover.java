@@ -144,7 +144,10 @@ public final class ReplicaHandover {
     return process.pid() > 0 && process.isOfThisBoot();
   }
 
-  /** Only a process that has the token in its environment gets a signal. */
+  /**
+   * Terminates a replica that cannot be adopted, and deletes its record. Only a process with the
+   * record's token in its environment is signalled.
+   */
   private void discard(Entry entry) throws IOException {
     Duration grace = settings.get(MeshSettings.PROCESS_EXIT_TIMEOUT);
     if (new OrphanReaper(options.directory()).terminate(entry.proc(), entry.token(), grace)) {
@@ -190,7 +193,10 @@ public final class ReplicaHandover {
         .otherwiseEmpty();
   }
 
-  /** Nothing is launched, so the command has only the jars, which must not be removed. */
+  /**
+   * Rebuilds the plan of an adopted replica. Its command is never run, and only lists the jars so
+   * that they are not removed.
+   */
   private ProcPlan plan(String id, Stored stored) {
     SpawnProcs request = stored.request();
     List<String> command = new ArrayList<>(List.of("java"));
@@ -219,7 +225,10 @@ public final class ReplicaHandover {
 
   // Reload
 
-  /** Records the replicas that serve, has them wait for the next run, and returns them. */
+  /**
+   * Records the serving replicas, instructs them to wait for the next run of this host, and returns
+   * them.
+   */
   public Future<List<LaunchedProc>> prepareReload() {
     List<Future<?>> prepared = new ArrayList<>();
     for (LaunchedProc proc : procs.live()) {
@@ -260,13 +269,16 @@ public final class ReplicaHandover {
     return staying.contains(proc) && isAdoptable(proc);
   }
 
-  /** Lets go of the replicas that stay; completes once the records of the others are deleted. */
+  /**
+   * Detaches from the replicas that keep running. Completes once the records of the others are
+   * deleted.
+   */
   public Future<?> leave() {
     staying.stream().filter(this::stays).forEach(ReplicaHandover::release);
     return deletions.otherwiseEmpty();
   }
 
-  /** Lets go of the adopted replicas, because this host cannot start. */
+  /** Detaches from the adopted replicas, because this host cannot start. */
   public Future<Void> abandonAdoptions() {
     procs.live().forEach(ReplicaHandover::release);
     return launcher.close();

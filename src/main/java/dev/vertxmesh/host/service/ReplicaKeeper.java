@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Supervises the replicas of services where their controllers cannot: see {@link KeptService}.
- * Belongs to the agent's context.
+ * Supervises the replicas of services on this host, even while their controllers are unreachable:
+ * see {@link KeptService}. Belongs to the agent's context.
  */
 public final class ReplicaKeeper {
 
@@ -41,7 +41,7 @@ public final class ReplicaKeeper {
   private final Ports host;
   private final PeriodicTask rounds;
 
-  /** By the name of their proc mesh. */
+  /** The services, by the name of their proc mesh. */
   private final Map<String, KeptService> services = new LinkedHashMap<>();
 
   public ReplicaKeeper(Ports host) {

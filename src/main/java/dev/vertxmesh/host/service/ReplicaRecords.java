@@ -113,7 +113,10 @@ public final class ReplicaRecords {
     }
   }
 
-  /** Returns whether the record is on the disk. A replica runs without one, too. */
+  /**
+   * Writes a replica's record, and returns whether it is on the disk. The replica runs even without
+   * a record.
+   */
   boolean write(ProcPlan plan, ProcessIdentity process) {
     Path file = folder.resolve(plan.id() + "." + process.token() + ".json");
     Stored stored = new Stored(FORMAT, plan.request(), plan.rank(), plan.version(), process);
@@ -127,7 +130,7 @@ public final class ReplicaRecords {
     }
   }
 
-  /** Takes the record of an earlier run as its own. Does not block. */
+  /** Takes ownership of a record that an earlier run of this host wrote. Does not block. */
   void adopt(Entry entry) {
     written.put(entry.proc(), entry.file());
   }

@@ -31,9 +31,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Restarts the failed start-first replicas of one service without its controller. Only a controller
- * can give out incarnations, so such a stand-in reuses the incarnation of the failed replica, with
- * a new id. It is in no report: the controller replaces the failed replica as usual, and the
- * stand-in is drained once that is ready.
+ * can give out incarnations, so the temporary replacement, called a stand-in, reuses the
+ * incarnation of the failed replica, with a new id. It is never reported: the controller replaces
+ * the failed replica as usual, and the stand-in is drained once the controller's replacement is
+ * ready.
  */
 final class StandIns {
 
@@ -59,7 +60,7 @@ final class StandIns {
 
     private RestartHistory history = RestartHistory.NONE;
 
-    /** Present once the next start has been given its back-off. */
+    /** When the next start is due; empty until its back-off has been chosen. */
     private Optional<Duration> due = Optional.empty();
 
     private int starts;
@@ -103,7 +104,10 @@ final class StandIns {
     return procs.live(mesh, Ranks.of(rank)).stream().filter(StandIns::isUp).toList();
   }
 
-  /** Notes which replica serves each rank. Of two, the older one has proven its version. */
+  /**
+   * Notes which replica serves each rank. If two do, the older one is chosen, because its version
+   * is known to work.
+   */
   void observe() {
     List<LaunchedProc> all = procs.of(mesh);
     all.stream()
@@ -214,7 +218,10 @@ final class StandIns {
     }
   }
 
-  /** The host cannot give an actor a new incarnation either, so it replaces the whole proc. */
+  /**
+   * Handles the actor states of a replica. If its actor has failed, the whole proc is replaced,
+   * because a host cannot give an actor a new incarnation.
+   */
   private void onActors(LaunchedProc proc, StateReport report) {
     if (!isUp(proc)
         || report.all().stream().anyMatch(one -> !one.state().status().isTerminated())) {
@@ -235,8 +242,8 @@ final class StandIns {
   }
 
   /**
-   * The actor uses the epoch of its proc, so its fencing token is below any that a controller
-   * issues.
+   * Deploys the verticle of a stand-in. The actor uses the epoch of its proc, so its fencing token
+   * is below any that a controller issues.
    */
   private void spawnActor(LaunchedProc proc) {
     ProcPlan plan = proc.plan();

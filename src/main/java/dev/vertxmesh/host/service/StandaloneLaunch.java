@@ -99,7 +99,10 @@ public record StandaloneLaunch(
     return new StandaloneLaunch(command, arguments, directory, agent);
   }
 
-  /** Fast failover needs a host that kills the replica when it loses quorum. */
+  /**
+   * Whether a replica may keep running without its host. With fast failover it may not, because the
+   * host must kill it on losing quorum.
+   */
   public static boolean mayOutliveHost(SpawnProcs request) {
     return request.isStandalone() && !request.fastFailover().orElse(false);
   }
@@ -134,7 +137,10 @@ public record StandaloneLaunch(
         : WorkingDirectories.prepare(host.services(), name, service);
   }
 
-  /** A file keeps secrets out of the process list. It is removed together with the upload. */
+  /**
+   * Writes the service's configuration to a file, which keeps secrets out of the process list. The
+   * file is removed with the upload.
+   */
   private static synchronized Path writeConfig(ServiceDefinition service, Path upload)
       throws IOException {
     byte[] config = service.config().toBuffer().getBytes();

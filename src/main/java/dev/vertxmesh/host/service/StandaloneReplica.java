@@ -247,7 +247,10 @@ public final class StandaloneReplica implements Replica {
     sendDeadline();
   }
 
-  /** The agent enforces the deadline too, because this host may be frozen when it passes. */
+  /**
+   * Sends the lease deadline to the Java agent. The agent enforces it too, because this host may be
+   * frozen when it passes.
+   */
   private void sendDeadline() {
     leases
         .deadline(plan.mesh())

@@ -10,7 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** The time that replicas need to finish their requests when their host is drained. */
+/** Calculates the time that replicas need to finish their requests when their host is drained. */
 public record StopDeadlines(Settings settings) {
 
   /**

@@ -29,7 +29,10 @@ import java.util.UUID;
  */
 public final class WorkingDirectories {
 
-  /** Longer than a before-update may run, and than a planned replica waits for its start. */
+  /**
+   * How long unused files are kept. It exceeds both the run of a before-update task and the wait of
+   * a planned replica for its start.
+   */
   public static final Duration GRACE = Duration.ofHours(1);
 
   /**
@@ -103,7 +106,10 @@ public final class WorkingDirectories {
     removeBrokenLinks(from, to);
   }
 
-  /** The old replica may have deleted a file, such as a lock, that the next one has to create. */
+  /**
+   * Removes the links to deleted files. The old replica may have deleted a file, such as a lock,
+   * that the next one has to create.
+   */
   private static void removeBrokenLinks(Path from, Path to) throws IOException {
     for (Path entry : UserDirectory.list(to)) {
       if (Files.isSymbolicLink(entry)
