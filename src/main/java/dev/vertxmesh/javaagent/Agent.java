@@ -232,7 +232,10 @@ public final class Agent {
         missingPorts(listeners));
   }
 
-  /** Ports that the kernel chose differ between replicas, so only their number is compared. */
+  /**
+   * Returns the expected ports for which readiness still waits. Ephemeral ports differ between
+   * replicas, so only their count is compared.
+   */
   private List<Integer> missingPorts(List<Listener> listeners) {
     List<Integer> fixed =
         listeners.stream().filter(Listener::hasFixedPort).map(Listener::port).toList();
@@ -269,7 +272,10 @@ public final class Agent {
     send(outcome);
   }
 
-  /** Leaves out the causes of an exception that would not fit one line otherwise. */
+  /**
+   * Builds a message with {@code cause}. The exception's own causes are omitted if the message
+   * would be too long for one line of the control socket.
+   */
   private static ControlMessage fitting(Cause cause, Function<Cause, Note> note) {
     try {
       return note.apply(cause).message();
@@ -283,8 +289,8 @@ public final class Agent {
   }
 
   /**
-   * Runs on the control socket's own thread, where an exception would count as the loss of the
-   * host.
+   * Handles a message from the host. Runs on the control socket's own thread, where an exception
+   * would count as the loss of the host.
    */
   private synchronized void onMessage(ControlMessage message) {
     try {
@@ -372,7 +378,10 @@ public final class Agent {
     }
   }
 
-  /** A real signal also reaches a handler that the application has installed itself. */
+  /**
+   * Raises SIGTERM in this JVM. A real signal also reaches a handler that the application has
+   * installed itself.
+   */
   private void terminate() {
     instrumented.join();
     try {
@@ -410,7 +419,8 @@ public final class Agent {
   }
 
   /**
-   * The application's shutdown hooks have run. Without a host, nobody else terminates its children.
+   * Runs after the application's shutdown hooks. A detached replica terminates its child processes
+   * here, because no host will.
    */
   private void onExit() {
     // A JVM whose last thread finishes exits without a halt. The halt hook reports other codes.
@@ -425,7 +435,10 @@ public final class Agent {
     host.flush(FLUSH_LIMIT);
   }
 
-  /** Only the parent of a process gets its exit code from the kernel. */
+  /**
+   * Writes the exit status to a file for a host that adopts this replica. The kernel reports it
+   * only to the parent process.
+   */
   private void reportExit(int status) {
     try {
       if (host.hasOutlivedParent()) {

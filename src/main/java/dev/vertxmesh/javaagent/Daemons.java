@@ -16,7 +16,7 @@ final class Daemons {
     return thread;
   }
 
-  /** Ignores interrupts: some applications interrupt every thread that they find. */
+  /** Sleeps, and ignores interrupts: some applications interrupt every thread that they find. */
   static void pause(Duration time) {
     long end = System.nanoTime() + time.toNanos();
     for (long left = time.toNanos(); left > 0; left = end - System.nanoTime()) {

@@ -33,7 +33,10 @@ final class ExceptionReporter {
     this.report = report;
   }
 
-  /** Costs the application's thread almost nothing; drops the exception if too many wait. */
+  /**
+   * Queues an exception, at almost no cost to the application's thread. Drops it if the queue is
+   * full.
+   */
   void add(Throwable exception) {
     waiting.offer(exception);
   }

@@ -18,7 +18,10 @@ final class HealthCheck {
 
   private static final int TIMEOUT_MS = 5000;
 
-  /** A port that has never answered may not speak HTTP at all. */
+  /**
+   * The timeout for a port that has never answered. It is short, because the port may not speak
+   * HTTP at all.
+   */
   private static final int FIRST_TIMEOUT_MS = 1000;
 
   private static final int NOT_FOUND = 404;

@@ -59,7 +59,10 @@ public enum Hook {
   /** Receives the hooks of one library; its constructor takes the {@link Replica}. */
   public interface Receiver {
 
-    /** The arguments are those of {@code Hooks.onEntry}; a returned value is {@code first}. */
+    /**
+     * Handles one call of a hook. The arguments are those of {@code Hooks.onEntry}; a returned
+     * value is {@code first}.
+     */
     void on(Hook hook, Object self, Object first, Object second, int number);
 
     /** Returns what is called in place of the handler of a message. */
@@ -85,7 +88,10 @@ public enum Hook {
     this.descriptorEnd = descriptorEnd;
   }
 
-  /** Libraries relocate Netty, and Jetty has a package for each version of the Servlet API. */
+  /**
+   * Returns a class name without its Netty or Jetty root package. Libraries relocate Netty, and
+   * Jetty has a package for each version of the Servlet API.
+   */
   private static String movablePart(String owner) {
     for (String root : new String[] {"io/netty", "org/eclipse/jetty"}) {
       if (owner.startsWith(root)) {
@@ -99,7 +105,10 @@ public enum Hook {
     return owner.startsWith("io/vertx/") ? owner.equals(type) : type.endsWith(ownerEnd);
   }
 
-  /** The package that stands for {@code io.netty.} beside {@code type}; null for other hooks. */
+  /**
+   * Returns the root package, possibly relocated, of the Netty that {@code type} belongs to or
+   * uses; null if this hook does not concern Netty.
+   */
   String nettyRoot(String type) {
     String before = type.substring(0, type.length() - ownerEnd.length());
     if (this == GRPC_RESPONSE) {

@@ -63,7 +63,10 @@ final class HostConnection {
     return true;
   }
 
-  /** The host knows this replica, and says how long it is to wait for the next one. */
+  /**
+   * Notes that a host has accepted this replica. {@code nextTimeout} is how long to wait for
+   * another host if this one is lost.
+   */
   void onAdopted(Duration nextTimeout) {
     timeout = nextTimeout;
     detached = false;
@@ -77,7 +80,7 @@ final class HostConnection {
     return detached;
   }
 
-  /** Whether the replica has waited for a host, which may want to know how it has exited. */
+  /** Whether the replica has ever waited for a new host, which would need a report of its exit. */
   boolean hasOutlivedParent() {
     return outlivedParent;
   }
@@ -93,7 +96,10 @@ final class HostConnection {
     }
   }
 
-  /** Waits while a connection is being made, so that its first message can be answered. */
+  /**
+   * Returns the control socket, if there is one. Waits while a connection is being made, so that
+   * its first message can be answered.
+   */
   private synchronized Optional<ControlSocket> socket() {
     return socket;
   }
@@ -112,7 +118,10 @@ final class HostConnection {
     return true;
   }
 
-  /** Runs on the thread of the closed socket, which has nothing else to do any more. */
+  /**
+   * Tries to reconnect until the detached timeout expires. It blocks the thread of the closed
+   * socket, which has no other work.
+   */
   private void awaitHost() {
     if (!detached) {
       detachedAt = System.nanoTime();

@@ -54,7 +54,9 @@ final class Instrumenter implements Hooks.Classes {
           "sun/nio/ch/AsynchronousServerSocketChannelImpl",
           "sun/nio/ch/UnixAsynchronousServerSocketChannelImpl");
 
-  /** In later JDKs the second one closes sockets. */
+  /**
+   * The JDK classes that read, write and close sockets. In later JDKs, UnixDispatcher closes them.
+   */
   private static final Set<String> DISPATCHERS =
       Set.of("sun/nio/ch/SocketDispatcher", "sun/nio/ch/UnixDispatcher");
 
@@ -65,8 +67,8 @@ final class Instrumenter implements Hooks.Classes {
   private static final int VERSION = 7;
 
   /**
-   * Archived classes reach the application's loader by {@code findLoadedClass} without being
-   * defined.
+   * Whether this JVM uses a class archive of the application. Archived classes reach the
+   * application's loader by {@code findLoadedClass} without being defined.
    */
   private static final boolean HAS_ARCHIVE = System.getenv(JavaAgent.ARCHIVE_VARIABLE) != null;
 
@@ -135,7 +137,10 @@ final class Instrumenter implements Hooks.Classes {
     }
   }
 
-  /** The JVM then also ignores the archived subclasses of that class. */
+  /**
+   * Whether a class with a hook must be loaded from its jar instead of the class archive. The JVM
+   * then also ignores its archived subclasses.
+   */
   @Override
   public boolean mustDefine(ClassLoader loader, String name) {
     return application.equals(loader) && isTarget(name) && !definedTargets.contains(name);
@@ -162,7 +167,10 @@ final class Instrumenter implements Hooks.Classes {
     return found;
   }
 
-  /** Generated classes have no location; a program may keep generating them indefinitely. */
+  /**
+   * Whether a class belongs to the application. Generated classes, which have no location, do not
+   * count, because a program may generate them indefinitely.
+   */
   private static boolean isApplicationCode(ClassLoader loader, ProtectionDomain domain) {
     return loader != null
         && loader != Instrumenter.class.getClassLoader()
@@ -171,12 +179,12 @@ final class Instrumenter implements Hooks.Classes {
         && domain.getCodeSource().getLocation() != null;
   }
 
-  /** Overwrites {@code readable}. */
+  /** Returns the class file with its hooks inserted. May modify {@code readable}. */
   private static byte[] instrument(String type, byte[] readable) {
     // ASM refuses the classes of a JDK that is newer than itself, although it could copy them.
     byte version = readable[VERSION];
     if (version < Opcodes.V1_6) {
-      // Such a class can hold no stack map frame. The Servlet API 2 is that old.
+      // A class older than Java 6, such as those of Servlet API 2, cannot hold stack map frames.
       return readable;
     }
     readable[VERSION] = (byte) Math.min(version, Opcodes.V17);
@@ -451,7 +459,7 @@ final class Instrumenter implements Hooks.Classes {
     }
   }
 
-  /** Reports the end of a method without a result, also by an exception. */
+  /** Reports the exit from a void method, whether it returns or throws. */
   private static final class Exit extends Caller {
     private final String type;
     private final Label start = new Label();
@@ -475,7 +483,10 @@ final class Instrumenter implements Hooks.Classes {
       super.visitInsn(opcode);
     }
 
-    /** The handler is declared last, so that those of the method take precedence. */
+    /**
+     * Declares the hook's exception handler last, so that the method's own handlers take
+     * precedence.
+     */
     @Override
     public void visitMaxs(int stack, int locals) {
       Label handler = new Label();

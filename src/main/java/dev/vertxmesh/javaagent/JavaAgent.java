@@ -34,7 +34,10 @@ import java.util.zip.ZipOutputStream;
  */
 public final class JavaAgent {
 
-  /** Is set for a replica that starts from a class archive of its application. */
+  /**
+   * The environment variable that is set for a replica that starts from a class archive of its
+   * application.
+   */
   public static final String ARCHIVE_VARIABLE = "VERTX_MESH_CLASS_ARCHIVE";
 
   private static final Pattern OPTION =
@@ -57,7 +60,10 @@ public final class JavaAgent {
   /** The jars by their part, once they are built. */
   private static Map<String, Jar> jars = Map.of();
 
-  /** A jar is named after its content, so that no running replica has its jar replaced. */
+  /**
+   * One jar of the agent. Its name derives from its content, so a running replica's jar is never
+   * replaced.
+   */
   private record Jar(String name, ByteBuffer content) {
     static Jar of(String part, Map<String, byte[]> files) throws IOException {
       byte[] content = zip(files);
@@ -146,7 +152,10 @@ public final class JavaAgent {
     return files;
   }
 
-  /** A regular expression takes several times as long in a JVM that has just started. */
+  /**
+   * Finds the class names in a class file by plain text search. A regular expression takes several
+   * times as long in a JVM that has just started.
+   */
   private static Set<String> mentioned(String code) {
     Set<String> names = new HashSet<>();
     for (String prefix : PREFIXES) {

@@ -18,7 +18,10 @@ final class Modules {
 
   private final Instrumentation instrumentation;
 
-  /** No public method finds the module of a class that is not defined yet. */
+  /**
+   * The JDK's private lookup of a loader's module layers. No public method finds the module of a
+   * class that is not defined yet.
+   */
   private final Method layers = Reflection.find(ModuleLayer.class, "layers", ClassLoader.class);
 
   Modules(Instrumentation instrumentation) {

@@ -12,10 +12,16 @@ import java.util.Set;
  */
 final class Readiness {
 
-  /** A port that is open for a shorter time may only have been tested for availability. */
+  /**
+   * How long a port must stay open to count. A port that is open for a shorter time may only have
+   * been tested for availability.
+   */
   private static final Duration LISTENING = Duration.ofMillis(50);
 
-  /** A server whose verticle never completes its start can still serve. */
+  /**
+   * How long a listening replica waits for starting verticles. A server whose verticle never
+   * completes its start can still serve.
+   */
   private static final Duration DEPLOYMENT_WAIT = Duration.ofSeconds(10);
 
   private static final Duration STAYED_UP = Duration.ofSeconds(3);

@@ -52,7 +52,7 @@ public final class Replica {
 
   private volatile boolean starting = true;
 
-  /** Must be called on the main thread. */
+  /** Creates the state of this replica. Must be called on the main thread. */
   Replica(AgentOptions options, Path temporary, ExceptionReporter exceptions) {
     this.exceptions = exceptions;
     this.ports =
@@ -157,12 +157,18 @@ public final class Replica {
     return starting;
   }
 
-  /** Verticles say when they have started, so their ports can wait for that. */
+  /**
+   * Notes that the application uses verticles. They report when they have started, so their ports
+   * can be held back until then.
+   */
   public void onVerticles() {
     hasVerticles = true;
   }
 
-  /** A deployment that follows a failed one is another attempt, or shows that it was optional. */
+  /**
+   * Notes that a deployment begins. This clears an earlier start failure other than a failed bind:
+   * the application is retrying, or the failed step was optional.
+   */
   public void onDeployment() {
     if (startFailure.isPresent() && !hasBindFailure()) {
       startFailure.ifPresent(this::onException);
@@ -180,7 +186,10 @@ public final class Replica {
     deployments.decrementAndGet();
   }
 
-  /** A failed bind explains more than the failures that follow from it. */
+  /**
+   * Records a failure. During the start, a failed bind remains the cause, because it explains the
+   * failures that follow.
+   */
   private void onFailure(Throwable failure) {
     if (!starting) {
       onException(failure);
@@ -217,7 +226,10 @@ public final class Replica {
     return startFailure;
   }
 
-  /** From now on a failure is only reported, as is one that the start has survived. */
+  /**
+   * Marks the start as complete. Later failures are only reported as exceptions, and so is a
+   * failure that the start has survived.
+   */
   void onReady() {
     starting = false;
     startFailure.ifPresent(this::onException);

@@ -23,14 +23,17 @@ final class Scraper {
   private final Semaphore idle = new Semaphore(1);
   private final Map<Listener, Prober> probers = new HashMap<>();
 
-  /** Once a server has answered, no other is asked: its counters might be different ones. */
+  /**
+   * The server that first answered a scrape. No other is asked afterwards, because it may have
+   * different counters.
+   */
   private Optional<Listener> source = Optional.empty();
 
   Scraper(Replica replica) {
     this.replica = replica;
   }
 
-  /** Blocks, but never waits for another scrape. From any thread. */
+  /** Requests the metrics. Blocks, but never waits for another scrape. Thread-safe. */
   ApplicationMetrics scrape(ProbeUrl url) {
     if (!idle.tryAcquire()) {
       return ApplicationMetrics.failed("the previous scrape has not finished");

@@ -18,7 +18,7 @@ final class ServletApi {
 
   private static final String REQUEST = "http.HttpServletRequest";
 
-  /** By the class of a request; empty if that is not an HTTP request. */
+  /** The Servlet API of each request class; empty if the class is not an HTTP request. */
   static final ClassValue<Optional<ServletApi>> OF =
       new ClassValue<>() {
         @Override

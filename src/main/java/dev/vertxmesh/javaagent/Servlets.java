@@ -9,9 +9,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 
 /**
- * Observes the outermost filter or servlet of each request. To a plain request, which its {@link
- * Conversation} records, it adds the exception and Spring's route pattern. It records the others
- * itself: those with TLS or HTTP/2.
+ * Observes the outermost filter or servlet of each request. A plain HTTP/1 request is recorded by
+ * its {@link Conversation}, and this class only adds the exception and Spring's route pattern.
+ * Requests over TLS or HTTP/2 are recorded here.
  */
 final class Servlets implements Hook.Receiver {
 
@@ -34,7 +34,7 @@ final class Servlets implements Hook.Receiver {
     /** Null if the request is not recorded. */
     Call call;
 
-    /** Null unless the end of the request must be reported to it. */
+    /** The connection to notify when the request finishes; null if none needs that. */
     Conversation conversation;
   }
 
@@ -102,7 +102,10 @@ final class Servlets implements Hook.Receiver {
     return replica.conversations().of(port, () -> (String) call(api.remoteAddress, request));
   }
 
-  /** The handler of static files takes {@code /**}, which would make one route of all of them. */
+  /**
+   * Records Spring's route pattern. The pattern {@code /**} of static files is ignored, because it
+   * would merge them all into one route.
+   */
   private static void route(Dispatch dispatch, Object request) {
     if (!dispatch.routed
         && call(dispatch.api.attribute, request, PATTERN) instanceof String pattern
@@ -113,14 +116,17 @@ final class Servlets implements Hook.Receiver {
     dispatch.routed = true;
   }
 
-  /** Once the response has begun, an I/O error mostly says that the client has left. */
+  /**
+   * Records an exception. An I/O error after the response has begun is ignored, because it usually
+   * means that the client has disconnected.
+   */
   private static void caught(Call call, Throwable failure) {
     if (call.isOpen() || !(failure instanceof IOException)) {
       call.caught(failure, SERVER_ERROR);
     }
   }
 
-  /** The method of a hook returns, or throws {@code failure}. */
+  /** Called when an observed method returns, or throws {@code failure}. */
   void onExit(Throwable failure) {
     Dispatch dispatch = DISPATCH.get();
     if (dispatch == null || --dispatch.depth > 0) {
@@ -142,7 +148,7 @@ final class Servlets implements Hook.Receiver {
     }
   }
 
-  /** Returns whether the request is asynchronous. */
+  /** If the request is asynchronous, registers for its completion and returns true. */
   private boolean awaitCompletion(Dispatch dispatch) {
     ServletApi api = dispatch.api;
     if (!(Boolean) call(api.isAsync, dispatch.request)) {

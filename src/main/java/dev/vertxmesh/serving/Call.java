@@ -4,7 +4,10 @@ import dev.vertxmesh.serving.Shedding.KeptAlive;
 import dev.vertxmesh.serving.Tally.Outcome;
 import java.util.List;
 
-/** An HTTP request or a message. Its first outcome counts, and it may come from any thread. */
+/**
+ * Records one HTTP request or event-bus message. Only its first outcome counts, which may be
+ * reported from any thread.
+ */
 public final class Call {
 
   private static final int FIRST_CLIENT_ERROR = 400;
@@ -12,19 +15,19 @@ public final class Call {
   private static final int FORBIDDEN = 403;
   private static final int FIRST_SERVER_ERROR = 500;
 
-  /** Null for a message. */
+  /** The HTTP method; null for a message. */
   final String method;
 
   /** The request target, or the address. */
   final String target;
 
-  /** Null if it is not known. */
+  /** The connection of the request; null if it is unknown. */
   final KeptAlive connection;
 
   final long start;
   final OpenCalls list;
 
-  /** Guarded by {@link #list}, and null once the call has an outcome. */
+  /** The previous open call. Guarded by {@link #list}, and null once the call has an outcome. */
   Call previous;
 
   Call next;
@@ -32,10 +35,16 @@ public final class Call {
   /** The highest waiting threshold that this call was seen to exceed, in microseconds. */
   long waited;
 
-  /** The tallies of first requests that it belongs to; null unless it was seen waiting. */
+  /**
+   * The tallies in which this call counts as a connection's first request; null unless it was seen
+   * waiting.
+   */
   volatile List<Tally> firsts;
 
-  /** Null unless a route has matched; ends with {@code *} if that route takes a whole subtree. */
+  /**
+   * The template of the matching route, or null. It ends with {@code *} if the route covers a whole
+   * subtree.
+   */
   String template;
 
   private final Recorder recorder;
@@ -58,7 +67,7 @@ public final class Call {
   }
 
   /**
-   * A route of Vert.x Web with a path has matched.
+   * Records that a route with a path has matched.
    *
    * @param mount where its router is mounted, with the values of any parameters; null for the root
    */
@@ -89,7 +98,10 @@ public final class Call {
     return String.join("/", segments);
   }
 
-  /** A router has caught an exception, which is recorded unless a failure handler excuses it. */
+  /**
+   * Notes an exception that a router has caught. It is recorded unless a failure handler turns it
+   * into a response other than a server error.
+   */
   public void caught(Throwable exception, int status) {
     if (isOpen()) {
       failure = failure == null ? exception : failure;
@@ -99,7 +111,10 @@ public final class Call {
     }
   }
 
-  /** Its handler has thrown: that fails a message, whereas a request may still get a response. */
+  /**
+   * Records an exception of the handler. It fails a message, whereas an HTTP request may still get
+   * a response.
+   */
   public void threw(Throwable exception) {
     recorder.escaped(exception, this);
     if (method == null) {
@@ -107,7 +122,7 @@ public final class Call {
     }
   }
 
-  /** The response has begun. */
+  /** Records that the response has begun. */
   public void responded(int status) {
     end(outcome(status), status);
   }
@@ -121,12 +136,12 @@ public final class Call {
         : status >= FIRST_CLIENT_ERROR ? Outcome.REJECTED : Outcome.SERVED;
   }
 
-  /** A message has got its reply, or was handled if it expects none. */
+  /** Records that a message was answered, or was handled if it expects no reply. */
   public void replied(boolean failed) {
     end(failed ? Outcome.FAILED : Outcome.SERVED, 0);
   }
 
-  /** Its connection or stream was closed without a response. */
+  /** Records that the connection or stream was closed without a response. */
   public void dropped() {
     end(Outcome.DROPPED, 0);
   }

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 /** Takes a thread dump and a class histogram, on threads of its own. */
 public final class Examiner {
 
-  /** Why a replica that takes no more traffic is unhealthy, whatever else has passed. */
+  /** The reason that a withdrawn replica gives for being unhealthy, even if its checks pass. */
   public static final String WITHDRAWN = "it was taken out of service";
 
   private static final Duration STEP_LIMIT = Duration.ofSeconds(4);

@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 /** The outcome of a gRPC call, whose HTTP status is 200 even when it fails. */
 public final class GrpcStatus {
 
-  /** A trailer, or a header of a response without messages. */
+  /** The name of the status trailer. In a response without messages it is a header. */
   public static final String HEADER = "grpc-status";
 
   private static final Pattern METHOD = Pattern.compile("/[\\w.]+/\\w+");
@@ -35,7 +35,10 @@ public final class GrpcStatus {
     };
   }
 
-  /** Counts a call. The name of a method that the server has is a route, and holds no values. */
+  /**
+   * Counts a call. If the server implements the method, its name is recorded as a route, because it
+   * contains no client values.
+   */
   public static void count(Call call, CharSequence code, int httpStatus) {
     int status = asHttp(code, httpStatus);
     if (code != null && status != 404 && METHOD.matcher(call.target).matches()) {

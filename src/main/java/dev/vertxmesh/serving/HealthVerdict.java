@@ -15,7 +15,8 @@ public final class HealthVerdict {
   private HealthVerdict() {}
 
   /**
-   * One server must answer 2xx and none 5xx; the others need not know the path.
+   * Judges the statuses. One server must answer 2xx and none 5xx; the others need not know the
+   * path.
    *
    * @param statuses at least one
    * @return why the replica is unhealthy; empty if it is healthy

@@ -14,13 +14,19 @@ import java.util.stream.Collectors;
 import javax.management.JMException;
 import javax.management.ObjectName;
 
-/** Says how full the heap of this JVM is, and with what. */
+/** Measures the heap usage of this JVM, and finds the classes that occupy it. */
 public final class Heap {
 
-  /** Its minor cycles also update the old pool, with garbage in it. */
+  /**
+   * The major collector of generational ZGC. It is read directly, because minor cycles also update
+   * the old pool's usage, garbage included.
+   */
   private static final String GENERATIONAL_ZGC = "ZGC Major Cycles";
 
-  /** The histogram's text and the classes that fetch it need about half of this. */
+  /**
+   * The free heap that a histogram requires. Its text and the classes that fetch it need about half
+   * of this.
+   */
   private static final long HISTOGRAM_BYTES = 6L << 20;
 
   private static final int HEADER_ROWS = 2;
@@ -81,7 +87,8 @@ public final class Heap {
   }
 
   /**
-   * The cycles of ZGC and Shenandoah run beside the application, so they do not count as pauses.
+   * Returns the total pause time of the collectors. The cycles of ZGC and Shenandoah run beside the
+   * application, so they do not count as pauses.
    */
   private static Duration pauses() {
     return Duration.ofMillis(
@@ -91,7 +98,10 @@ public final class Heap {
             .sum());
   }
 
-  /** Survivor spaces of a fixed size hold nothing once the rest is full. */
+  /**
+   * Returns the usable heap size. Survivor spaces are excluded, because those of a fixed size hold
+   * nothing once the rest is full.
+   */
   private static long capacity(List<MemoryPoolMXBean> pools) {
     long sum = 0;
     for (MemoryPoolMXBean pool : pools) {

@@ -146,7 +146,7 @@ public final class LoopWatch {
       this.startTime = startTime;
     }
 
-    /** Null unless it is in a long task. */
+    /** Samples this event loop, and returns its long-running task, or null if it has none. */
     Task check(long now, long passed, long late) {
       long start = taskStart();
       if (start == 0 || now - start < SAMPLE) {
@@ -185,7 +185,10 @@ public final class LoopWatch {
       }
     }
 
-    /** A thread is runnable during blocking I/O. One that writes was more likely preempted. */
+    /**
+     * Whether the thread is in blocking I/O, during which the JVM reports it as runnable. Writes do
+     * not count, because a writing thread was more likely preempted.
+     */
     private static boolean awaitsInput(StackTraceElement[] stack) {
       return stack.length > 0
           && stack[0].isNativeMethod()
@@ -195,7 +198,7 @@ public final class LoopWatch {
               || stack[0].getClassName().startsWith("java.io."));
     }
 
-    /** Zero if the thread is idle. */
+    /** Returns the start time of the current task; zero if the thread is idle. */
     private long taskStart() {
       try {
         return (Long) startTime.invoke(thread);
@@ -204,7 +207,7 @@ public final class LoopWatch {
       }
     }
 
-    /** Negative if this JVM does not measure it. */
+    /** Returns the thread's CPU time; negative if this JVM does not measure it. */
     private long cpuTime() {
       try {
         return ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId());

@@ -48,7 +48,10 @@ public final class Names {
     return withoutIds(path, '/');
   }
 
-  /** Whether a build may rename that file. An image with a route of its own is data instead. */
+  /**
+   * Whether the target is a static file, which a build may rename. An image that has its own route
+   * counts as data instead.
+   */
   static boolean isStaticFile(String target, boolean hasRoute) {
     return BUNDLE.matcher(target).matches() || (!hasRoute && MEDIA.matcher(target).matches());
   }
@@ -62,7 +65,7 @@ public final class Names {
     return withoutIds(address, '.');
   }
 
-  /** Allocates nothing for a text without identifiers. */
+  /** Replaces the segments that are identifiers. Allocates nothing if there are none. */
   private static String withoutIds(String text, char separator) {
     StringBuilder name = null;
     int copied = 0;
@@ -116,7 +119,10 @@ public final class Names {
     return Optional.empty();
   }
 
-  /** As in {@code Cart.total(Cart.java:88)}: the application's top frame, else the top frame. */
+  /**
+   * Formats the application's top frame, or else the top frame, as in {@code
+   * Cart.total(Cart.java:88)}.
+   */
   static String frame(StackTraceElement[] stack) {
     if (stack.length == 0) {
       return "";

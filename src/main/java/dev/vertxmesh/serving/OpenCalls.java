@@ -22,7 +22,7 @@ final class OpenCalls {
     return head.next;
   }
 
-  /** Whether the call was open. */
+  /** Removes a call, and returns whether it was open. */
   synchronized boolean remove(Call call) {
     if (call.next == null) {
       return false;
@@ -51,7 +51,7 @@ final class OpenCalls {
     return late;
   }
 
-  /** Null if there is none. */
+  /** Returns the oldest open call, or null. */
   synchronized Call oldest() {
     return head.next == head ? null : head.next;
   }

@@ -27,7 +27,10 @@ public final class Recorder {
 
   private static final long UNANSWERED_NANOS = 1_000 * Evidence.STALLED_MICROS;
 
-  /** A long poll may still succeed, so an HTTP request is given up much later than a message. */
+  /**
+   * When an HTTP request counts as unanswered. A long poll may still succeed, so an HTTP request is
+   * given up much later than a message.
+   */
   private static final long LONGEST_POLL_NANOS = Duration.ofMinutes(5).toNanos();
 
   private static final int STATUS_NOT_FOUND = 404;
@@ -35,7 +38,10 @@ public final class Recorder {
   private static final int MAX_MESSAGE_LENGTH = 200;
   private static final int MAX_CAUSES = 10;
 
-  /** A power of two. Threads keep their open calls apart, so that they rarely share a lock. */
+  /**
+   * The number of lists of open calls, a power of two. Threads use different lists, so that they
+   * rarely share a lock.
+   */
   private static final int LISTS = 16;
 
   private static final String OTHER_METHOD = "OTHER ";
@@ -75,12 +81,14 @@ public final class Recorder {
     Arrays.setAll(open, list -> new OpenCalls());
   }
 
-  /** An HTTP request has arrived on a connection that is not known. */
+  /** Records the arrival of an HTTP request on an unknown connection. */
   public Call request(String method, String target) {
     return request(method, target, null);
   }
 
-  /** An HTTP request has arrived on {@code connection}, which is null if it is not known. */
+  /**
+   * Records the arrival of an HTTP request on {@code connection}, which is null if it is not known.
+   */
   public Call request(String method, String target, KeptAlive connection) {
     int ofThread = (int) Thread.currentThread().getId() & (LISTS - 1);
     OpenCalls list = open[method == null ? LISTS + ofThread : ofThread];
@@ -91,12 +99,15 @@ public final class Recorder {
     return call;
   }
 
-  /** A client has sent something that cannot be read as a request, and may expect an answer. */
+  /**
+   * Records that a client has sent something that cannot be read as a request, and may expect an
+   * answer.
+   */
   public void unread() {
     unread.increment();
   }
 
-  /** A consumer begins to handle a message. */
+  /** Records that a consumer begins to handle a message. */
   public Call message(String address) {
     return request(null, address);
   }
@@ -114,7 +125,8 @@ public final class Recorder {
   }
 
   /**
-   * An outcome after the timeout counts as unanswered, even if the timeout had not been noticed.
+   * Counts the outcome of a call. An outcome after the timeout counts as unanswered, even if the
+   * timeout had not been noticed.
    */
   void count(Call call, Outcome outcome, int status) {
     long nanos = clock.getAsLong() - call.start;
@@ -270,7 +282,10 @@ public final class Recorder {
                 before.count() + 1));
   }
 
-  /** A hold has grown from {@code fromMillis}, which is 0 for a new one, to {@code toMillis}. */
+  /**
+   * Records that a block of an event loop has grown from {@code fromMillis}, which is 0 for a new
+   * one, to {@code toMillis}.
+   */
   synchronized void held(String frame, long fromMillis, long toMillis) {
     String place = holds.size() < MAX_PLACES || holds.containsKey(frame) ? frame : OTHER;
     Hold before = holds.getOrDefault(place, new Hold(place, 0, 0, 0));

@@ -7,8 +7,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
- * Chooses the kept-alive connections of one HTTP server that are asked to close, so that their
- * clients may reach another replica: those that are used first. Safe from any thread.
+ * Chooses which keep-alive connections of one HTTP server are asked to close (are shed), so that
+ * their clients may reach another replica. The connections that are used next are chosen.
+ * Thread-safe.
  */
 public final class Shedding {
 
@@ -29,8 +30,8 @@ public final class Shedding {
   }
 
   /**
-   * Sheds that share of the connections that are open now, in place of any earlier share. Others
-   * ask for a replica's state too, so 0 changes nothing.
+   * Sheds the given share of the open connections, replacing any earlier share. 0 changes nothing,
+   * because ordinary requests for a replica's state pass it.
    */
   public void shed(double share) {
     if (share > 0) {
@@ -39,7 +40,7 @@ public final class Shedding {
     }
   }
 
-  /** A connection has got its first request. */
+  /** Registers a connection at its first request. */
   public KeptAlive add() {
     open.incrementAndGet();
     return new KeptAlive();
@@ -55,8 +56,8 @@ public final class Shedding {
     private volatile boolean movable;
 
     /**
-     * Whether this is its first use of the route with that number. A connection that cannot be
-     * moved gives no other evidence than its requests, so each of them is a first.
+     * Whether this is the connection's first request on the given route. If the connection cannot
+     * be shed, every request counts as a first, because those requests are its only evidence.
      */
     synchronized boolean isFirstUse(int route) {
       if (used.get(route)) {
@@ -88,7 +89,7 @@ public final class Shedding {
       return shed;
     }
 
-    /** It is closed, or no longer speaks HTTP. */
+    /** Unregisters a connection that has closed, or no longer uses HTTP. */
     public void remove() {
       if (gone.compareAndSet(false, true)) {
         open.decrementAndGet();

@@ -31,7 +31,7 @@ final class Tallies {
   /** How often each recent name without a slot was seen, keyed by hash. */
   private final Map<Integer, Integer> sightings = new LinkedHashMap<>();
 
-  /** Null if the name has no slot. */
+  /** Returns the tally of a name; null if it has no slot. */
   Tally find(String prefix, String rest) {
     Map<String, Tally> some = tallies.get(prefix);
     return some == null ? null : some.get(key(rest));
@@ -70,7 +70,10 @@ final class Tallies {
     return sightings.merge(31 * prefix.hashCode() + rest.hashCode(), 1, Integer::sum) >= SIGHTINGS;
   }
 
-  /** Texts that differ only in unprintable characters share a tally, so names are unique. */
+  /**
+   * Adds a tally. Texts that differ only in unprintable characters share a tally, so names are
+   * unique.
+   */
   private synchronized Tally add(String prefix, String rest) {
     String name = prefix + Names.harmless(rest);
     Tally tally = all.stream().filter(one -> one.name.equals(name)).findAny().orElse(null);

@@ -58,7 +58,10 @@ public final class ThreadDumper {
     return text.toString();
   }
 
-  /** Event loops in the application's code come first, then its other threads, then the rest. */
+  /**
+   * Returns a thread's sort order: event loops in application code, then other threads in
+   * application code, then the rest.
+   */
   private static int rank(ThreadInfo thread) {
     StackTraceElement[] stack = thread.getStackTrace();
     boolean runs = thread.getThreadState() == Thread.State.RUNNABLE;

@@ -8,13 +8,16 @@ import java.net.ProtocolFamily;
 import java.security.ProtectionDomain;
 import java.util.function.IntConsumer;
 
-/** What instrumented classes call. The agent connects to it before it instruments any. */
+/**
+ * The static methods that instrumented classes call. The agent registers its implementations here
+ * before it instruments any class.
+ */
 public final class Hooks {
 
   /** Stands in for the JDK's native calls on sockets, and observes their traffic. */
   public interface Sockets {
 
-    /** {@code family} is null for the JDK's preferred one. */
+    /** Binds a socket. {@code family} is null for the JDK's preferred one. */
     void bind(ProtocolFamily family, FileDescriptor socket, InetSocketAddress address)
         throws IOException;
 
@@ -31,7 +34,10 @@ public final class Hooks {
     /** Returns the address to connect to, which is usually {@code address} itself. */
     InetSocketAddress destination(InetSocketAddress address);
 
-    /** The last three arguments are those of the system call; the address is 0 for a file. */
+    /**
+     * Observes a read or a write. The last three arguments are those of the system call; the
+     * address is 0 for a file.
+     */
     void onTraffic(
         FileDescriptor socket,
         boolean inbound,
@@ -40,7 +46,10 @@ public final class Hooks {
         int length,
         boolean vectored);
 
-    /** Returns the result of its own write; usually 0, which leaves the write to the JDK. */
+    /**
+     * May perform a write in place of the JDK, and returns its result. Usually returns 0, which
+     * leaves the write to the JDK.
+     */
     long write(FileDescriptor socket, long address, int length, boolean vectored)
         throws IOException;
 
@@ -59,7 +68,7 @@ public final class Hooks {
   /** Changes the classes of libraries; never throws. */
   public interface Classes {
 
-    /** Returns {@code bytes} itself, or a whole other class file. */
+    /** Returns the instrumented class file, or {@code bytes} itself if it needs no change. */
     byte[] define(
         ClassLoader loader,
         String name,
@@ -71,7 +80,10 @@ public final class Hooks {
     /** Whether a loader must define this class, and not take it from a class archive. */
     boolean mustDefine(ClassLoader loader, String name);
 
-    /** A loader has found a class without defining it: it was loaded before, or archived. */
+    /**
+     * Called when a loader has found a class without defining it: it was loaded before, or
+     * archived.
+     */
     void onFound(Class<?> type);
   }
 
@@ -122,7 +134,10 @@ public final class Hooks {
     return classes.define(loader, name, bytes, offset, length, domain);
   }
 
-  /** The name that {@code findLoadedClass} looks up. It finds nothing under an invalid one. */
+  /**
+   * Returns the name that {@code findLoadedClass} should look up. An invalid name hides an archived
+   * class that must be instrumented.
+   */
   public static String lookUp(ClassLoader loader, String name) {
     return name != null && classes.mustDefine(loader, name) ? "/" : name;
   }
@@ -206,18 +221,21 @@ public final class Hooks {
     return draining ? 1 : configured;
   }
 
-  /** A method begins: with its first two object arguments and its first {@code int}, if any. */
+  /**
+   * Called when an observed method begins, with its first two object arguments and its first {@code
+   * int}, if any.
+   */
   public static void onEntry(
       Object self, Object first, Object second, int number, Class<?> owner, int hook) {
     observer.observe(owner, hook, self, first, second, number);
   }
 
-  /** A method is about to call {@code handler}, and calls the result instead. */
+  /** Returns the handler that an observed method calls in place of {@code handler}. */
   public static Object wrap(Object handler, Class<?> owner, int hook) {
     return observer.wrap(owner, hook, handler);
   }
 
-  /** A method of a servlet container returns, or throws {@code failure}. */
+  /** Called when a method of a servlet container returns, or throws {@code failure}. */
   public static void onExit(Throwable failure, Class<?> owner) {
     observer.onExit(owner, failure);
   }

@@ -12,7 +12,8 @@ public final class Premain {
   private Premain() {}
 
   /**
-   * {@code arguments} are the agent's jar and the host's temporary directory, with a tab between.
+   * Starts the agent. {@code arguments} are the agent's jar and the host's temporary directory,
+   * with a tab between.
    */
   public static void premain(String arguments, Instrumentation instrumentation)
       throws IOException, ReflectiveOperationException {

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * An accepted connection. It learns its protocol from the codecs that the server adds to the
- * pipeline, and sits behind those of HTTP/1 as a handler that passes everything on.
+ * An accepted Netty connection. It detects its protocol from the codecs that the server adds to the
+ * pipeline. For HTTP/1 it is a pass-through handler behind those codecs.
  */
 final class Connection extends ChannelDuplexHandler {
 
@@ -30,15 +30,19 @@ final class Connection extends ChannelDuplexHandler {
   private enum Codec {
     NONE,
     HTTP1,
-    /** Armeria has a codec of its own, and then turns requests into objects of its own. */
+    /**
+     * A handler that follows the HTTP/1 codec. Armeria has its own codec, and this handler then
+     * converts requests to Armeria's objects.
+     */
     BEHIND_HTTP1,
     HTTP2,
     WEB_SOCKET
   }
 
   /**
-   * Matches by class name, because an application need not have the codecs that it does not use. A
-   * switch would have their hash codes compiled in, which a relocation changes.
+   * The kind of each known codec. Matches by class name, because an application need not have the
+   * codecs that it does not use. A switch would have their hash codes compiled in, which a
+   * relocation changes.
    */
   private static final Map<String, Codec> NAMES =
       Map.of(
@@ -77,7 +81,7 @@ final class Connection extends ChannelDuplexHandler {
     channel.pipeline().addFirst(HANDLER_NAME, this);
   }
 
-  /** Null for a channel that no server has accepted. */
+  /** Returns the connection of a channel; null for a channel that no server has accepted. */
   static Connection of(Channel channel) {
     return channel.hasAttr(KEY) && channel.attr(KEY).get() instanceof Connection known
         ? known
@@ -153,7 +157,10 @@ final class Connection extends ChannelDuplexHandler {
     replica.warn("The agent cannot observe the requests of this Netty: " + failure);
   }
 
-  /** A port that the kernel chose may carry a cluster's own traffic, which a drain leaves alone. */
+  /**
+   * Whether a drain applies to this connection. Plain TCP on an ephemeral port is exempt, because
+   * it may carry a cluster's internal traffic.
+   */
   private boolean isDrained() {
     return server.fixedPort || !(protocol instanceof Tcp);
   }
@@ -184,7 +191,7 @@ final class Connection extends ChannelDuplexHandler {
     }
   }
 
-  /** A response counts as open until the kernel has all of it. */
+  /** Counts the open requests. A response counts as open until the kernel has all of it. */
   int openRequests() {
     ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
     return unsent == null || !isDrained()

@@ -18,7 +18,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * HTTP/1: a drain answers with {@code Connection: close}, and closes connections that stay idle.
+ * Records and drains an HTTP/1 connection. A drain answers with {@code Connection: close}, and
+ * closes connections that stay idle.
  */
 final class Http1 implements Protocol {
 
@@ -28,7 +29,7 @@ final class Http1 implements Protocol {
   private final Recorder recorder;
   private final Shedding shedding;
 
-  /** Empty for a health probe. */
+  /** The requests that await a response. The entry of a health probe is empty. */
   private final Deque<Optional<Call>> open = new ArrayDeque<>(2);
 
   private KeptAlive keptAlive;
@@ -80,8 +81,8 @@ final class Http1 implements Protocol {
   }
 
   /**
-   * Avoids a slow instanceof: the JVM caches one interface per class, and a full response was just
-   * checked for another.
+   * Whether a message is the last content of a response. Avoids a slow instanceof: the JVM caches
+   * one interface per class, and a full response was just checked for another.
    */
   private boolean isLast(Object message) {
     if (message.getClass() != lastContent && message instanceof LastHttpContent) {

@@ -20,7 +20,10 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** HTTP/2: a drain sends a GOAWAY that refuses nothing, and closes once the client has stopped. */
+/**
+ * Records and drains an HTTP/2 connection. A drain sends a GOAWAY that refuses no stream, and
+ * closes the connection once the client has stopped using it.
+ */
 final class Http2 extends Http2ConnectionAdapter implements Protocol {
 
   private static final int OK = 200;
@@ -55,7 +58,9 @@ final class Http2 extends Http2ConnectionAdapter implements Protocol {
     }
   }
 
-  /** Takes headers or trailers. Those of grpc-java support nothing but iteration. */
+  /**
+   * Handles the headers or trailers of a response. The headers of grpc-java support only iteration.
+   */
   private void onResponse(int stream, Http2Headers headers) {
     int status = OK;
     CharSequence code = null;
@@ -128,7 +133,10 @@ final class Http2 extends Http2ConnectionAdapter implements Protocol {
     return idle;
   }
 
-  /** Pings do not count, and the handler may not see the frames at all. */
+  /**
+   * Whether a request has arrived since the last call. {@code traffic} is ignored: pings do not
+   * count, and the handler may not see the frames at all.
+   */
   @Override
   public boolean pollUse(boolean traffic) {
     boolean used = requested;

@@ -94,7 +94,10 @@ final class NativeListener extends Listener {
         });
   }
 
-  /** The event loop must forget the socket, or it would try to accept forever. */
+  /**
+   * Stops listening. The channel is deregistered first, or its event loop would keep trying to
+   * accept.
+   */
   @Override
   protected boolean withdraw() throws IOException {
     return onEventLoop(

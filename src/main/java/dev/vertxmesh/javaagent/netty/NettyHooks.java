@@ -26,8 +26,8 @@ public final class NettyHooks implements Hook.Receiver, Drain.Participant {
   }
 
   /**
-   * Passes on the request that is being handled on a channel, unless it is a probe; from any
-   * thread.
+   * Calls {@code action} with the request that is being handled on a channel, unless it is a probe.
+   * Thread-safe.
    *
    * @param answered runs instead if the request has had its response
    */
@@ -63,7 +63,10 @@ public final class NettyHooks implements Hook.Receiver, Drain.Participant {
     }
   }
 
-  /** The status with which grpc-java closes a call has the exception as its cause. */
+  /**
+   * Records the exception of a grpc-java call, which is the cause of the status that closes the
+   * call.
+   */
   private static void onGrpcResponse(Connection connection, Object command) {
     Object status = Reflection.get(command, "status");
     if (status != null && Reflection.get(status, "getCause") instanceof Throwable cause) {

@@ -4,7 +4,10 @@ import dev.vertxmesh.serving.Call;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** What a connection speaks. Confined to its event loop, unless a method says otherwise. */
+/**
+ * Records and drains the requests of one connection in one protocol. Confined to its event loop,
+ * unless a method says otherwise.
+ */
 interface Protocol {
 
   /** Returns the request that begins with the message; usually null. */
@@ -17,17 +20,23 @@ interface Protocol {
   /** See {@link NettyHooks#withCall}. */
   default void withCall(int stream, Consumer<Call> action, Runnable answered) {}
 
-  /** Another protocol takes over. */
+  /** Called when the connection switches to another protocol. */
   default void onUpgrade() {}
 
   default void onClose() {}
 
-  /** Whether it was in use since the last call, in which {@code traffic} passed the handler. */
+  /**
+   * Whether the connection was used since the last call. {@code traffic} says whether any data has
+   * passed the handler in that time.
+   */
   default boolean pollUse(boolean traffic) {
     return traffic;
   }
 
-  /** From any thread, and then only approximate. */
+  /**
+   * Counts the open requests. It may be called from any thread, but is exact only on the event
+   * loop.
+   */
   int openRequests();
 
   /**

@@ -24,7 +24,7 @@ final class Server extends ChannelDuplexHandler {
   /** Whether the application chose the port. */
   boolean fixedPort;
 
-  /** Null where the socket is the JDK's, which is managed there. */
+  /** The socket of a native transport; null for a JDK socket, which the JDK hooks manage. */
   private Listener nativeSocket;
 
   private Server(Replica replica, BiConsumer<Channel, Server> onAccepted) {
@@ -84,7 +84,10 @@ final class Server extends ChannelDuplexHandler {
     context.fireChannelRead(accepted);
   }
 
-  /** With io_uring an accept is always pending, and fails when the socket is withdrawn. */
+  /**
+   * Suppresses exceptions while a native socket is not listening. With io_uring an accept is always
+   * pending, and fails when the socket is withdrawn.
+   */
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
     if (nativeSocket == null || nativeSocket.isListening()) {

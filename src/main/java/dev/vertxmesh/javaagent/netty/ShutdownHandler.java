@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The {@code shutdownHandler} of a Vert.x 5 socket or WebSocket. An application that has set one
- * knows best how to end its connection. Vert.x has no way to ask for it but its private fields.
+ * knows best how to end its connection. The handler is accessible only through private fields.
  */
 final class ShutdownHandler {
 

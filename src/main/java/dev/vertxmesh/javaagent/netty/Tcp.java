@@ -8,7 +8,10 @@ import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 
-/** An unknown protocol: a connection that was last read from is taken to have a request open. */
+/**
+ * Drains a connection whose protocol is unknown. If its last operation was a read, a request is
+ * assumed to be open.
+ */
 final class Tcp implements Protocol {
 
   private final ShutdownHandler application;
@@ -18,7 +21,10 @@ final class Tcp implements Protocol {
   private Unread unread;
   private boolean unanswered;
 
-  /** A port that the kernel chose may carry a cluster's own traffic, which is not counted. */
+  /**
+   * Counts traffic only on a fixed port, because an ephemeral one may carry a cluster's internal
+   * traffic.
+   */
   Tcp(Channel channel, Replica replica, boolean fixedPort) {
     this.application = new ShutdownHandler(channel);
     this.channel = channel;

@@ -14,8 +14,8 @@ import java.util.Deque;
 
 /**
  * An accepted connection of a server that is not built on Netty. Plain HTTP/1 is recorded from its
- * bytes. In any other protocol, servlets may report the requests; if none does, the traffic is
- * unread, and a connection that was last read from is taken to have a request open.
+ * bytes. In any other protocol, servlets may report the requests; if none does, {@link Unread} only
+ * counts the traffic, and a request is assumed to be open if the last operation was a read.
  */
 public final class Conversation {
 
@@ -32,7 +32,7 @@ public final class Conversation {
     CLOSED
   }
 
-  /** {@code call} is null for a health probe. */
+  /** An open request. {@code call} is null for a health probe. */
   private record Exchange(Call call, String method, boolean pipelined) {}
 
   final InetSocketAddress peer;
@@ -62,7 +62,7 @@ public final class Conversation {
   /** Whether the client keeps sending requests in a drain. */
   private boolean stays;
 
-  /** The last response while its socket has taken only a part of it; otherwise null. */
+  /** The connection's final response while it is only partly written; otherwise null. */
   volatile LastResponse unfinished;
 
   Conversation(
@@ -81,7 +81,10 @@ public final class Conversation {
 
   // Bytes
 
-  /** {@code memory} is null for bytes that the kernel has sent from a file. */
+  /**
+   * Observes a read or a write. {@code memory} is null for bytes that the kernel has sent from a
+   * file.
+   */
   synchronized void onTraffic(boolean inbound, Memory memory, long bytes) {
     asked |= inbound && !unanswered;
     if (mode == Mode.HTTP1) {
@@ -166,7 +169,10 @@ public final class Conversation {
     return recorder.request(method, target, keptAlive);
   }
 
-  /** Stops reading HTTP/1. A port that the kernel chose may carry a cluster's own traffic. */
+  /**
+   * Stops parsing HTTP/1. Further traffic is counted only on a fixed port, because an ephemeral one
+   * may carry a cluster's internal traffic.
+   */
   synchronized void giveUp() {
     if (mode == Mode.HTTP1) {
       leave(Mode.UNKNOWN);
@@ -190,7 +196,10 @@ public final class Conversation {
     }
   }
 
-  /** Must be called before the descriptor can be reused for another socket. */
+  /**
+   * Notes that the socket is closing. Must be called before the descriptor can be reused for
+   * another socket.
+   */
   synchronized void onClose() {
     if (unread != null) {
       unread.onClose();
@@ -230,7 +239,7 @@ public final class Conversation {
   }
 
   /**
-   * A servlet has got a request that is not plain; {@link #onServletEnd} must follow.
+   * Records a servlet request that is not plain HTTP/1; {@link #onServletEnd} must follow.
    *
    * @return null for a health probe
    */
@@ -270,7 +279,10 @@ public final class Conversation {
     };
   }
 
-  /** The server may refuse requests while it shuts down, so its client must reconnect before. */
+  /**
+   * Returns whether the connection is idle, and then closes it if it was kept alive. Its client
+   * must reconnect now, because the server may refuse requests while it shuts down.
+   */
   private boolean endIfIdle() {
     try {
       if (requests.isInHead() || Natives.available(socket) > 0) {

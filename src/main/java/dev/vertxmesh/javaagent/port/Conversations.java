@@ -68,7 +68,10 @@ public final class Conversations {
     return found.size() == 1 ? found.get(0) : null;
   }
 
-  /** {@code address} is 0 for bytes from a file; see {@link Memory} for the other cases. */
+  /**
+   * Observes a read or a write. {@code address} is 0 for bytes from a file; see {@link Memory} for
+   * the other cases.
+   */
   void onTraffic(
       FileDescriptor socket,
       boolean inbound,
@@ -87,7 +90,10 @@ public final class Conversations {
     }
   }
 
-  /** Makes a write in place of the server if it begins a last response; otherwise returns 0. */
+  /**
+   * Performs the server's write if it begins the connection's final response, as {@link
+   * LastResponse} describes. Otherwise returns 0.
+   */
   long write(FileDescriptor socket, long address, int length, boolean vectored) throws IOException {
     Conversation conversation = open.get(socket);
     if (conversation == null) {

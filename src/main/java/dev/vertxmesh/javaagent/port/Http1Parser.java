@@ -15,7 +15,7 @@ final class Http1Parser {
   /** What a byte has completed. */
   enum Event {
     NONE,
-    /** {@link #beginBody} must follow. */
+    /** The head of a message is complete. The caller must then call {@link #beginBody}. */
     HEAD,
     END,
     NOT_HTTP
@@ -45,7 +45,7 @@ final class Http1Parser {
   private final boolean requests;
   private final int limit;
 
-  /** Has room for a word beyond {@link #limit}. */
+  /** The beginning of the current line, with room for one 8-byte word beyond {@link #limit}. */
   private final byte[] line;
 
   private int length;
@@ -99,8 +99,8 @@ final class Http1Parser {
   }
 
   /**
-   * Takes the text at a native address as {@link #next} would, but faster. Returns the address of
-   * the first byte that it has left, which is at most {@code last}.
+   * Consumes the text at a native address as {@link #next} would, but faster. Returns the address
+   * of the first unconsumed byte, which is at most {@code last}.
    */
   long takeText(long address, long last) {
     long at = address;
@@ -110,7 +110,10 @@ final class Http1Parser {
     return at;
   }
 
-  /** Takes the bytes before the first control character, the lowest first; returns how many. */
+  /**
+   * Consumes the bytes of an 8-byte word before the first control character, the lowest first;
+   * returns how many.
+   */
   int takeWord(long word) {
     // Subtracting a space sets the high bit of a control character.
     int text = Long.numberOfTrailingZeros((word - SPACES) & ~word & HIGH_BITS) / Byte.SIZE;

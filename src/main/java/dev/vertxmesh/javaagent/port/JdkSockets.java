@@ -170,7 +170,8 @@ public final class JdkSockets implements Hooks.Sockets {
     }
 
     /**
-     * Substitutes an idle socket, because the application's accept would fail on the withdrawn one.
+     * Stops listening, and substitutes an idle socket, because the application's accept would fail
+     * on the withdrawn one.
      */
     @Override
     protected synchronized boolean withdraw() throws IOException {

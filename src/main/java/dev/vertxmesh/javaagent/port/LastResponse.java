@@ -8,9 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
 /**
- * Makes the first write of an HTTP/1 response in place of the server, with {@code Connection:
- * close}. The server's buffers stay as they are, and it is told how many of its own bytes are sent.
- * If the socket takes only a part, the server is told that it is full, and repeats its write.
+ * Adds {@code Connection: close} to the final HTTP/1 response of a connection, by performing its
+ * first write in place of the server. The server's buffers are not changed, and the result counts
+ * only the server's own bytes. After a partial write, the socket is reported as full, so the server
+ * repeats its write.
  */
 final class LastResponse {
 
@@ -44,7 +45,10 @@ final class LastResponse {
         : null;
   }
 
-  /** Changes only the header lines that {@code beginning} has in full. */
+  /**
+   * Replaces the keep-alive headers with {@code Connection: close}. Only header lines that are
+   * complete in {@code beginning} are changed.
+   */
   static String closing(String beginning) {
     int head = beginning.indexOf("\r\n\r\n");
     int end = head < 0 ? beginning.lastIndexOf("\r\n") : head;

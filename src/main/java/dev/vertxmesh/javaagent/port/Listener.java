@@ -27,7 +27,10 @@ import java.util.concurrent.TimeUnit;
  */
 public abstract class Listener {
 
-  /** Not the JVM's preferred loopback address: a socket that was bound to ::1 loses IPv4. */
+  /**
+   * The address of a held socket. It is always IPv4 loopback, whatever the JVM prefers, because a
+   * socket that was bound to ::1 loses IPv4.
+   */
   static final InetSocketAddress PRIVATE = new InetSocketAddress(loopback(), 0);
 
   final FileDescriptor socket;
@@ -136,7 +139,7 @@ public abstract class Listener {
       return arrived.getCount() == 0;
     }
 
-    /** As {@link #hasArrived}, but waits for that. */
+    /** As {@link #hasArrived}, but waits for the connection for at most {@code limit}. */
     boolean await(Duration limit) {
       try {
         return arrived.await(limit.toNanos(), TimeUnit.NANOSECONDS);
@@ -160,7 +163,10 @@ public abstract class Listener {
     }
   }
 
-  /** The private address, if the socket is held and {@code address} would reach it otherwise. */
+  /**
+   * Returns the private address if the socket is held and {@code address} refers to its public
+   * port.
+   */
   final Optional<InetSocketAddress> standingFor(InetSocketAddress address) {
     InetSocketAddress now = actual;
     return isHeld() && address.getPort() == wanted.getPort() && isOwn(address.getAddress())
@@ -233,7 +239,10 @@ public abstract class Listener {
     }
   }
 
-  /** Must be called before the descriptor can be reused for another socket. */
+  /**
+   * Notes that the socket is closing. Must be called before the descriptor can be reused for
+   * another socket.
+   */
   final synchronized void onClose() {
     actual = null;
     releasePlaceholder();
@@ -247,7 +256,7 @@ public abstract class Listener {
         claim.close();
       }
     } catch (IOException failure) {
-      // It never listened, so it is in nobody's way.
+      // The placeholder never listened, so a failure to close it is harmless.
     }
   }
 }

@@ -55,7 +55,10 @@ final class Natives {
     }
   }
 
-  /** Not done in advance: a dispatcher would read the network properties before {@code main}. */
+  /**
+   * Creates a JDK dispatcher on demand. Creating it in advance would read the network properties
+   * before {@code main} runs.
+   */
   private static Object create(Class<?> type) {
     try {
       Constructor<?> constructor = type.getDeclaredConstructor();
@@ -66,7 +69,7 @@ final class Natives {
     }
   }
 
-  /** {@code family} is null for the JDK's preferred one. */
+  /** Binds a socket. {@code family} is null for the JDK's preferred one. */
   static void bind(ProtocolFamily family, FileDescriptor socket, InetSocketAddress address)
       throws IOException {
     if (family == null) {
@@ -89,7 +92,10 @@ final class Natives {
     return (InetSocketAddress) call(LOCAL_ADDRESS, null, socket);
   }
 
-  /** On Linux the socket stops listening, and gives up a port that the kernel chose for it. */
+  /**
+   * Stops a socket from listening without closing it. On Linux this also releases an ephemeral
+   * port.
+   */
   static void stopListening(FileDescriptor socket) throws IOException {
     call(SHUTDOWN, null, socket, SHUT_RD);
   }
@@ -103,7 +109,7 @@ final class Natives {
     return (Integer) call(AVAILABLE, null, socket);
   }
 
-  /** Returns a negative number if the socket takes nothing now. */
+  /** Writes to a socket. Returns a negative number if its send buffer is full. */
   static int write(FileDescriptor socket, long address, int length) throws IOException {
     return (Integer) call(WRITE, create(WRITE.getDeclaringClass()), socket, address, length);
   }
@@ -125,7 +131,7 @@ final class Natives {
     return (Boolean) call(GET_OPTION, null, socket, StandardSocketOptions.SO_REUSEPORT);
   }
 
-  /** Closes {@code socket}, and makes its descriptor name {@code other} instead. */
+  /** Closes {@code socket}, and makes its descriptor refer to {@code other} instead. */
   static void replace(FileDescriptor socket, FileDescriptor other) throws IOException {
     call(DUP2, null, call(NUMBER, null, other), call(NUMBER, null, socket));
   }

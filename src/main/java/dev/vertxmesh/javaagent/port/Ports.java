@@ -145,14 +145,20 @@ public final class Ports {
     }
   }
 
-  /** Says that the agent sees the requests on a port, so that nothing has to be guessed. */
+  /**
+   * Notes that the agent observes the requests on a port directly, and need not infer them from
+   * socket traffic.
+   */
   public void markObserved(int port) {
     listeners().stream()
         .filter(listener -> listener.port() == port)
         .forEach(listener -> listener.observed = true);
   }
 
-  /** An application that calls itself while it starts reaches the socket that is held. */
+  /**
+   * Redirects a connection to a held socket's private address, so that a starting application can
+   * call itself.
+   */
   InetSocketAddress destination(InetSocketAddress address) {
     return opened
         ? address
@@ -188,7 +194,10 @@ public final class Ports {
     }
   }
 
-  /** Must follow {@link Listener#onListening}: the others may have been opened meanwhile. */
+  /**
+   * Opens a new listener if the other sockets were opened meanwhile. Call it after {@link
+   * Listener#onListening}.
+   */
   public void openIfDue(Listener listener) throws IOException {
     if (opened) {
       open(listener);
@@ -205,7 +214,10 @@ public final class Ports {
     }
   }
 
-  /** Leaves the fixed ports. Others may carry what open requests need, such as an event bus. */
+  /**
+   * Stops listening on the fixed ports. Ephemeral ports stay open, because requests in flight may
+   * need them, for example for an event bus.
+   */
   public void withdraw() {
     for (Listener listener : listeners()) {
       try {

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What a server has answered to a {@link Prober}. What was not read is empty. */
+/** A server's response to a {@link Prober}. The parts that were not read are empty. */
 public record ProbeResponse(int status, String contentType, String body) {
 
   private static final String STATUS_LINE = "HTTP/1.1 200";
@@ -32,7 +32,7 @@ public record ProbeResponse(int status, String contentType, String body) {
     return new ProbeResponse(Integer.parseInt(line.substring(line.indexOf(' ') + 1)), "", "");
   }
 
-  /** Reads a whole response, for which it has the timeout of the socket. */
+  /** Reads a whole response within the socket's timeout. */
   public static ProbeResponse read(Socket socket, int maxBytes) throws IOException {
     long deadline = System.nanoTime() + Duration.ofMillis(socket.getSoTimeout()).toNanos();
     InputStream input = new BufferedInputStream(socket.getInputStream());
@@ -70,13 +70,16 @@ public record ProbeResponse(int status, String contentType, String body) {
         parser.status, type.find() ? type.group(1) : "", body.toString(StandardCharsets.UTF_8));
   }
 
-  /** Closing with unread bytes would reset the connection, which servers log as an error. */
+  /**
+   * Discards the rest of the response. Closing with unread bytes would reset the connection, which
+   * servers log as an error.
+   */
   private static void skipRest(Socket socket) {
     try {
       socket.setSoTimeout(CLOSE_TIMEOUT_MS);
       socket.getInputStream().readNBytes(BUFFER_BYTES);
     } catch (IOException unfinished) {
-      // All that counts has been read.
+      // The needed part of the response has already been read.
     }
   }
 }

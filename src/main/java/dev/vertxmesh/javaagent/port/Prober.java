@@ -129,7 +129,7 @@ public final class Prober {
           }
         }
       } catch (BindException sourcePortTaken) {
-        // The next attempt uses another.
+        // The next attempt uses another source port.
       }
       sourcePort = 0;
     }

@@ -3,9 +3,9 @@ package dev.vertxmesh.javaagent.port;
 import dev.vertxmesh.serving.Recorder;
 
 /**
- * Counts the traffic of a connection whose requests are not recorded: one for each turn of the
- * client. The first turns are counted late, because they may be the handshake of a protocol that is
- * recorded.
+ * Estimates the requests of a connection whose protocol is not parsed. It counts one for each turn,
+ * which is what the client sends between two writes of the server. The first turns are counted
+ * late, because they may be the handshake of a protocol that is recorded.
  */
 public final class Unread {
 

@@ -16,7 +16,10 @@ final class Routes {
 
   private static final int FIRST_SERVER_ERROR = 500;
 
-  /** These two differ between the versions in their declaring class and their return type. */
+  /**
+   * These two methods are found by reflection, because their declaring class and return type differ
+   * between Vert.x versions.
+   */
   private static final ClassValue<Optional<Method>> CHANNEL = methods("channelHandlerContext");
 
   private static final ClassValue<Optional<Method>> STREAM = methods("streamId");
@@ -34,7 +37,7 @@ final class Routes {
     }
   }
 
-  /** A handler has thrown, or has failed its request with an exception. */
+  /** Called when a handler has thrown, or has failed its request with an exception. */
   static void onThrown(Object routingContext, int status, Throwable failure, Replica replica) {
     if (failure != null) {
       withCall(
@@ -57,14 +60,20 @@ final class Routes {
     }
   }
 
-  /** A router answers an exception with 500 itself, so no exception handler sees it. */
+  /**
+   * Reports the exception behind a server error. A router answers an exception with 500 itself, so
+   * no exception handler sees it.
+   */
   static void onFailure(int status, Throwable failure, Replica replica) {
     if (failure != null && (status < 0 || status >= FIRST_SERVER_ERROR)) {
       replica.report(failure);
     }
   }
 
-  /** Quarkus has a failure handler of its own, which also answers those who lack a permission. */
+  /**
+   * Reports what Quarkus's own failure handler receives, except for authentication and
+   * authorization failures.
+   */
   static void onQuarkusFailure(Object routingContext, Replica replica) {
     RoutingContext context = (RoutingContext) routingContext;
     Throwable failure = context.failure();

@@ -60,7 +60,10 @@ public final class VertxHooks implements Hook.Receiver {
         : consumers.wrapHandler((Handler<?>) handler);
   }
 
-  /** The exceptions of Vert.x gRPC itself only carry the status that the application has chosen. */
+  /**
+   * Records the exception of a gRPC call. Those of Vert.x gRPC itself are ignored, because they
+   * only carry a status that the application has chosen.
+   */
   private void onGrpcFailure(Object response, Throwable failure) {
     if (!failure.getClass().getName().startsWith("io.vertx.grpc.")) {
       Object method = Reflection.get(Reflection.field(response, "request"), "fullMethodName");
@@ -73,7 +76,7 @@ public final class VertxHooks implements Hook.Receiver {
     replica.onException(exception);
   }
 
-  /** Vert.x 5.0 builds its HTTP servers from TCP servers. */
+  /** Notes a TCP server, unless it is the one on which Vert.x 5.0 builds an HTTP server. */
   private void onTcpServer(NetServer server) {
     boolean forHttp =
         StackWalker.getInstance()

@@ -23,7 +23,7 @@ final class ActorCodecs {
 
   private final EventBus bus;
 
-  /** By the message class of a default codec, otherwise by the codec's name. */
+  /** The registrations, keyed by message class for a default codec, and otherwise by codec name. */
   private final Map<Object, Registration> registrations = new HashMap<>();
 
   ActorCodecs(EventBus bus) {

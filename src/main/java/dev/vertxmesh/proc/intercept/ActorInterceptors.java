@@ -63,7 +63,10 @@ final class ActorInterceptors {
     }
   }
 
-  /** If several actors have added the same handler, the caller's own registration is removed. */
+  /**
+   * Removes an interceptor. If several actors have added the same handler, the caller's own
+   * registration is removed.
+   */
   synchronized EventBus remove(Handler<DeliveryContext<Object>> interceptor) {
     List<Handler<DeliveryContext<Object>>> own =
         Caller.current().map(byActor::get).orElse(List.of());

@@ -68,7 +68,8 @@ final class ChildVerticle implements Deployable, Caller.Descendant {
   }
 
   /**
-   * Vert.x does not undeploy a parent whose child fails to stop, but a terminated actor must go.
+   * Stops the child. A failure is only logged if the actor has terminated, because Vert.x does not
+   * undeploy a parent whose child fails to stop.
    */
   private Future<?> stop() {
     Future<?> stopped;

@@ -29,10 +29,16 @@ public final class Drain {
    */
   private static final Duration QUIET = Duration.ofMillis(250);
 
-  /** With a successor in service, a wider margin costs no availability. */
+  /**
+   * The quiet period while a successor is serving. It can be longer, because that costs no
+   * availability.
+   */
   private static final Duration QUIET_WITH_SUCCESSOR = Duration.ofSeconds(1);
 
-  /** Servers close their connections this much later, so that those can be counted first. */
+  /**
+   * How long after the deadline servers close their connections, so that the interrupted ones can
+   * be counted first.
+   */
   private static final Duration COUNTING = Duration.ofMillis(100);
 
   private final Vertx vertx;
@@ -116,7 +122,7 @@ public final class Drain {
             failure -> LOG.warn("Cannot withdraw the consumers of stopping actors", failure));
   }
 
-  /** Completes when their consumers are withdrawn. */
+  /** Takes the given endpoints out of service, and completes when their consumers are withdrawn. */
   private Future<?> withdraw(Collection<Endpoints> leaving, Duration limit) {
     Future<?> withdrawn = withdrawConsumers(leaving);
     List<TrackedServer> servers =
@@ -130,7 +136,10 @@ public final class Drain {
     return Collections.min(List.of(quiet, limit.dividedBy(2)));
   }
 
-  /** Local subscribers are left alone: a request in flight may depend on them. */
+  /**
+   * Returns the consumers to withdraw. Local subscribers are left alone: a request in flight may
+   * depend on them.
+   */
   private static Stream<TrackedConsumer> serving(Endpoints endpoints) {
     return endpoints.consumers().stream()
         .filter(consumer -> !consumer.isLocal() || consumer.isPointToPoint());

@@ -39,8 +39,9 @@ public final class Endpoints {
   private Optional<Throwable> listenFailure = Optional.empty();
 
   /**
-   * {@code reporter} receives the failures of {@code listen()} that do not fail the start. If
-   * {@code holding}, servers get no connections before {@link #release}.
+   * Creates the endpoints of one actor. {@code reporter} receives the failures of {@code listen()}
+   * that do not fail the start. If {@code holding}, servers get no connections before {@link
+   * #release}.
    */
   Endpoints(boolean started, boolean holding, Recorder recorder, Consumer<Throwable> reporter) {
     this.recorder = recorder;

@@ -57,7 +57,10 @@ public final class Gate {
     CloseHooks.onClose(child, () -> onChildClosed(child));
   }
 
-  /** The children of an instance that is stopping are kept for {@link #hasThreadInItsCode}. */
+  /**
+   * Forgets a closed child. While the instance is stopping, its children are kept for {@link
+   * #hasThreadInItsCode}.
+   */
   private synchronized void onChildClosed(Context child) {
     if (lifecycle.admitsWork()) {
       children = removing(children, child);
@@ -73,7 +76,10 @@ public final class Gate {
         : lifecycle.admitsWork();
   }
 
-  /** Vert.x never cancels such a timer, not even when it undeploys the verticle. */
+  /**
+   * Creates a timer that respects this gate. Vert.x never cancels the result of {@code
+   * Vertx.timer}, even when it undeploys the verticle.
+   */
   Timer timer(Context current, long delay, TimeUnit unit) {
     boolean earlier = lifecycle.admitsWork();
     return Timers.conditional(
@@ -127,7 +133,10 @@ public final class Gate {
     return result.future();
   }
 
-  /** Fails the pending start or stop: only after those does Vert.x close what an actor has. */
+  /**
+   * Fails the pending start or stop, because Vert.x closes an actor's resources only once those
+   * have completed.
+   */
   public void stopWaiting() {
     List<Promise<Object>> pending;
     synchronized (this) {
@@ -154,7 +163,10 @@ public final class Gate {
             .anyMatch(deployments::contains);
   }
 
-  /** Lets the garbage collector have the verticles, although other ranks of their spawn run on. */
+  /**
+   * Drops the contexts, so that the verticles can be garbage-collected while other ranks of their
+   * spawn keep running.
+   */
   public synchronized void forgetContexts() {
     context = null;
     children = Set.of();

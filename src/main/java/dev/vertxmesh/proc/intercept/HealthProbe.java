@@ -90,7 +90,10 @@ final class HealthProbe {
             });
   }
 
-  /** A server that has passed before must keep passing, even if another one does. */
+  /**
+   * Returns the failure of a server that passed earlier and no longer answers. It counts even if
+   * another server passes.
+   */
   private Optional<String> silence(Map<TrackedServer, Future<Integer>> statuses) {
     passedBefore.retainAll(statuses.keySet());
     statuses.forEach(

@@ -127,7 +127,10 @@ public final class Listeners {
       }
     }
 
-    /** A server that the application has closed meanwhile stays closed. */
+    /**
+     * Binds a socket that was held back. A server that the application has closed meanwhile stays
+     * closed.
+     */
     private Future<?> bindHeld(ChannelHandlerContext socket, InetSocketAddress address) {
       Promise<Void> listening = Promise.promise();
       socket
@@ -143,7 +146,10 @@ public final class Listeners {
       return listening.future();
     }
 
-    /** Without a booking the socket is exclusive, so the kernel reports any conflict. */
+    /**
+     * Books a port for the mesh, and enables {@code SO_REUSEPORT}. Without a booking the socket is
+     * exclusive, so the kernel reports any conflict.
+     */
     private Future<?> book(int wanted) {
       if (group.isEmpty() || wanted == 0) {
         return Future.succeededFuture();
@@ -239,7 +245,10 @@ public final class Listeners {
                   channel.eventLoop().execute(() -> channel.config().setAutoRead(--pauses == 0)));
     }
 
-    /** The kernel resets the connections that still wait in the socket's accept queue. */
+    /**
+     * Accepts the queued connections before closing the socket, because the kernel would reset
+     * them.
+     */
     private void acceptAndClose() {
       if (channel.isActive()) {
         channel

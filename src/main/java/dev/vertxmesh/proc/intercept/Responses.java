@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * The open requests of one HTTP connection. The handlers of a response belong to the application,
- * so it looks at the responses whenever the connection has sent or received something.
+ * so this class checks the responses whenever the connection has sent or received something.
  */
 final class Responses extends ChannelDuplexHandler {
 
@@ -60,7 +60,10 @@ final class Responses extends ChannelDuplexHandler {
     }
   }
 
-  /** A connection whose requests are all answered at once does not pay for another handler. */
+  /**
+   * Adds this handler to the pipeline on demand, so that a connection whose requests are all
+   * answered at once avoids its cost.
+   */
   private void attach() {
     if (!attached && channel.isOpen()) {
       attached = true;
@@ -109,7 +112,8 @@ final class Responses extends ChannelDuplexHandler {
   }
 
   /**
-   * Vert.x notes a WebSocket handshake, or the reset of a stream, a little later on its context.
+   * Queues another check on the server's context, where Vert.x registers a WebSocket handshake or a
+   * stream reset slightly later.
    */
   private void checkLater() {
     if (!open.isEmpty() && !checkQueued) {

@@ -27,7 +27,10 @@ final class Scraper {
   private final ProbeUrl url;
   private final Prober prober;
 
-  /** Once a server has answered, no other is asked: its counters might be different ones. */
+  /**
+   * The server that first answered a scrape. No other is asked afterwards, because it may have
+   * different counters.
+   */
   private Optional<TrackedServer> source = Optional.empty();
 
   Scraper(Vertx vertx, ProbeUrl url) {
@@ -36,7 +39,7 @@ final class Scraper {
     this.prober = new Prober(vertx, url);
   }
 
-  /** Of the servers that share a port, only the first is asked. */
+  /** Requests the metrics. Of the servers that share a port, only the first is asked. */
   Future<ApplicationMetrics> scrape(List<TrackedServer> servers) {
     Map<Integer, TrackedServer> byPort = new TreeMap<>();
     source.filter(servers::contains).map(List::of).orElse(servers).stream()

@@ -66,7 +66,10 @@ public final class SpawnEndpoints {
     this.reporter = reporter;
   }
 
-  /** Creates them at first use. Unlike the other methods, it may be called on any thread. */
+  /**
+   * Returns the endpoints of a rank, and creates them at first use. Unlike the other methods, it
+   * may be called on any thread.
+   */
   public Endpoints of(int rank) {
     return endpoints.computeIfAbsent(rank, this::create);
   }

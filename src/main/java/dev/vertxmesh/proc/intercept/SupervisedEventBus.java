@@ -61,7 +61,10 @@ final class SupervisedEventBus {
     return new TrackedConsumer(consumer, Caller.of(Consumers.contextOf(consumer)));
   }
 
-  /** The mesh limits an inbox itself; Vert.x would drop what a paused one has accepted. */
+  /**
+   * Returns the options of a consumer. An inbox gets the largest buffer: the mesh limits it itself,
+   * and Vert.x would drop accepted messages while it is paused.
+   */
   private static MessageConsumerOptions options(String address, boolean local) {
     MessageConsumerOptions options =
         new MessageConsumerOptions()

@@ -119,7 +119,10 @@ final class TrackedConsumer {
         });
   }
 
-  /** The sender gets the failure of Vert.x that says that no handler has seen its message. */
+  /**
+   * Replies with Vert.x's NO_HANDLERS failure, which shows the sender that no handler has seen the
+   * message.
+   */
   private static Future<?> refuse(Message<Object> message) {
     message.reply(
         new ReplyException(
@@ -151,7 +154,10 @@ final class TrackedConsumer {
     return processed;
   }
 
-  /** The sender of a request gets an exception as its reply, once the agent has it. */
+  /**
+   * Calls the handler. If it throws, the exception is first reported to the agent, and then sent as
+   * the reply.
+   */
   private static Future<?> process(
       Function<Message<Object>, Future<?>> processor,
       Message<Object> message,

@@ -38,7 +38,10 @@ final class TrackedServer {
   private final Listeners listeners;
   private final boolean tls;
 
-  /** Other actors are unavailable while they stop, and must not wait for idle connections. */
+  /**
+   * Whether a stop waits for TCP connections, as it does for services and start-first actors. Other
+   * actors are unavailable while they stop, and must not wait for idle connections.
+   */
   private final boolean drainsTcp;
 
   private final Set<Responses> connections = ConcurrentHashMap.newKeySet();
@@ -96,8 +99,9 @@ final class TrackedServer {
   }
 
   /**
-   * Vert.x closes a socket without a shutdown handler as soon as its server shuts down. It also
-   * calls that handler, without a timeout, instead of closing a socket.
+   * Passes a new socket to the application, with a shutdown handler that keeps it open during a
+   * drain. Without a handler, Vert.x closes the socket as soon as its server shuts down. Vert.x
+   * also calls the handler, with a zero timeout, in place of an ordinary close.
    */
   private void connect(NetSocket socket) {
     socket.shutdownHandler(
@@ -237,7 +241,10 @@ final class TrackedServer {
     return responses;
   }
 
-  /** Must be called for all servers that stop together before any {@link #shutDown}. */
+  /**
+   * Marks this server as draining. All servers that stop together must be marked before the first
+   * {@link #shutDown}.
+   */
   void markDraining() {
     draining = true;
   }
@@ -251,7 +258,7 @@ final class TrackedServer {
   }
 
   /**
-   * Stops accepting connections, unless it has.
+   * Stops accepting connections, unless that has already happened.
    *
    * @param linger how long an idle connection may still send a request
    */

@@ -10,7 +10,10 @@ import java.lang.Thread.UncaughtExceptionHandler;
  */
 final class UncaughtExceptions implements UncaughtExceptionHandler {
 
-  /** Handlers call each other, and only the outermost reports. */
+  /**
+   * Whether this thread is already inside a handler. Handlers call each other, and only the
+   * outermost reports.
+   */
   private static final ThreadLocal<Boolean> NESTED = ThreadLocal.withInitial(() -> false);
 
   /** Null if the JVM had no default handler. */

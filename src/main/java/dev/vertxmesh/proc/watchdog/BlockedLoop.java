@@ -40,7 +40,10 @@ import java.util.stream.Stream;
 record BlockedLoop(
     Map<WatchedSpawn, Ranks> actors, Optional<Actor> blocker, MeshEvent timeout, String message) {
 
-  /** This many runs of ranks take less than half of the longest line of the control socket. */
+  /**
+   * The maximum number of rank runs in one report. They fill less than half of the longest line of
+   * the control socket.
+   */
   private static final int MAX_RUNS = 2000;
 
   private static final double NEARLY_FULL = 0.95;
@@ -91,7 +94,9 @@ record BlockedLoop(
             + blocker.map(by -> " by " + subject).orElse("; the actor that blocks it is unknown"));
   }
 
-  /** The pools of memory, by name: what the last collection left in them, where that is known. */
+  /**
+   * Returns the usage of each memory pool by name, as of the last collection where that is known.
+   */
   private static Map<String, MemoryUsage> memory() {
     Map<String, MemoryUsage> pools = new TreeMap<>();
     for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
@@ -155,7 +160,10 @@ record BlockedLoop(
         .toArray(StackTraceElement[]::new);
   }
 
-  /** The failure of the blocker, then warnings. The last may ask the host to kill this JVM. */
+  /**
+   * Returns the failure of the blocking actor, followed by warnings for the others. The last notice
+   * may ask the host to kill this JVM.
+   */
   List<Notice> notices(String proc, boolean endProc) {
     List<Notice> notices = new ArrayList<>();
     Map<WatchedSpawn, Ranks> others = new LinkedHashMap<>(actors);

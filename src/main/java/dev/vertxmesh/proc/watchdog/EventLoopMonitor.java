@@ -261,7 +261,10 @@ public final class EventLoopMonitor implements AutoCloseable {
     blocked.blocker().ifPresent(actor -> actor.spawn().onHang(actor.rank(), blocked.timeout()));
   }
 
-  /** Vert.x lets a blocking task run for any time, so an overdue one is only a warning. */
+  /**
+   * Reports overdue blocking tasks. Vert.x lets a blocking task run for any time, so an overdue one
+   * is only a warning.
+   */
   private void checkBlockingTasks() {
     Map<Context, Overdue> before = overdueTasks;
     overdueTasks = BlockingTasks.overdue(vertx);
@@ -390,7 +393,10 @@ public final class EventLoopMonitor implements AutoCloseable {
       }
     }
 
-    /** As in Vert.x, a virtual thread has no limit by default. */
+    /**
+     * Returns how long a handler outside the event loops may run. As in Vert.x, a virtual thread
+     * has no limit by default.
+     */
     private Optional<Duration> workerLimit() {
       Optional<Duration> ofPool = VertxThreads.maxExecuteTime(Thread.currentThread());
       return request.maxWorkerExecuteTime().or(() -> ofPool.map(explicitTimeout::orElse));

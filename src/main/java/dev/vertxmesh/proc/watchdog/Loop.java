@@ -30,13 +30,16 @@ final class Loop {
   private final Pings pings;
   private final AtomicReference<Duration> answeredAt = new AtomicReference<>();
 
-  /** Vert.x does not time the handlers on virtual threads, so they are sampled. */
+  /**
+   * The handler that was running at the last check. Vert.x does not time the handlers on virtual
+   * threads, so they are sampled.
+   */
   private Optional<Task> sampled = Optional.empty();
 
   private Duration sampledSince = Duration.ZERO;
 
   /**
-   * Must be called on the thread of {@code context}.
+   * Creates a loop. Call it on the thread of {@code context}.
    *
    * @param failsActor whether a handler that exceeds {@code limit} is a failure, or only a warning
    */

@@ -13,9 +13,9 @@ final class Pings {
 
   enum LoopChange {
     NOTHING,
-    /** It answered late, but within the timeout: a warning. */
+    /** The loop answered late, but within the timeout: a warning. */
     LATE,
-    /** It hangs: returned once for each hang. */
+    /** The loop is blocked. This is returned once for each hang. */
     HANGS,
     RECOVERED
   }
@@ -42,7 +42,7 @@ final class Pings {
     return waitingSince.isEmpty();
   }
 
-  /** A ping was sent; the first one that is unanswered counts. */
+  /** Records that a ping was sent. The timeout runs from the first unanswered one. */
   void pinged(Duration now) {
     waitingSince = Optional.of(waitingSince.orElse(now));
   }
@@ -62,12 +62,15 @@ final class Pings {
     return late ? new Verdict(LoopChange.LATE, delay) : NOTHING;
   }
 
-  /** The whole process may have been frozen: the time of an unanswered ping starts again. */
+  /** Restarts the timeout of an unanswered ping, because the whole process may have been frozen. */
   void excuse(Duration now) {
     waitingSince = waitingSince.map(since -> hangs ? since : now);
   }
 
-  /** The loop is busy but not blocked: the timeout restarts with its current task. */
+  /**
+   * Restarts the timeout from the start of the current task, because the loop is busy but not
+   * blocked.
+   */
   void behind(Duration since) {
     hangs = false;
     waitingSince = Optional.of(since);

@@ -12,7 +12,7 @@ public final class QuorumWatch {
   private final boolean fastFailover;
   private final Fence fence;
 
-  /** {@code onExpired} is called only with {@code fastFailover}. */
+  /** Creates a watch. {@code onExpired} is called only with {@code fastFailover}. */
   public QuorumWatch(boolean fastFailover, Runnable onExpired) {
     this.fastFailover = fastFailover;
     this.fence = new Fence(clock, onExpired);

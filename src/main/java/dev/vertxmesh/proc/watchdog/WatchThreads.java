@@ -24,7 +24,7 @@ final class WatchThreads {
     }
   }
 
-  /** The threads exit after their current pause. */
+  /** Makes the threads exit after their current pause. */
   void close() {
     closed = true;
   }

@@ -21,7 +21,10 @@ import java.util.concurrent.TimeUnit;
  */
 public final class GoAway extends Http2ConnectionAdapter {
 
-  /** A pause of unknown length is used after this time, which no usual interval is close to. */
+  /**
+   * How long to wait in a pause of unknown length before sending the frame. The value is far from
+   * the intervals at which clients usually send.
+   */
   private static final long IDLE_NANOS = Duration.ofMillis(370).toNanos();
 
   private static final long MIN_WAIT_NANOS = Duration.ofMillis(2).toNanos();
