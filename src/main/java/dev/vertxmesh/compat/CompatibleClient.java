@@ -19,8 +19,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A client that repeats a request in the terms of an earlier release if that refuses it. Where the
- * release has no equivalent, the refusal says that the node is older.
+ * An event-bus client that falls back to an older form of a request if a node of an earlier release
+ * refuses it. If there is no older form, the error says that the node runs an earlier release.
  */
 public final class CompatibleClient extends EventBusClient {
 
@@ -81,7 +81,10 @@ public final class CompatibleClient extends EventBusClient {
             "an older version of vertx-mesh runs there: " + refusal.getMessage()));
   }
 
-  /** An agent of the first two releases can only stop all incarnations at once. */
+  /**
+   * Sends a request. A stop that the receiver does not understand is repeated for all incarnations,
+   * because an agent of the first two releases cannot stop a single one.
+   */
   @Override
   public Future<Void> tell(String address, Action action, Object message, Duration timeout) {
     Future<Void> sent = super.tell(address, action, message, timeout);

@@ -25,7 +25,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Moves the actors of controllers that know no {@link ProcListing}, as their hosts would. */
+/**
+ * Migrates actors whose controllers predate {@link ProcListing}. It sends them the {@code
+ * leave-host} requests that a host of their release would send.
+ */
 public final class OlderActorControllers {
 
   private static final Duration MIGRATION_TIMEOUT = Duration.ofMinutes(5);
@@ -41,7 +44,7 @@ public final class OlderActorControllers {
     this.stateTimeout = stateTimeout;
   }
 
-  /** Stands in for {@code follow-procs}, for the procs with that listing and those assignments. */
+  /** Emulates {@code follow-procs}: migrates the actors of each proc that is being replaced. */
   public Future<ProcListing.Progress> follow(
       String actors, ProcListing listing, Assignments procs) {
     List<Move> due = new ArrayList<>();
@@ -71,7 +74,10 @@ public final class OlderActorControllers {
     return new Member(id, host.name(), host.node(), rank, instance.incarnation());
   }
 
-  /** On another host, such a controller finds the new proc in the state of the proc mesh. */
+  /**
+   * Asks the actors' controller to migrate them. The request names the new proc only if it is on
+   * the same host; otherwise the controller finds it in the state of the proc mesh.
+   */
   private Future<Void> send(String procs, Move move, boolean ended) {
     Member to = move.to();
     Optional<LeaveHost.Successor> successor =

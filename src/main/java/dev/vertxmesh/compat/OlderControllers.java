@@ -67,7 +67,10 @@ final class OlderControllers {
             });
   }
 
-  /** That release reports no incarnations, so a running rank is assumed to be the next one. */
+  /**
+   * Emulates {@code find-ranks}. Release 0.1 reports no incarnations, so a running rank is assumed
+   * to have the one after the incarnation in the query.
+   */
   private static FoundRanks found(FindRanks query, MeshState state) {
     Ranks running = Ranks.none();
     Ranks over = Ranks.none();

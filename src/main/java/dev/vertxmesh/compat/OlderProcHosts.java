@@ -6,10 +6,12 @@ import dev.vertxmesh.protocol.Transport;
 import io.vertx.core.Future;
 import java.time.Duration;
 
-/** Replaces procs also on hosts that do not know {@code spawn-beside}. */
+/** Replaces procs, with a fallback for hosts that do not support {@code spawn-beside}. */
 public final class OlderProcHosts {
 
-  /** Such a host starts a JVM and moves its actors within one request. */
+  /**
+   * The timeout for an older host, which starts a JVM and migrates its actors within one request.
+   */
   private static final Duration REPLACEMENT_TIMEOUT = Duration.ofMinutes(10);
 
   private OlderProcHosts() {}

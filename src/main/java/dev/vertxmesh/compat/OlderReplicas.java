@@ -6,8 +6,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Knows whether a host may take over a mesh from the registry, without fencing and reading a
- * majority first. This is assumed of every host until its store has answered with a roster.
+ * Tracks which hosts may run an earlier release. Such a host takes over a mesh from the registry
+ * without first fencing it and reading from a majority. Every host counts as older until its store
+ * has answered with a roster (a voter list).
  */
 public final class OlderReplicas {
 
@@ -17,7 +18,10 @@ public final class OlderReplicas {
     roster.ifPresent(any -> fencing.add(node));
   }
 
-  /** {@code roster} is that of this host, which has none beside hosts of the first two releases. */
+  /**
+   * Whether any of {@code nodes} may be an older host. {@code roster} is this host's own, which is
+   * empty while the cluster has hosts of the first two releases.
+   */
   public boolean areAmong(List<String> nodes, Optional<String> roster) {
     fencing.retainAll(nodes);
     return roster.isEmpty() || !fencing.containsAll(nodes);

@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** What hosts with a lower protocol number can do for a service. */
+/**
+ * Adapts service requests and definitions to hosts with a lower protocol number, or refuses what
+ * those hosts cannot run.
+ */
 public final class OlderServiceHosts {
 
   private static final int HEALTH_URL_PROTOCOL = 2;
@@ -79,7 +82,10 @@ public final class OlderServiceHosts {
     return option == OptionTable.HEALTH && !value.toString().startsWith("/");
   }
 
-  /** All hosts run clustered services, and behave as the default of each option says. */
+  /**
+   * Whether a value needs support from the hosts. The clustered runtime and the default of an
+   * option work on every host.
+   */
   private static boolean isUsed(ServiceOption<?> option, Object value) {
     return value != ServiceRuntime.CLUSTERED && option.byDefault().filter(value::equals).isEmpty();
   }

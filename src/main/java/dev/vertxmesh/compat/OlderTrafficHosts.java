@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * In the fourth release, the traffic history of a service is kept by the host of its controller,
- * and is asked for at an address of that node.
+ * Exchanges traffic histories with hosts of the fourth release. There, a service's history is kept
+ * by the host of its controller, and is requested at an address of that node.
  */
 public final class OlderTrafficHosts {
 
@@ -45,7 +45,10 @@ public final class OlderTrafficHosts {
             });
   }
 
-  /** An endpoint that passes the requests of earlier hosts to {@code node} on to controllers. */
+  /**
+   * Creates an endpoint that forwards to the controllers the requests that older hosts send to
+   * {@code node}.
+   */
   public Endpoint relay(String node) {
     return transport
         .endpoint(Addresses.traffic(node), Long.MAX_VALUE)

@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads a typed field, or else the sentence in which earlier releases say the same. */
+/**
+ * Reads outcomes from typed fields, and falls back to parsing the message text of earlier releases,
+ * which lack those fields.
+ */
 public final class OlderWording {
 
   private static final Pattern CLOSED = Pattern.compile("proc \\S+ takes no actors: ");

@@ -9,7 +9,10 @@ public final class QuorumUpgrade {
 
   private static final Logger LOG = LoggerFactory.getLogger(QuorumUpgrade.class);
 
-  /** A host that is partitioned as an upgrade completes keeps the older rule, and fences later. */
+  /**
+   * How long the older rule is still assumed after an upgrade. A host that is partitioned as the
+   * upgrade completes keeps that rule, and fences itself later.
+   */
   private static final Duration OVERLAP = Duration.ofMinutes(2);
 
   private volatile Duration completeAt;

@@ -33,9 +33,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Format 1 of a controller's stored state, which those of the second release read and write. It has
- * no rollout: an update that is running when such a controller takes over, or is taken over, halts.
- * Restart limits begin anew.
+ * Format 1 of a controller's stored state, which controllers of the second release read and write.
+ * It does not store a rolling update, so a running update halts at a failover to or from such a
+ * controller. Restart limits are reset.
  */
 public record ReleasedState(
     Order order,
@@ -45,10 +45,12 @@ public record ReleasedState(
     Restarts restarts,
     Ranks released) {
 
-  /** Such a controller may have used this many incarnations since its last write. */
+  /**
+   * A controller of the second release may have used this many incarnations since its last write.
+   */
   private static final long UNSAVED_INCARNATIONS = 1_000;
 
-  /** What format 1 says, in the terms of the reconciler. */
+  /** The content of format 1, converted to the reconciler's types. */
   public record Content(
       Map<Integer, SpawnMesh> versions,
       Desired desired,
@@ -64,8 +66,8 @@ public record ReleasedState(
   record Part(Version version, Ranks ranks) {}
 
   /**
-   * For procs, {@code incarnations} is keyed by rank. For actors, it has those of their procs,
-   * keyed by member.
+   * The placement of the ranks. In a proc mesh, {@code incarnations} is keyed by rank. In an actor
+   * mesh, it holds the incarnations of the procs, keyed by member.
    */
   record Where(Placement placement, Map<Integer, Long> incarnations, Ranks ended, long below) {}
 

@@ -10,7 +10,9 @@ public final class Releases {
 
   private Releases() {}
 
-  /** Whether the receiver of one of our records has refused its action, or a field, as unknown. */
+  /**
+   * Whether a request failed because its receiver does not know the action or one of the fields.
+   */
   public static boolean isTooNew(Throwable failure) {
     return ErrorCode.BAD_REQUEST.matches(failure)
         && String.valueOf(failure.getMessage()).contains("; known here: ");

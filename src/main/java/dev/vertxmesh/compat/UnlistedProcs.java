@@ -30,7 +30,10 @@ public final class UnlistedProcs {
     };
   }
 
-  /** A proc that is not {@code registered} cannot be used, whatever its controller says. */
+  /**
+   * Returns the target for one rank of the proc mesh. A proc that is not {@code registered} cannot
+   * be used, whatever its controller says.
+   */
   public static Target target(
       int rank, String id, State state, List<Member> registered, List<Target> known) {
     Optional<Member> found = registered.stream().filter(proc -> proc.rank() == rank).findFirst();
@@ -44,8 +47,8 @@ public final class UnlistedProcs {
   }
 
   /**
-   * The successor that a host names: on trial, unless the actors return to it. Empty if its rank is
-   * not {@code known}.
+   * Returns the target for the successor proc that a host names. The proc is on trial, unless it is
+   * an older one to which the actors return. Empty if its rank is not {@code known}.
    */
   public static Optional<Target> successor(LeaveHost request, List<Target> known) {
     LeaveHost.Successor next = request.successor().orElseThrow();

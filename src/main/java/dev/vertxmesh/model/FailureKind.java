@@ -5,7 +5,10 @@ package dev.vertxmesh.model;
  * can time out before it is sent, or after it was processed. Later releases may add kinds.
  */
 public enum FailureKind {
-  /** The actor called {@code message.fail}, or a command was rejected. The code is theirs. */
+  /**
+   * The actor called {@code message.fail}, or a command was rejected. The error code comes from
+   * that actor or rejection.
+   */
   REFUSED,
   /** The actor threw an uncaught exception before it replied. */
   THREW,

@@ -16,11 +16,11 @@ public record ProbeUrl(Optional<String> authority, Optional<Integer> port, Strin
 
   private static final String HOST = "(?:[A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+\\])";
 
-  /** From 1 to 65535. */
+  /** Matches a port from 1 to 65535. */
   private static final String PORT =
       "([1-9]\\d{0,3}|[1-5]\\d{4}|6[0-4]\\d{3}|65[0-4]\\d\\d|655[0-2]\\d|6553[0-5])";
 
-  /** All valid texts. The schema of mesh.yaml has the same expression. */
+  /** Matches every valid path or URL. The schema of mesh.yaml has the same expression. */
   public static final Pattern SYNTAX =
       Pattern.compile("(?:https?://(" + HOST + "(?::" + PORT + ")?))?(/[!-~]*)");
 

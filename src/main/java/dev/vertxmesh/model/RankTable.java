@@ -98,7 +98,7 @@ public final class RankTable {
     }
   }
 
-  /** One cell is enough for a chunk whose ranks are all alike again. */
+  /** Stores a chunk as a single cell if all its ranks are equal again. */
   private void joinAlike(int start, int end, Cell cell) {
     if (cell.equals(cell(start)) && cell.equals(cell(end - 1)) && endOf(start, end, cell) == end) {
       chunks[start / CHUNK] = new Cell[] {cell};

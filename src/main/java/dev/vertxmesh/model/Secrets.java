@@ -45,11 +45,13 @@ public final class Secrets {
   private static final Pattern SHORT_PASSWORD =
       Pattern.compile("(?=.*\\d)(?=(.*[A-Za-z]){4})\\S{6,7}");
 
-  /** As in {@code //user:password@host}, and Oracle's {@code :user/password@host}. */
+  /**
+   * Matches the password in {@code //user:password@host}, and Oracle's {@code :user/password@host}.
+   */
   private static final Pattern USER_INFO =
       Pattern.compile("//[^\\s/:@]*+:([^\\s?]{1,200})@|:\\w++/([^\\s/@]++)@");
 
-  /** As in a query, a connection string, a list of options, or JSON. */
+  /** Matches a name and its value in a query, a connection string, a list of options, or JSON. */
   private static final Pattern PAIR =
       Pattern.compile(
           "(?<![\\w.-])([\\w.-]++)\"?\\s*+[=:]\\s*+(?=\"([^\"]++)\"|'([^']++)'|([^\\s&;,\"')]{1,500}+))");
@@ -59,7 +61,10 @@ public final class Secrets {
 
   private record Secret(String text, String source, boolean credential) {
 
-    /** A word or a short text only counts as a secret where it is not part of a longer word. */
+    /**
+     * Whether the match at {@code start} must be masked. A word or a short text only counts as a
+     * secret where it is not part of a longer word.
+     */
     boolean isAt(String all, int start) {
       boolean unmistakable =
           credential && text.length() >= MIN_VALUE_LENGTH && !ORDINARY.matcher(text).matches();
@@ -142,7 +147,7 @@ public final class Secrets {
     private final Map<String, Secret> secrets = new LinkedHashMap<>();
     private final String mesh;
 
-    /** {@code mesh} is a name that messages contain, and that stays readable in them. */
+    /** Creates a builder. The name {@code mesh} is never masked, because messages contain it. */
     public Builder(String mesh) {
       this.mesh = mesh;
     }
@@ -200,13 +205,19 @@ public final class Secrets {
           && (!QUANTITY.matcher(value).matches() || CREDENTIAL_OF_DIGITS.matcher(name).find());
     }
 
-    /** Camel-case words with a trailing number do not count as random. */
+    /**
+     * Whether a token looks randomly generated. Camel-case words with a trailing number do not
+     * count as random.
+     */
     private static boolean looksRandom(String token) {
       return token.replaceFirst("\\d{1,4}$", "").chars().anyMatch(Character::isDigit)
           || CASE_CHANGE.matcher(token).results().count() * 4 > token.length();
     }
 
-    /** A credential may be printed as it is in a URL, or as a driver has decoded it. */
+    /**
+     * Adds a credential in its literal, URL-encoded and decoded forms, because any of them may be
+     * printed.
+     */
     private void credential(String source, String text) {
       for (String form :
           List.of(text, decoded(text), URLEncoder.encode(text, StandardCharsets.UTF_8))) {

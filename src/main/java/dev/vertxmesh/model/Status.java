@@ -26,7 +26,7 @@ public enum Status {
   /** The state of the rank is unknown at present. */
   UNKNOWN;
 
-  /** Stopping, stopped, failed or timed out. */
+  /** Whether the rank is stopping, or has stopped, failed or timed out. */
   public boolean isTerminating() {
     return this == STOPPING || isTerminated();
   }

@@ -22,12 +22,12 @@ public enum Vocabulary {
     return this == SERVICE ? ofService : ofMesh;
   }
 
-  /** As in "rank 0" and "replicas 0-2". */
+  /** Names ranks, as in "rank 0" and "replicas 0-2". */
   public String named(Ranks ranks) {
     return choose(ranks.named(), (ranks.size() == 1 ? "replica " : "replicas ") + ranks);
   }
 
-  /** As in "1 replica" and "4 ranks". */
+  /** Counts ranks, as in "1 replica" and "4 ranks". */
   public String counted(int ranks) {
     return ranks + choose(" ranks", ranks == 1 ? " replica" : " replicas");
   }

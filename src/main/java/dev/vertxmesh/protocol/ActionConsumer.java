@@ -130,7 +130,10 @@ public final class ActionConsumer implements Endpoint {
         : Json.read(type, body, limit);
   }
 
-  /** Messages from other nodes are decoded only here. */
+  /**
+   * Returns the body, or rejects the request. A message from another node is first decoded by this
+   * call.
+   */
   private static Object bodyOf(Message<Object> message) {
     try {
       return message.body();

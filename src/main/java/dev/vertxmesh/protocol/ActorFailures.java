@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 
-/** How an actor reports its own failure to the proc agent of its JVM. */
+/** Lets an actor report its own failure to the proc agent of its JVM. */
 public final class ActorFailures implements Shareable {
 
   private final List<BiConsumer<String, Throwable>> agents = new CopyOnWriteArrayList<>();

@@ -3,7 +3,7 @@ package dev.vertxmesh.protocol;
 import java.util.List;
 import java.util.Optional;
 
-/** The addresses of the event bus; never one per rank or subscriber. */
+/** The event-bus addresses that meshes use. There is never one per rank or per subscriber. */
 public final class Addresses {
 
   private static final String ROOT = "mesh.";
@@ -23,7 +23,9 @@ public final class Addresses {
 
   private Addresses() {}
 
-  /** Whether {@code address} is one of this class. An actor's inbox belongs to the application. */
+  /**
+   * Whether {@code address} is defined by this class. An actor's inbox belongs to the application.
+   */
   public static boolean isInternal(String address) {
     return address.startsWith(ROOT)
         && (address.equals(results())

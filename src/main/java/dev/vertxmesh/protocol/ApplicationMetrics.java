@@ -14,7 +14,10 @@ import java.util.Optional;
  */
 public record ApplicationMetrics(boolean openMetrics, String text, Optional<String> failure) {
 
-  /** The text passes through the heap of the application, and through that of its host. */
+  /**
+   * The size limit of a scrape, whose text passes through the heaps of both the application and its
+   * host.
+   */
   public static final int MAX_BYTES = 4 * 1024 * 1024;
 
   /** How long one server may take to answer. */

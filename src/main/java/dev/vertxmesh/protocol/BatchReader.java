@@ -39,7 +39,10 @@ final class BatchReader {
     return new Results(int64(), int64(), flag(), resultList());
   }
 
-  /** The batch of a proc of the first five releases ends before the details of its failures. */
+  /**
+   * Reads the results, and then the details of failures, which procs of the first five releases do
+   * not send.
+   */
   private List<Result> resultList() {
     List<Result> results = list(() -> new Result(int64(), outcome()));
     if (position < in.length()) {

@@ -25,7 +25,10 @@ record BatchWriter(Buffer out) {
     batch.results().forEach(result -> failure(result.outcome()));
   }
 
-  /** These details follow all results, where the first five releases do not read them. */
+  /**
+   * Writes the details of a failure. They follow all results, where the first five releases do not
+   * read them.
+   */
   private void failure(Outcome outcome) {
     if (!outcome.succeeded()) {
       text(outcome.failure().name());

@@ -8,7 +8,10 @@ import dev.vertxmesh.protocol.service.ServiceDefinition;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The internal messages by which a controller has one host run the before-update of a service. */
+/**
+ * The internal messages by which a controller has one host run a service's before-update task, such
+ * as a database migration.
+ */
 public final class BeforeUpdateMessages {
 
   private BeforeUpdateMessages() {}

@@ -32,9 +32,11 @@ public final class ControllerMessages {
   private ControllerMessages() {}
 
   public enum Form {
-    /** The hub of a node: every notice, as one encoded buffer. */
+    /** The subscription hub of a node. It receives every notice, as one encoded buffer. */
     HUB,
-    /** Any event-bus consumer: JSON objects, with only the ranks that it subscribed to. */
+    /**
+     * Any event-bus consumer. It receives JSON objects, with only the ranks that it subscribed to.
+     */
     PLAIN
   }
 
@@ -589,7 +591,10 @@ public final class ControllerMessages {
           Optional.of(true).filter(yes -> describesSingleton(wholeMesh)));
     }
 
-    /** No field marks a singleton, so that those which earlier releases have stored count too. */
+    /**
+     * Whether this specifies a cluster singleton. That is inferred rather than stored in a field,
+     * so that the singletons of earlier releases count too.
+     */
     private boolean describesSingleton(Extent wholeMesh) {
       return wholeMesh.ranks() == 1
           && !startsFirst()
@@ -637,7 +642,8 @@ public final class ControllerMessages {
     }
 
     /**
-     * Returns what is stored: only the first placement needs the field, and older hosts lack it.
+     * Returns the copy that is stored, without the actor type. Only the first placement needs that
+     * field, and older hosts do not know it.
      */
     public SpawnMesh withoutActorType() {
       return edit(copy -> copy.actorType = Optional.empty());

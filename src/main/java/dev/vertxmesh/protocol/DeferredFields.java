@@ -12,14 +12,17 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The fields of {@link Json#deferred}. Thread-safe as long as nobody changes them. */
+/**
+ * The lazily parsed map behind the object that {@link Json#deferred} returns. Thread-safe as long
+ * as it is not modified.
+ */
 final class DeferredFields extends AbstractMap<String, Object> {
 
   private final JsonObject known;
   private final Supplier<Stream<String>> parts;
   private String text;
 
-  /** Once set, the map may have been modified, so the text is obsolete. */
+  /** The parsed fields. Once set, the map may have been modified, so the text is obsolete. */
   private volatile Map<String, Object> parsed;
 
   /** Each of the {@code parts} is the text of a JSON object. */
@@ -28,7 +31,7 @@ final class DeferredFields extends AbstractMap<String, Object> {
     this.parts = parts;
   }
 
-  /** The text of {@code json}, if it has such fields and they were never parsed. */
+  /** The text of {@code json}, if it has deferred fields and they were never parsed. */
   static Optional<String> textOf(JsonObject json) {
     return json.getMap() instanceof DeferredFields fields && fields.parsed == null
         ? Optional.of(fields.text())

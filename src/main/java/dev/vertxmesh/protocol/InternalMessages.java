@@ -16,7 +16,10 @@ import java.util.function.Supplier;
  */
 public final class InternalMessages {
 
-  /** The address to which this thread is sending. A reply does not show what it answers. */
+  /**
+   * The address to which this thread is sending. It is needed because a reply does not identify its
+   * request.
+   */
   private static final ThreadLocal<String> SENDING = new ThreadLocal<>();
 
   private InternalMessages() {}
@@ -93,7 +96,10 @@ public final class InternalMessages {
     }
   }
 
-  /** A subclass, because an application can register a default codec for ReplyException itself. */
+  /**
+   * A failed reply of the mesh. It is a subclass, because an application can register a default
+   * codec for ReplyException itself.
+   */
   private static final class Failure extends ReplyException {
 
     private static final long serialVersionUID = 1L;

@@ -403,7 +403,10 @@ public final class Json {
       return syntax.getOriginalMessage();
     }
 
-    /** The message of a constructor, which may name a field already. */
+    /**
+     * Adds the field's path to a constructor's error message, which may already name a nested
+     * field.
+     */
     private static String withFieldPath(String path, String message) {
       if (path.isEmpty()) {
         return message;

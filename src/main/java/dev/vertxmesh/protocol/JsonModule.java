@@ -107,7 +107,10 @@ final class JsonModule {
     return module;
   }
 
-  /** Databind needs five times the stack for deep nesting, but only it can write beans. */
+  /**
+   * Encodes a value with Jackson's streaming codec, and falls back to databind for beans. Databind
+   * needs five times the stack for deep nesting.
+   */
   static String encoded(Object json) {
     try {
       return new JacksonCodec().toString(json, false);

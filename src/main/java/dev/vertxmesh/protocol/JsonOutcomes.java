@@ -23,7 +23,10 @@ public final class JsonOutcomes {
         ranks(outcomes.stream().filter(JsonOutcomes::isMissed)));
   }
 
-  /** Senders repeat what a rank has missed, which would be wrong for one that is merely busy. */
+  /**
+   * Whether the reply lists these ranks as missed. Senders resend missed messages, which would be
+   * wrong for a rank that is merely busy.
+   */
   private static boolean isMissed(Outcome outcome) {
     return outcome.kind() == Kind.ENDED ? !outcome.mayHaveBeenProcessed() : outcome.returned();
   }

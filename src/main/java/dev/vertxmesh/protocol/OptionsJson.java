@@ -25,7 +25,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The JSON of requests and definitions, in which each option is a field beside their own. */
+/**
+ * The JSON form of service requests and definitions. Each option is a top-level field, beside the
+ * fields of the record itself.
+ */
 final class OptionsJson {
 
   private static final Map<String, Class<?>> OF_REQUEST =
@@ -36,7 +39,10 @@ final class OptionsJson {
           "replace", Boolean.class,
           "dry-run", Boolean.class);
 
-  /** Release 0.4 and earlier could not read a definition with a URL in the field "health". */
+  /**
+   * The field that stores a health URL. Release 0.4 and earlier could not read a definition with a
+   * URL in the field "health".
+   */
   private static final String HEALTH_URL = "health-url";
 
   private static final Map<String, Class<?>> OF_DEFINITION =
@@ -91,7 +97,7 @@ final class OptionsJson {
     }
   }
 
-  /** Lists and maps hold texts. */
+  /** Returns the Jackson type of an option's value. Lists and maps contain strings. */
   private static JavaType javaType(TypeFactory types, Class<?> type) {
     if (type == Map.class) {
       return types.constructMapType(Map.class, String.class, String.class);

@@ -114,7 +114,10 @@ public record Outcome(
     return undelivered(Reach.RETURNED);
   }
 
-  /** To a message that it never received, an actor that threw is a rank that is down. */
+  /**
+   * Returns a copy for a message that no actor received. THREW becomes RANK_DOWN, because this
+   * message did not cause the exception.
+   */
   private Outcome undelivered(Reach other) {
     FailureKind why = failure == FailureKind.THREW ? FailureKind.RANK_DOWN : failure;
     return new Outcome(kind, ranks, body, why, code, problem, end, other);

@@ -96,7 +96,10 @@ final class PackedJson {
     return list.stream().allMatch(item -> write(out, item, depth));
   }
 
-  /** Leaves surrogates to JSON, which can also escape an unpaired one. */
+  /**
+   * Writes a string, or returns false if it has surrogates. Those are left to JSON, which can also
+   * escape an unpaired one.
+   */
   private static boolean writeText(Buffer out, String text) {
     for (int index = 0; index < text.length(); index++) {
       if (Character.isSurrogate(text.charAt(index))) {

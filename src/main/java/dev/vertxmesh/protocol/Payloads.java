@@ -81,7 +81,10 @@ public final class Payloads {
     return encodeWith(codec, sent != null && sent.getClass().isInstance(copy) ? copy : sent);
   }
 
-  /** Replies may be any text or number, even of a type that the cluster has no codec for. */
+  /**
+   * Converts a text or number to a standard type, because a reply may have a type for which the
+   * cluster has no codec.
+   */
   private static Object portable(Object body) {
     if (body instanceof Number number && !(body instanceof Comparable<?>)) {
       return new JsonArray("[" + number + "]").getValue(0);
@@ -97,7 +100,10 @@ public final class Payloads {
         : new Payload(id, "", bytes, Optional.empty());
   }
 
-  /** The two most common bodies have cheaper forms than their codecs give them. */
+  /**
+   * Encodes a body. Buffers and JSON objects, the most common types, bypass their codecs for a
+   * cheaper encoding.
+   */
   private static Buffer bytesOf(MessageCodec<?, ?> codec, Object body) {
     if (codec.systemCodecID() == Codecs.BUFFER) {
       return (Buffer) body;
@@ -115,7 +121,7 @@ public final class Payloads {
   }
 
   /**
-   * A body for one receiver.
+   * Decodes a body for one receiver.
    *
    * @throws IllegalArgumentException if its codec is not registered here, or fails
    */

@@ -12,7 +12,8 @@ import java.util.Optional;
  * Proc mesh controller → actor mesh controller: on which proc the actors of each rank belong. It is
  * the answer to a {@link Query}, and is sent as {@code follow-procs} while procs are replaced.
  *
- * @param takeovers of the controller; with {@code sequence} it orders the listings of a mesh
+ * @param takeovers the controller's failover count; with {@code sequence} it orders the listings of
+ *     a mesh
  * @param terminated whether the mesh is stopping or has stopped
  * @param procs by rank
  * @param service present for the procs of a service
@@ -26,7 +27,7 @@ public record ProcListing(
     List<Proc> procs,
     Optional<Service> service) {
 
-  /** What the actors of a service need to know of it. */
+  /** The state and settings of a service that its actor mesh needs. */
   public record Service(
       boolean stopped, @JsonProperty("start-timeout-ms") Optional<Duration> startTimeout) {}
 

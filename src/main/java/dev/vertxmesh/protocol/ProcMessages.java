@@ -421,7 +421,7 @@ public final class ProcMessages {
       threading = Checks.orElse(threading, Threading.EVENT_LOOP);
     }
 
-    /** Creates a request for actors that are no singleton. */
+    /** Creates a request for actors that are not a singleton. */
     public SpawnActors(
         String mesh,
         long epoch,

@@ -74,7 +74,7 @@ public record Served(long requests, long errors, Optional<Long> messages, long u
         || messages.orElse(0L) < earlier.messages.orElse(0L);
   }
 
-  /** What the same replica has added; everything if it has restarted. */
+  /** Returns the increase since {@code earlier}, or these totals if the replica has restarted. */
   public Served since(Served earlier) {
     return restartedSince(earlier) ? this : plus(earlier.times(-1));
   }

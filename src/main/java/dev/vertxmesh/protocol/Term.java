@@ -5,7 +5,7 @@ import java.util.Comparator;
 /**
  * Orders the successive controllers of a mesh.
  *
- * @param epoch of the mesh
+ * @param epoch the epoch of the mesh
  * @param takeovers how often another host has taken over its controller
  */
 public record Term(long epoch, long takeovers) implements Comparable<Term> {

@@ -96,7 +96,10 @@ public record TrafficReport(long stepMs, List<Point> points, Optional<Recent> ev
       double p90Ms,
       double p99Ms) {
 
-    /** A difference is negative if a restart between two samples went unnoticed. */
+    /**
+     * Builds a row. Negative counts, which result from an unnoticed restart between two samples,
+     * become zero.
+     */
     static RouteRow of(Route route) {
       return new RouteRow(
           route.name(),

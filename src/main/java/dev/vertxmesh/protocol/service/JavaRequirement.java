@@ -14,7 +14,8 @@ public record JavaRequirement(int version, boolean exact) {
   public static final int OLDEST = 17;
 
   /**
-   * A host that does not know the version of its default Java is given the benefit of the doubt.
+   * Whether one of the installed versions is suitable. An unknown version is assumed to meet a
+   * minimum, but not an exact requirement.
    */
   public boolean isMetBy(List<Integer> installed) {
     return exact

@@ -15,7 +15,10 @@ import java.util.regex.Pattern;
 /** The rules of the {@link OptionTable}. Each returns a value in the form in which it is stored. */
 public final class OptionChecks {
 
-  /** Linux limits a variable to 128 KiB, and the configuration reaches the proc in one. */
+  /**
+   * A size limit below Linux's 128 KiB for an environment variable, because the configuration
+   * reaches the proc in one.
+   */
   private static final int MAX_BYTES = 100_000;
 
   private static final int MAX_ACCEPTED = 200;
@@ -46,7 +49,7 @@ public final class OptionChecks {
     return all.stream().map(one -> Checks.line(field, one).strip()).toList();
   }
 
-  /** An invalid option is not quoted, because it may hold a secret. */
+  /** Validates JVM options. An invalid option is not quoted, because it may hold a secret. */
   static List<String> jvmOptions(String field, List<String> options) {
     for (String option : words(field, options)) {
       if (!option.startsWith("-") || option.chars().anyMatch(LogText::breaks)) {
@@ -62,7 +65,10 @@ public final class OptionChecks {
     return List.copyOf(options);
   }
 
-  /** Applies only to requests, because a stored version with such options must remain readable. */
+  /**
+   * Rejects several JVM options in one item. Only requests are checked, because a stored version
+   * with such an item must remain readable.
+   */
   public static void requireSeparate(List<String> jvmOptions) {
     if (jvmOptions.stream().anyMatch(option -> option.matches("-X(m[snx]|ss|X:[+-])\\w+\\s+-.*"))) {
       throw new IllegalArgumentException(
@@ -139,7 +145,10 @@ public final class OptionChecks {
     return Map.copyOf(env);
   }
 
-  /** An invalid name is not quoted, because it may be a misplaced value. */
+  /**
+   * Validates an environment variable. An invalid name is not quoted, because it may be a misplaced
+   * value.
+   */
   private static void checkVariable(String name, String value) {
     if (!VARIABLE.matcher(name).matches()) {
       throw new IllegalArgumentException(

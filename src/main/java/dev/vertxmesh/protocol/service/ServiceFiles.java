@@ -13,7 +13,10 @@ import java.util.stream.Stream;
 /** The value of {@link OptionTable#FILES}: the content of each file in Base64, by its name. */
 public final class ServiceFiles {
 
-  /** The files of all kept versions are written with each change of the stored service. */
+  /**
+   * The size limit. It is small, because the files of all kept versions are written with each
+   * change of the stored service.
+   */
   public static final int MAX_BYTES = 256 * 1024;
 
   private static final int MAX_FILES = 100;
@@ -29,7 +32,8 @@ public final class ServiceFiles {
   }
 
   /**
-   * A relative path is kept, so that conf/config.json is found there. Others lose their folders.
+   * Returns the name under which a file is shipped. A relative path such as conf/config.json is
+   * kept. An absolute path, or one that leads upwards, is reduced to its file name.
    */
   public static String defaultName(Path source) {
     Path path = source.normalize();

@@ -86,7 +86,10 @@ public final class ServiceSecrets {
     return secrets.build();
   }
 
-  /** A file of one line is a value, such as a password. Certificates are public. */
+  /**
+   * Adds the credentials in a text file. A one-line file is also masked as a whole, because it may
+   * be a password. Certificates are public, and are skipped.
+   */
   private static void addFile(String name, byte[] content, Secrets.Builder secrets) {
     String text = new String(content, StandardCharsets.UTF_8).strip();
     if (text.indexOf(0) >= 0) {
