@@ -43,7 +43,7 @@ public record CastResult(Ranks accepted, List<Missed> missed) {
     missed = List.copyOf(missed);
   }
 
-  /** The result of a cast by {@code view}. */
+  /** Builds the result of a cast, in the rank numbers of {@code view}. */
   static CastResult of(List<Outcome> outcomes, Region view) {
     Ranks.Builder accepted = Ranks.builder();
     List<Missed> missed = new ArrayList<>();

@@ -58,7 +58,7 @@ final class MeshClient {
 
   private static final Duration SPAWN_RETRY_DELAY = Duration.ofMillis(100);
 
-  /** Hosts that start many JVMs take a while. */
+  /** The timeout of a resident spawn. It is long, because hosts may have to start many JVMs. */
   private static final Duration RESIDENT_SPAWN_TIMEOUT = Duration.ofMinutes(2);
 
   private final Vertx vertx;
@@ -100,7 +100,7 @@ final class MeshClient {
                 .map(SpawnedMesh::record));
   }
 
-  /** A client that spawns by {@code spawner}. */
+  /** Creates a client that uses {@code spawner} for the meshes that this JVM controls. */
   MeshClient(Vertx vertx, Settings settings, Spawner spawner) {
     this.vertx = vertx;
     this.settings = settings;
@@ -324,7 +324,10 @@ final class MeshClient {
         .map(state);
   }
 
-  /** Instances that start together must not supersede each other's updates again and again. */
+  /**
+   * Treats a conflict with another update as success, so that application instances that start
+   * together do not keep superseding each other's updates.
+   */
   private static Future<MeshState> yieldToOtherUpdate(Throwable failure) {
     if (!isTaken(failure)) {
       return Future.failedFuture(failure);
@@ -354,7 +357,7 @@ final class MeshClient {
     return new MeshException("mesh '" + mesh + "' was not spawned: " + reason, cause);
   }
 
-  /** The mesh of that record, shared with the other handles of it. */
+  /** Returns the state that all handles of the mesh share, and creates it if necessary. */
   MeshClientState open(MeshRecord record) {
     meshes.values().removeIf(unused -> unused.refersTo(null));
     MeshClientState fresh = new MeshClientState(this, record);
@@ -402,7 +405,10 @@ final class MeshClient {
           turn -> membership.watch(change -> calls.forEach(call -> call.accept(change))));
     }
 
-    /** Does {@code work}, which completes {@code promise} unless {@code onChange} has done so. */
+    /**
+     * Runs {@code work} and passes its result to {@code promise}. Meanwhile {@code onChange}
+     * receives membership changes, and may complete the promise first.
+     */
     <T> void run(
         Promise<T> promise, Consumer<MembershipChange> onChange, Supplier<Future<T>> work) {
       calls.add(onChange);

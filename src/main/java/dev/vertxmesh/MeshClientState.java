@@ -111,7 +111,7 @@ final class MeshClientState implements Destination {
         .onSuccess(found -> found.filter(this::isStill).ifPresent(this::update));
   }
 
-  /** As {@link #refresh}, and also if the mesh was spawned again. */
+  /** As {@link #refresh}, but also accepts the record of a mesh that was spawned again. */
   Future<?> reload() {
     return client.registry().meshes().get(name()).onSuccess(found -> found.ifPresent(this::take));
   }

@@ -318,7 +318,7 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
                     .compose(state -> mesh.reload().map(state)));
   }
 
-  /** A service has timeouts of its own. */
+  /** Returns the default deadline; empty for a service, which has its own timeouts. */
   private Optional<Duration> defaultDeadline() {
     return isOfService() ? Optional.empty() : Optional.of(RESTART_TIMEOUT);
   }

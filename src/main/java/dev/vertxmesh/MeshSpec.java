@@ -133,7 +133,10 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
     return self();
   }
 
-  /** The request to spawn this, {@code on} a mesh or on a {@code slice} of that. */
+  /**
+   * Builds the spawn request. The new mesh runs on the mesh named by {@code on}, or on a {@code
+   * slice} of that mesh.
+   */
   SpawnMesh request(Optional<String> on, Optional<Region> slice) {
     if (resident && onFailure.isPresent()) {
       throw new IllegalArgumentException(

@@ -51,7 +51,10 @@ record ServiceClient(MeshClient client) {
             () -> new MeshException(what + ": no host supports services; start or upgrade one"));
   }
 
-  /** A directory or a tar archive is packed into a temporary file first. */
+  /**
+   * Uploads the application, if the specification has one. A directory or a tar archive is packed
+   * into a temporary file first.
+   */
   private Future<Optional<String>> upload(String what, String host, ServiceSpec spec) {
     if (spec.jar.isEmpty()) {
       return Future.succeededFuture(Optional.empty());

@@ -32,7 +32,10 @@ record Singleton(MeshClient client, ActorSpec actor, ProcSpec proc) {
     return listed.compose(before -> spawnOrFindProc().compose(state -> spawnOn(state, before)));
   }
 
-  /** Hosts of earlier releases refuse the actor type, and the oldest also refuse fast failover. */
+  /**
+   * Spawns or finds the singleton's proc. Retries without the actor type, which hosts of earlier
+   * releases refuse, and then without fast failover, which the oldest also refuse.
+   */
   private Future<MeshClientState> spawnOrFindProc() {
     return client
         .spawnOrFind(proc, Optional.empty())
@@ -59,7 +62,10 @@ record Singleton(MeshClient client, ActorSpec actor, ProcSpec proc) {
                     .transform(stopped -> Future.failedFuture(failure)));
   }
 
-  /** Another instance of the application may have started the actor meanwhile. */
+  /**
+   * Stops the proc unless a mesh runs on it: another instance of the application may have started
+   * the actor meanwhile.
+   */
   private Future<?> stopIfUnused(ProcMesh procs) {
     return client
         .registry()

@@ -62,7 +62,10 @@ final class SingletonKeeper {
     this.lastSeen = Optional.of(handle.record());
   }
 
-  /** Starts a keeper if one is needed: only a node without data can outlive the registry. */
+  /**
+   * Starts a keeper if one is needed. Only a lite member, which holds no cluster data, can outlive
+   * the registry.
+   */
   static Future<?> keep(Singleton singleton, MeshClientState handle) {
     MeshClient client = singleton.client();
     if (singleton.actor().persistent || !client.registry().membership().isLite()) {
@@ -128,7 +131,10 @@ final class SingletonKeeper {
     return isForeign().compose(foreign -> foreign ? waitForItsCluster() : createAgain());
   }
 
-  /** Hosts without their state directories form a new cluster, perhaps beside the old one. */
+  /**
+   * Whether the current hosts belong to a different cluster than the singleton. Hosts that start
+   * without their state directories form a new cluster, while the old one may still run.
+   */
   private Future<Boolean> isForeign() {
     Optional<MeshRecord> mesh = lastSeen.filter(record -> record.clusterId().isPresent());
     if (mesh.isEmpty()) {

@@ -8,7 +8,10 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 
-/** A verticle that works on the {@link Contexts} of its node. */
+/**
+ * The base class of verticles that run on a context from {@link Contexts} instead of the one that
+ * Vert.x assigns.
+ */
 public abstract class AgentVerticle implements Deployable {
 
   protected Vertx vertx;

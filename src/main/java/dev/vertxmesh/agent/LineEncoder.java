@@ -1,9 +1,10 @@
 package dev.vertxmesh.agent;
 
 /**
- * The encoder under the name that copies of {@code logback.xml} from release 0.1 have.
+ * The log encoder under its former name, to which copies of the {@code logback.xml} of release 0.1
+ * refer.
  *
- * @deprecated it is {@link dev.vertxmesh.logging.LineEncoder}
+ * @deprecated use {@link dev.vertxmesh.logging.LineEncoder}
  */
 @Deprecated(since = "0.2")
 public final class LineEncoder extends dev.vertxmesh.logging.LineEncoder {

@@ -58,10 +58,10 @@ final class AttachMessages {
   record Answer(long call, Optional<String> failure, Optional<JsonObject> result) {}
 
   /**
-   * The proc is a node of the cluster.
+   * The reply to a join: the proc is now a node of the cluster.
    *
    * @param node its id: that of its host, a slash and a number
-   * @param publicHost under which name other machines reach this one, if that differs
+   * @param publicHost the name by which other machines reach this one, if that differs
    * @param servesData whether the host serves clustered maps, counters and locks; older ones do not
    */
   record Joined(
@@ -72,10 +72,11 @@ final class AttachMessages {
       Optional<Boolean> servesData) {}
 
   /**
-   * What all members must have in common, or Hazelcast refuses the one that joins.
+   * The Hazelcast configuration that all members must share. Hazelcast refuses a joining member
+   * that differs.
    *
    * @param joiner Hazelcast's joiner type
-   * @param partitions how many, if that is configured
+   * @param partitions the partition count, if it is configured
    * @param groups the type of the partition groups, if there are any
    */
   record CommonConfig(String joiner, Optional<String> partitions, Optional<String> groups) {}
@@ -94,7 +95,7 @@ final class AttachMessages {
   record Consumers(Map<String, Integer> nodes) {}
 
   /**
-   * Something has changed in the cluster.
+   * Notifies a proc that the members of the cluster, or the consumers of an address, have changed.
    *
    * @param address an address that was looked up, and must be looked up again
    */

@@ -94,7 +94,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
   /** Whether the host serves a map, by its name. */
   private final Map<String, Boolean> servedMaps = new ConcurrentHashMap<>();
 
-  /** Vert.x references close hooks only weakly. */
+  /** Keeps the held locks reachable, because Vert.x references close hooks only weakly. */
   private final Set<HeldLock> locks = ConcurrentHashMap.newKeySet();
 
   /** The lite member that this proc has started, with its vertx-hazelcast data provider. */
@@ -137,7 +137,10 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
     nodes = Optional.of(listener);
   }
 
-  /** Begins on an event loop, whose thread keeps the JVM alive. */
+  /**
+   * Joins through the host. The request is sent from an event loop, whose thread keeps the JVM
+   * alive.
+   */
   @Override
   public void join(Completable<Void> promise) {
     lookups = new ConsumerLookups(Contexts.eventBus(vertx), addresses);
@@ -243,7 +246,10 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
     }
   }
 
-  /** Vert.x only counts the consumers on each node, so they need not be distinguishable. */
+  /**
+   * Looks up the consumers of an address. Vert.x only counts the consumers on each node, so they
+   * need not be distinguishable.
+   */
   @Override
   public void getRegistrations(String address, Completable<List<RegistrationInfo>> promise) {
     if (address.equals(Addresses.registry(hostNode()))) {
@@ -274,8 +280,8 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
   }
 
   /**
-   * Completes on the agents' event loop: others may wait for the same answer, and must not wait for
-   * an actor that asked first and blocks its own loop.
+   * Sends a request to the host, and completes on the agents' event loop. Several callers may await
+   * the same answer, and an actor that asked first must not delay them by blocking its own loop.
    */
   private Future<JsonObject> ask(Want want, String name, long sequence) {
     return ask(new Request(calls.incrementAndGet(), want, name, sequence, Optional.empty()));
@@ -288,7 +294,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
     return answer.future();
   }
 
-  /** Runs on the thread that reads the control socket. */
+  /** Handles a message from the host. Runs on the thread that reads the control socket. */
   public void hear(String message) {
     Answer answer = Json.readNews(Answer.class, message);
     JsonObject result = answer.result().orElseGet(JsonObject::new);

@@ -229,7 +229,10 @@ public final class AttachedNodes {
     sessions.values().forEach(session -> session.changed(address));
   }
 
-  /** Its state belongs to its own context: vertx-hazelcast keeps order within a context only. */
+  /**
+   * Serves one attached proc. Each session is confined to its own context, because vertx-hazelcast
+   * orders operations only within a context.
+   */
   private final class Session implements Attachment {
 
     private final String node = manager.getNodeId() + "/" + ATTACHED.incrementAndGet();
@@ -389,7 +392,10 @@ public final class AttachedNodes {
       return registry.enter(entered).compose(done -> removeIfEnded());
     }
 
-    /** A record that is written while the node detaches, or afterwards, would otherwise stay. */
+    /**
+     * Removes the proc's record if its node has detached. A record that was written during or after
+     * the detachment would otherwise stay in the registry.
+     */
     private Future<Void> removeIfEnded() {
       return sessions.containsKey(node) || proc.isEmpty()
           ? Future.succeededFuture()

@@ -66,8 +66,9 @@ final class ConsumerLookups {
   }
 
   /**
-   * Makes Vert.x look the address up again for the next message. A queue whose lookup has not begun
-   * stays, because it has no place in the order yet, and will get current consumers anyway.
+   * Makes Vert.x look the address up again for the next message. Does nothing if no lookup has
+   * begun since the last invalidation: the waiting messages have no place in the order yet, and
+   * will get the current consumers anyway.
    */
   synchronized void invalidate(String address) {
     if (cached.remove(address)) {

@@ -53,7 +53,10 @@ final class MapSerializer {
     }
   }
 
-  /** Hazelcast says only that a class is not allowed. */
+  /**
+   * Adds the remedy to an error of the deserialization filter, because Hazelcast says only that a
+   * class is not allowed.
+   */
   private static RuntimeException withRemedy(RuntimeException failure) {
     Matcher refused = REFUSED.matcher(String.valueOf(failure.getMessage()));
     if (!refused.find()) {

@@ -15,15 +15,18 @@ import io.vertx.core.spi.cluster.RegistrationUpdateEvent;
 import java.net.InetSocketAddress;
 import java.util.List;
 
-/** What the cluster managers of members and of procs add to the lookups of Vert.x. */
+/**
+ * Safeguards for Vert.x's lookups of nodes and consumers. The cluster managers of members and of
+ * procs both use them.
+ */
 public final class NodeLookups {
 
   private NodeLookups() {}
 
   /**
-   * Completes {@code promise} on the event loop of the agents: Vert.x connects to the node from
-   * there, and messages to it would wait for an actor that blocks another loop. Fails if a process
-   * of another user listens there, which may have taken the port of a node that is gone.
+   * Passes a node's endpoint to Vert.x on the agents' event loop. Vert.x connects from that loop;
+   * on another one, a blocking actor could delay the messages to the node. Fails if another user's
+   * process listens at the endpoint, because it may have taken the port of a node that has exited.
    */
   public static void provideNodeInfo(
       Vertx vertx, Future<NodeInfo> found, Completable<NodeInfo> promise) {

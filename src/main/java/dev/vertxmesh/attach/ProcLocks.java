@@ -49,8 +49,8 @@ final class ProcLocks {
   }
 
   /**
-   * Releases a lock, or one that is still awaited as soon as it is granted. A request that failed
-   * may have been granted nevertheless, so it is unlocked too; that cannot affect another owner.
+   * Releases a lock. A lock that is still awaited is released as soon as it is granted. A failed
+   * request is unlocked too, because it may have been granted; that cannot affect another owner.
    */
   Future<Void> release(long id) {
     Claim claim = claims.remove(id);
@@ -62,7 +62,10 @@ final class ProcLocks {
             .compose(held -> held ? unlock(claim) : Future.succeededFuture());
   }
 
-  /** Hazelcast drops the locks of the side that is merged, and a lock cannot notify its holder. */
+  /**
+   * Logs the locks that the proc has lost in a split-brain merge. Hazelcast drops the locks of the
+   * merging side, and a lock cannot notify its holder.
+   */
   void onMerged(String proc) {
     List<String> held =
         claims.values().stream()

@@ -28,7 +28,7 @@ final class SharedDataClient {
 
   private static final int BYTES_PER_SLOT = 64 * 1024;
 
-  /** As long as Hazelcast itself waits for a member that does not answer. */
+  /** Equals the time that Hazelcast itself waits for an unresponsive member. */
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private final Vertx vertx;
@@ -55,7 +55,7 @@ final class SharedDataClient {
     this.context = Contexts.eventBus(vertx);
   }
 
-  /** Thread-safe; completes on the caller's context. */
+  /** Sends an operation to the host. Thread-safe; completes on the caller's context. */
   Future<Payload> call(Operation operation, String name, Payload arguments) {
     Call call = new Call(operation, name, arguments.encode(), Contexts.promise(vertx));
     context.runOnContext(

@@ -40,7 +40,10 @@ final class SharedDataServer {
   private final ClusterManager manager;
   private final Context context;
 
-  /** The least recently used first. Opening a counter costs a blocking call to the cluster. */
+  /**
+   * A cache of open counters, least recently used first. Opening a counter costs a blocking call to
+   * the cluster.
+   */
   private final Map<String, Future<Counter>> counters = new LinkedHashMap<>(16, 0.75f, true);
 
   /** The keys that have operations in progress. */

@@ -53,7 +53,7 @@ public final class LogSetup {
     }
   }
 
-  /** Touch this class only where SLF4J is bound to Logback. */
+  /** The code that needs Logback. Load this class only if SLF4J is bound to Logback. */
   static final class Logback {
 
     static void prepareProc(LoggerContext context) {

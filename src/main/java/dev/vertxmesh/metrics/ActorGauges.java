@@ -23,7 +23,10 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class ActorGauges implements AgentMetrics {
 
-  /** Vert.x registers these on the context that first needs them, and only once. */
+  /**
+   * The prefixes of meters that belong to no actor. Vert.x registers them only once, on whichever
+   * context first needs them.
+   */
   private static final List<String> PLATFORM = List.of("vertx.", "vertx_", "netty.");
 
   private record Rank(String mesh, int rank) {

@@ -25,7 +25,7 @@ public final class JoinedScrapes {
     return String.join("", joined.families.values());
   }
 
-  /** The lines of a family follow its headings. */
+  /** Adds the series of one scrape. Each belongs to the family of the heading before it. */
   private void add(String scrape) {
     StringBuilder family = new StringBuilder();
     boolean isNew = true;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * All metrics; a test writes {@code docs/metrics.md} from them.
+ * Declares all metrics; a test writes {@code docs/metrics.md} from them.
  *
  * @param id its name in Micrometer: words joined by dots, without the unit
  * @param whenHigh what to do, in one sentence

@@ -124,7 +124,9 @@ public final class MeshMetrics {
       this.corrections = group.counter(MeshMetric.CORRECTIONS);
     }
 
-    /** A mesh that reuses the name of a terminated one starts from 0. */
+    /**
+     * Creates the meters of a mesh. A mesh that reuses the name of a terminated one starts from 0.
+     */
     @Override
     public ControllerMetrics mesh(String mesh, boolean resident) {
       return meshes.compute(
@@ -189,7 +191,7 @@ public final class MeshMetrics {
     private final AtomicInteger outOfReach;
     private final AtomicInteger subscribers;
 
-    /** In seconds; it also grows while the controller hangs. */
+    /** The age of the lease in seconds. It also grows while the controller hangs. */
     private final AtomicReference<DoubleSupplier> leaseAge = new AtomicReference<>(() -> 0);
 
     MeshMeters(
@@ -374,7 +376,7 @@ public final class MeshMetrics {
               .register(registry));
     }
 
-    /** {@code source} is held for as long as the gauge is. */
+    /** Registers a gauge that keeps a strong reference to {@code source}. */
     <T> void gauge(MeshMetric metric, T source, ToDoubleFunction<T> value, String... more) {
       keep(
           Gauge.builder(metric.id(), source, value)

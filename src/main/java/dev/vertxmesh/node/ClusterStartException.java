@@ -27,7 +27,7 @@ public final class ClusterStartException extends RuntimeException {
   private final Reason reason;
 
   public enum Reason {
-    /** A node without data found no host, or none that answers in time. */
+    /** A lite member found no host, or none that answers in time. */
     NO_HOST,
     PORT_IN_USE,
     OTHER

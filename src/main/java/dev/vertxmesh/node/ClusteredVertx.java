@@ -234,7 +234,8 @@ public final class ClusteredVertx {
   }
 
   /**
-   * Completes {@code left} first, because terminating Hazelcast waits for a shutdown in progress.
+   * Terminates a member that has not left in time. Completes {@code left} first, because
+   * terminating Hazelcast waits for a shutdown in progress.
    */
   private static void cutOff(HazelcastInstance instance, Promise<Void> left) {
     if (left.tryComplete()) {

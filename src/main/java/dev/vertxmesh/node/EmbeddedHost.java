@@ -46,12 +46,15 @@ final class EmbeddedHost extends VerticleBase implements Shareable {
             });
   }
 
-  /** The hook stays until Vert.x closes, so it must not refer to one host. */
+  /**
+   * Makes the close of Vert.x wait for the agent's stop. The hook stays until Vert.x closes, so it
+   * must not refer to a particular host.
+   */
   private static void delayClose(Vertx vertx) {
     Contexts.onClose(vertx, closed -> stopAgentOf(vertx).onComplete(done -> closed.succeed()));
   }
 
-  /** All callers wait for the same stop, on whichever threads and in whichever order they come. */
+  /** Stops the agent once. All callers wait for the same stop, whatever their threads and order. */
   private synchronized Future<?> stopAgent() {
     if (agentStop.isEmpty()) {
       agentStop =

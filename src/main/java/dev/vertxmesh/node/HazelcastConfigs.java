@@ -42,7 +42,7 @@ final class HazelcastConfigs {
   /** Caps the search time, because an application may configure a merge delay of minutes. */
   private static final Duration MAX_SEARCH_TIME = Duration.ofSeconds(50);
 
-  /** Allows for one lost packet. */
+  /** The connect timeout, which allows for one lost packet. */
   private static final int CONNECT_TIMEOUT_SECONDS = 2;
 
   private static final int MIN_MISSED_HEARTBEATS = 5;
@@ -89,8 +89,9 @@ final class HazelcastConfigs {
   }
 
   /**
-   * Hazelcast forms a cluster only once every listed member has answered or failed to connect, and
-   * by default waits for minutes where packets are dropped.
+   * Sets a connect timeout if there is none. Hazelcast forms a cluster only once every listed
+   * member has answered or failed to connect, and by default waits for minutes where packets are
+   * dropped.
    */
   private static void limitConnectTime(Config config) {
     membersEndpoint(config)
@@ -104,7 +105,10 @@ final class HazelcastConfigs {
     }
   }
 
-  /** A failover waits until Hazelcast has removed the lost host, so its timeout follows ours. */
+  /**
+   * Shortens Hazelcast's heartbeat timeout towards the quorum timeout, because a failover waits
+   * until Hazelcast has removed the lost host.
+   */
   private static void limitHeartbeatTimeout(Config config, Duration quorumTimeout) {
     HazelcastProperties properties = new HazelcastProperties(config);
     long interval = properties.getSeconds(ClusterProperty.HEARTBEAT_INTERVAL_SECONDS);
@@ -174,7 +178,10 @@ final class HazelcastConfigs {
     return advanced.isEnabled() ? advanced.getJoin() : config.getNetworkConfig().getJoin();
   }
 
-  /** A lite member cannot form its own cluster, so it can wait longer for a host. */
+  /**
+   * Extends the search for members to at least half the join deadline. A lite member cannot form
+   * its own cluster, so it can wait longer for a host.
+   */
   private static void awaitBusyHosts(TcpIpConfig tcp, Duration deadline) {
     int half = (int) deadline.dividedBy(2).toSeconds();
     tcp.setConnectionTimeoutSeconds(Math.max(half, tcp.getConnectionTimeoutSeconds()));
@@ -315,7 +322,10 @@ final class HazelcastConfigs {
     return warnings;
   }
 
-  /** Auto-detection counts too, because Hazelcast falls back to multicast. */
+  /**
+   * Whether the member may use multicast. Auto-detection counts too, because Hazelcast falls back
+   * to multicast.
+   */
   private static boolean usesMulticast(JoinConfig join) {
     boolean chosen =
         join.getTcpIpConfig().isEnabled()

@@ -41,9 +41,8 @@ import java.util.concurrent.Callable;
 import org.slf4j.Logger;
 
 /**
- * What a host runs: a data member of the cluster, the cleaner of the registry, the host agent, the
- * spawn service for controllers, and the HTTP API. Started in that order, stopped in the opposite
- * one.
+ * Runs the parts of a host: a data member of the cluster, the registry cleaner, the host agent, the
+ * spawn service for controllers, and the HTTP API. They start in that order, and stop in reverse.
  */
 public final class HostNode {
 
@@ -209,7 +208,10 @@ public final class HostNode {
             });
   }
 
-  /** The result has no context, because the contexts of a closed Vertx run no handlers. */
+  /**
+   * Deploys the host, and leaves the cluster if that fails. The result has no context, because the
+   * contexts of a closed Vertx run no handlers.
+   */
   private static Future<HostNode> deploy(
       Vertx vertx, Settings settings, NodeApi api, int leftovers) {
     HostAgent agent = new HostAgent(ClusteredVertx.withKeys(vertx, settings), leftovers);

@@ -55,7 +55,8 @@ public final class HostVerticle extends VerticleBase {
     Duration limit = settings.get(MeshSettings.CLEANUP_TIMEOUT).plus(LEAVE_TIME);
     host = new EmbeddedHost(agent, settings);
     Runnable undeploy = () -> context.runOnContext(turn -> vertx.undeploy(deploymentID()));
-    // It is no child of this verticle, because Vert.x undeploys children before it calls stop().
+    // The host is not a child of this verticle, because Vert.x undeploys children before it calls
+    // stop().
     return Contexts.deploy(vertx, () -> host, new DeploymentOptions())
         .onSuccess(deployed -> hook = new ShutdownHook(undeploy, limit, agent::stopExtension));
   }

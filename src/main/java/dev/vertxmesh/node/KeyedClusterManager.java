@@ -55,7 +55,10 @@ final class KeyedClusterManager extends GracefulClusterManager {
     return new KeyedClusterManager(setup, new AtomicReference<>());
   }
 
-  /** vertx-hazelcast takes a member only in its constructor, but first uses it when it joins. */
+  /**
+   * Returns a proxy for a member that starts later. vertx-hazelcast takes its member in the
+   * constructor, but first uses it when it joins.
+   */
   private static HazelcastInstance forwardingTo(AtomicReference<HazelcastInstance> member) {
     return (HazelcastInstance)
         Proxy.newProxyInstance(
@@ -99,7 +102,10 @@ final class KeyedClusterManager extends GracefulClusterManager {
     return config;
   }
 
-  /** Without a file, vertx-hazelcast would use multicast, which no host does by default. */
+  /**
+   * Whether the launcher has a Hazelcast configuration file. Without a file, vertx-hazelcast would
+   * use multicast, which no host does by default.
+   */
   private static boolean launcherHasConfig() {
     String named = System.getProperty("vertx.hazelcast.config");
     if (named == null) {

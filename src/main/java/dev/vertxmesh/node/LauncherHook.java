@@ -10,8 +10,8 @@ import java.util.ServiceLoader;
 
 /**
  * Lets a Vert.x launcher join over mutual TLS, if the process has {@code mesh.cluster.keys}. It
- * runs for every Vertx that has this jar on its class path, so it reads no other setting until
- * then.
+ * runs for every Vertx that has this jar on its class path, so it reads no other setting unless
+ * that one is set.
  */
 public final class LauncherHook extends VertxStartHook {
 
@@ -48,7 +48,10 @@ public final class LauncherHook extends VertxStartHook {
         && stock.getHazelcastInstance() == null;
   }
 
-  /** A fat jar that does not merge service files may have ours in place of vertx-hazelcast's. */
+  /**
+   * Whether this hook is the only service provider. In a fat jar that does not merge service files,
+   * it may have replaced that of vertx-hazelcast.
+   */
   private static boolean hidesOtherProviders() {
     return ServiceLoader.load(VertxServiceProvider.class).stream()
         .allMatch(provider -> provider.type() == LauncherHook.class);

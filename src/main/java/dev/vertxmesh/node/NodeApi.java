@@ -148,7 +148,7 @@ final class NodeApi {
     }
   }
 
-  /** Where it serves over TCP; empty if it does not. */
+  /** Returns the URL of the API; empty if it is not served over TCP. */
   Optional<String> url() {
     return server.flatMap(ApiServer::url);
   }
@@ -187,7 +187,10 @@ final class NodeApi {
                             searched.minus(Ticker.system().now()))))));
   }
 
-  /** Hosts that start at the same moment form separate clusters until they find each other. */
+  /**
+   * Reports a lone host that is still searching for others. Hosts that start at the same moment
+   * form separate clusters until they find each other.
+   */
   static Optional<String> searching(int hosts, Duration left) {
     return hosts > 1 || left.isNegative() || left.isZero()
         ? Optional.empty()
@@ -217,14 +220,17 @@ final class NodeApi {
                 quorum.holds() ? Optional.empty() : Optional.of("no quorum: " + quorum.reason()));
   }
 
-  /** Another member or an operator can shut the Hazelcast instance down, and it never restarts. */
+  /**
+   * Reports that Hazelcast has stopped. Another member or an operator can shut the Hazelcast
+   * instance down, and it never restarts.
+   */
   private static Optional<String> ended(HazelcastInstance hazelcast) {
     return hazelcast.getLifecycleService().isRunning()
         ? Optional.empty()
         : Optional.of("Hazelcast has stopped in this process");
   }
 
-  /** The state of the cluster as this node knows it, without a request. */
+  /** Reports a cluster that is not active. It uses only this node's view, and sends no request. */
   private static Optional<String> inactive(HazelcastInstance hazelcast) {
     try {
       ClusterState state = hazelcast.getCluster().getClusterState();

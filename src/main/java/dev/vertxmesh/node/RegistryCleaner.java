@@ -78,7 +78,7 @@ final class RegistryCleaner extends VerticleBase {
     }
   }
 
-  /** Completes when it has removed what it can. */
+  /** Removes stale records, and completes when it has removed all that it can. */
   private Future<?> sweep() {
     Future<List<HostRecord>> hosts = registry.hosts().list();
     Future<List<ProcRecord>> procs = registry.procs().list();

@@ -42,7 +42,10 @@ final class ShutdownHook {
     }
   }
 
-  /** {@code System.exit} never returns, so a stop that needs its event loop would only hang. */
+  /**
+   * Whether an event loop has called {@code System.exit}. That call never returns, so a stop that
+   * needs the event loop would hang.
+   */
   private static boolean isExitOnEventLoop() {
     return Thread.getAllStackTraces().entrySet().stream()
         .filter(stack -> stack.getKey().getName().startsWith("vert.x-eventloop"))
@@ -53,7 +56,7 @@ final class ShutdownHook {
                     && frame.getMethodName().equals("exit"));
   }
 
-  /** The host has stopped, whoever stopped it. */
+  /** Releases and removes the hook once the host has stopped, for whatever reason. */
   void close() {
     stopped.countDown();
     try {

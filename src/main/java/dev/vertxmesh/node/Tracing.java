@@ -71,7 +71,10 @@ final class Tracing implements VertxTracerFactory {
     Traces.begin();
   }
 
-  /** OpenTelemetry defaults to gRPC, and exports nothing if it has no client for that. */
+  /**
+   * Selects the HTTP exporter if no protocol is configured and there is no gRPC client.
+   * OpenTelemetry defaults to gRPC, and would export nothing.
+   */
   static void preferHttp() {
     if (System.getProperty(PROTOCOL, System.getenv("OTEL_EXPORTER_OTLP_PROTOCOL")) == null
         && GRPC_SENDERS.stream().noneMatch(Tracing::isOnClassPath)) {
@@ -110,7 +113,10 @@ final class Tracing implements VertxTracerFactory {
       }
     }
 
-    /** On another thread, because the shutdown of the metric reader blocks by itself. */
+    /**
+     * Closes the SDK with a timeout. It uses another thread, because the shutdown of the metric
+     * reader blocks.
+     */
     private static void flush(OpenTelemetrySdk sdk) {
       CompletableFuture.runAsync(sdk::close, task -> new Thread(task).start())
           .completeOnTimeout(null, FLUSH_LIMIT.toMillis(), TimeUnit.MILLISECONDS)

@@ -23,7 +23,7 @@ public final class ClusterLocks {
   private final NodeEngine engine;
   private final Context context;
 
-  /** Its futures complete on {@code context}. */
+  /** Creates an instance whose futures complete on {@code context}. */
   public ClusterLocks(HazelcastInstance member, Context context) {
     this.engine = HazelcastMembers.nodeOf(member).getNodeEngine();
     this.context = context;

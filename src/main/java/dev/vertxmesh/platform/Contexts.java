@@ -123,7 +123,7 @@ public final class Contexts {
     ((ContextInternal) context).dispatch(event, handler);
   }
 
-  /** The context itself, or the one of which it is the duplicate for a request or a message. */
+  /** Returns the original of a duplicated context, or else the context itself. */
   public static Context unwrap(Context context) {
     return ((ContextInternal) context).unwrap();
   }

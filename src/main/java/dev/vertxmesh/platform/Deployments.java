@@ -80,7 +80,10 @@ public final class Deployments {
     ((DeploymentOptions) OPTIONS.get(deployment)).setInstances(instances);
   }
 
-  /** A proxy, because the first parameter of {@code deploy} differs between versions. */
+  /**
+   * Intercepts the calls of the deployment manager. It uses a proxy, because the first parameter of
+   * {@code deploy} differs between versions.
+   */
   private record ObservedManager(DeploymentManager manager, Listener listener)
       implements InvocationHandler {
 

@@ -42,7 +42,7 @@ public final class EventBusMaps {
     nodes.set(node, new HazelcastNodeInfo(info));
   }
 
-  /** Returns whether the node was listed. Its consumers stay. */
+  /** Removes a node but not its consumers, and returns whether it was listed. */
   public boolean removeNode(String node) {
     return nodes.remove(node) != null;
   }

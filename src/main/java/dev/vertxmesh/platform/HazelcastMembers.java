@@ -18,10 +18,13 @@ import java.lang.reflect.Method;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 
-/** What the API of a Hazelcast member does not offer, or not in every version. */
+/** Operations on a Hazelcast member that its public API lacks, in some or all versions. */
 public final class HazelcastMembers {
 
-  /** Hazelcast 5.3 has only the second, which later versions deprecate. */
+  /**
+   * The getter of a merging value. Hazelcast 5.3 has only {@code getValue}, which later versions
+   * deprecate.
+   */
   private static final Method MERGING_VALUE =
       PrivateMembers.optionalMethod(MergingValue.class, "getDeserializedValue")
           .orElseGet(() -> PrivateMembers.method(MergingValue.class, "getValue"));
@@ -51,7 +54,10 @@ public final class HazelcastMembers {
     return ((HazelcastInstanceProxy) member).getOriginal().node;
   }
 
-  /** Bypasses Hazelcast's default executor, which on two cores starts a thread for each result. */
+  /**
+   * Completes on the given context. Bypasses Hazelcast's default executor, which on two cores
+   * starts a thread for each result.
+   */
   static <T> Future<T> onContext(CompletionStage<T> invocation, Context context) {
     Promise<T> result = ((ContextInternal) context).promise();
     invocation.whenCompleteAsync(result::complete, Runnable::run);

@@ -108,7 +108,10 @@ public final class Interceptors {
       }
     }
 
-    /** A proxy, because the methods of {@link DeliveryContext} differ between versions. */
+    /**
+     * Returns a view of the delivery with another body. It is a proxy, because the methods of
+     * {@link DeliveryContext} differ between versions.
+     */
     private static Object withBody(DeliveryContext<?> delivery, Object body) {
       return Proxy.newProxyInstance(
           DeliveryContext.class.getClassLoader(),

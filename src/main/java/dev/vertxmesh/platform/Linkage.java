@@ -71,7 +71,10 @@ final class Linkage {
     }
   }
 
-  /** A method that no longer overrides anything would never be called, without any error. */
+  /**
+   * Checks that each public or protected method still overrides one. Otherwise it would silently
+   * never be called.
+   */
   private static void checkOverrides(Class<?> user) {
     for (Method method : user.getDeclaredMethods()) {
       int modifiers = method.getModifiers();

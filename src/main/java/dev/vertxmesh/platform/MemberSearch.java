@@ -36,7 +36,10 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
 
   private static final Logger LOG = LoggerFactory.getLogger(MemberSearch.class);
 
-  /** A connection that takes longer is found by the next search. */
+  /**
+   * How long a search waits for connections. A connection that takes longer is found by the next
+   * search.
+   */
   private static final long CONNECT_MILLISECONDS = 2000;
 
   private static final long HANDSHAKE_POLL_MILLISECONDS = 20;
@@ -70,13 +73,15 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
     }
   }
 
-  /** Hazelcast notifies only its own joiner of membership changes. */
+  /**
+   * Passes a new member to this joiner, because Hazelcast notifies only its own joiner directly.
+   */
   @Override
   public void memberAdded(MembershipEvent event) {
     onMemberAdded(event.getMember());
   }
 
-  /** The member may only be partitioned, so later searches include it. */
+  /** A removed member may only be partitioned, so later searches include it. */
   @Override
   public void memberRemoved(MembershipEvent event) {
     onMemberRemoved(event.getMember());
@@ -116,7 +121,10 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
         : Optional.of("it cannot reach %s. It merges once it can".formatted(missing));
   }
 
-  /** A connection counts only after its handshake, of which Hazelcast gives no notice. */
+  /**
+   * Returns the members to which no connection is made in time. It polls, because Hazelcast does
+   * not signal a completed handshake.
+   */
   private List<Address> unreachable(Collection<Address> members) {
     ServerConnectionManager connections = connectTo(members);
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CONNECT_MILLISECONDS);
@@ -131,7 +139,10 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
     }
   }
 
-  /** If there is no answer, Hazelcast decides alone. */
+  /**
+   * Asks {@code target} for the members of its cluster. Without an answer the result is empty,
+   * which leaves the merge decision to Hazelcast.
+   */
   private Collection<Address> membersOf(Address target) {
     try {
       SplitBrainJoinMessage theirs =

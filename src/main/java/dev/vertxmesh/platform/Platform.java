@@ -35,7 +35,7 @@ public final class Platform {
           "VertxStartHook",
           "VertxThreads");
 
-  /** Those for Hazelcast, which procs and plain clients do not load. */
+  /** The classes that use private parts of Hazelcast, which procs and plain clients do not load. */
   static final List<String> HAZELCAST_USERS =
       List.of(
           "ClusterLocks",
@@ -51,7 +51,7 @@ public final class Platform {
   private static final Optional<String> VERTX_PROBLEM =
       VERTX_VERSION.matches("[1-4]\\..*") ? Optional.of("is too old") : problem(VERTX_USERS);
 
-  /** Holds the result of the second check, so that it runs on first use. */
+  /** Holds the result of the Hazelcast check, so that it runs on first use. */
   private static final class HazelcastCheck {
     static final Optional<String> PROBLEM = problem(HAZELCAST_USERS);
   }
@@ -97,7 +97,7 @@ public final class Platform {
     }
   }
 
-  /** A fat jar may have dropped the file. */
+  /** Reads the Vert.x version from its resource file, which a fat jar may have dropped. */
   private static String readVersion() {
     try (InputStream version = Vertx.class.getResourceAsStream(VERSION_FILE)) {
       return version == null

@@ -55,7 +55,10 @@ public final class Registrations {
     }
   }
 
-  /** A consumer stays reachable within this JVM unless another one here can take its messages. */
+  /**
+   * Withdraws the given consumers of one address. A consumer stays reachable within this JVM unless
+   * another one here can take its messages.
+   */
   private void withdraw(String address, Set<Object> consumers) throws ReflectiveOperationException {
     List<HandlerHolder<?>> leaving = new ArrayList<>();
     List<HandlerHolder<?>> staying = new ArrayList<>();

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A request on its way through the routers of Vert.x Web, which tell a request each time that a
- * route matches. To learn which one, and what it throws, each router gets a first route that passes
- * everything on.
+ * Observes a request as it passes through Vert.x Web routers, which notify the request whenever a
+ * route matches. Each router gets a pass-through first route, through which this class learns the
+ * matching route and its exceptions.
  */
 public final class RoutedRequest extends HttpServerRequestWrapper {
 
@@ -29,7 +29,10 @@ public final class RoutedRequest extends HttpServerRequestWrapper {
 
   private static final String OBSERVED = "vertx-mesh.observed";
 
-  /** Deep enough for a lambda that uses a field of its verticle. */
+  /**
+   * How many levels of fields are searched for a router: enough for a lambda that uses a field of
+   * its verticle.
+   */
   private static final int SEARCH_DEPTH = 2;
 
   private static final Field DELEGATE =
@@ -67,7 +70,7 @@ public final class RoutedRequest extends HttpServerRequestWrapper {
           }
         }
       } catch (IllegalAccessException | LinkageError unreadable) {
-        // Its requests are named by their paths.
+        // Without the router, requests are named by their paths.
       }
     }
   }
@@ -120,7 +123,10 @@ public final class RoutedRequest extends HttpServerRequestWrapper {
     return this;
   }
 
-  /** The match is in the innermost router that was entered, or in one that it has returned to. */
+  /**
+   * Reports the matching route. It is in the innermost router that the request has entered, or in
+   * an outer one to which it has returned.
+   */
   @Override
   public HttpServerRequest routed(String name) {
     for (RoutingContextInternal at = routing; at != null && !at.failed(); at = at.parent()) {

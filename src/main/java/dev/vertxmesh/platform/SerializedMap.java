@@ -38,7 +38,7 @@ public final class SerializedMap {
   private final String name;
   private final Context context;
 
-  /** Its futures complete on {@code context}. */
+  /** Creates an instance whose futures complete on {@code context}. */
   public SerializedMap(HazelcastInstance member, String name, Context context) {
     this.engine = HazelcastMembers.nodeOf(member).getNodeEngine();
     this.name = name;

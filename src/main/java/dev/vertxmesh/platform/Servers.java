@@ -51,8 +51,9 @@ public final class Servers {
   }
 
   /**
-   * Before Vert.x 5.2, a server is its own hook. Since then, the hook holds a lambda of the class
-   * that manages every bound socket, including those for UDP and QUIC.
+   * Whether a close hook closes an HTTP or TCP server. Before Vert.x 5.2, a server is its own hook.
+   * Since then, the hook holds a lambda of the class that manages every bound socket, including
+   * those for UDP and QUIC.
    */
   private static boolean closesServer(Closeable hook) {
     if (!hook.getClass().getName().equals("io.vertx.core.impl.ResourceHook")) {

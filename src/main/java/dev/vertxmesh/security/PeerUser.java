@@ -50,7 +50,10 @@ public final class PeerUser {
           .map(id -> " *\\d+: (\\S++ \\S++ (?:01|0A))(?: +\\S++){3} +" + id + " .*")
           .map(Pattern::compile);
 
-  /** A thread of its own: applications can block those of the common pool. */
+  /**
+   * Reads the socket tables on a dedicated thread, because applications can block those of the
+   * common pool.
+   */
   private static final Executor READER =
       read -> {
         Thread thread = new Thread(read, "mesh-sockets");
