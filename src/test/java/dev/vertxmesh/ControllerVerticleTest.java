@@ -131,7 +131,7 @@ class ControllerVerticleTest {
 
   @Test
   @DisplayName(
-      "a failure without a restart fails the actor above, even one that survives exceptions")
+      "a failure without a restart fails the supervising actor, even one that survives exceptions")
   void escalates() {
     ActorMesh parent = parentOf(leaves("unhandled"));
     test.await(child.mesh().cast(0, "throw"));
@@ -151,7 +151,7 @@ class ControllerVerticleTest {
   }
 
   @Test
-  @DisplayName("ranks that an operator kills or stops do not fail the actor above")
+  @DisplayName("ranks that an operator kills or stops do not fail the supervising actor")
   void requested() {
     ActorMesh parent = parentOf(leaves("requested"));
     ActorMesh found = test.await(test.mesh().findActors("requested"));

@@ -35,7 +35,7 @@ class ApplicationJarTest {
   }
 
   @Test
-  void fatJarFollowsThePlatformAndPrecedesWhatItReplaces() throws IOException {
+  void fatJarComesAfterThePlatformAndBeforeTheJarsItOverrides() throws IOException {
     String embedding = jar("embedding.jar", SHOP).toString();
     String vertx = jar("vertx.jar", VERTX, "default.properties").toString();
     String old = jar("old.jar", SHOP, VERTX).toString();

@@ -31,7 +31,7 @@ class ClassVersionTest {
   }
 
   @Test
-  void springBootHasItsClassesBehindItsLoader() throws IOException {
+  void readsTheVersionOfTheSpringBootStartClass() throws IOException {
     assertThat(
             versionOf(
                 Jars.manifest(
@@ -42,7 +42,7 @@ class ClassVersionTest {
   }
 
   @Test
-  void quarkusHasItsClassesInAnotherJar() throws IOException {
+  void readsTheVersionFromTheQuarkusApplicationJar() throws IOException {
     Jars.write(folder.resolve("app/own.jar"), compiled("a/Shop", 21));
     assertThat(
             versionOf(
@@ -52,7 +52,7 @@ class ClassVersionTest {
   }
 
   @Test
-  void aModuleHasItsClassesOnTheModulePath() throws IOException {
+  void readsTheVersionFromTheModulePath() throws IOException {
     Path jar = Jars.write(folder.resolve("shop.jar"), compiled("a/Shop", 25));
     assertThat(ClassVersion.of(Program.of(jar, Optional.of("shop/a.Shop"), "shop"))).isEqualTo(25);
   }

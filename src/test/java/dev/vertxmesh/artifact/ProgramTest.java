@@ -67,7 +67,7 @@ class ProgramTest {
   }
 
   @Test
-  void theMainClassOfSpringBootIsTheOneBehindItsLoader() throws IOException {
+  void springBootMainClassIsItsStartClass() throws IOException {
     String loader = "org.springframework.boot.loader.launch.JarLauncher";
     Path jar =
         Jars.write(
@@ -78,7 +78,7 @@ class ProgramTest {
   }
 
   @Test
-  void aLauncherOfVertxIsRecognisedBehindTheApplicationsOwnClass() throws IOException {
+  void recognisesAMainClassThatWrapsTheVertxLauncher() throws IOException {
     Path own = Jars.write(uploads.resolve("own.jar"), EXECUTABLE, MAIN + "=io/vertx/core/Vertx");
     Path subclass =
         Jars.write(uploads.resolve("sub.jar"), EXECUTABLE, MAIN + "=io/vertx/core/Launcher");

@@ -373,7 +373,7 @@ class SharedDataTest {
   }
 
   @Test
-  @DisplayName("more waiters than the host has threads take turns")
+  @DisplayName("a lock is granted in turn to more waiters than the host has threads")
   void contention() {
     AsyncMap<String, Integer> map = await(proc.sharedData().getAsyncMap(name));
     await(map.put("sum", 0));

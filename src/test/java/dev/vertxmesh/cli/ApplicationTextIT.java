@@ -73,7 +73,7 @@ final class ApplicationTextIT {
   }
 
   @Property(tries = 8, shrinking = ShrinkingMode.OFF)
-  void reachesTheCommandEventsDescribeTheApiAndTheWebhook(@ForAll("texts") String text)
+  void exceptionTextIsPreservedInTheCliApiAndWebhook(@ForAll("texts") String text)
       throws IOException {
     Path file = Files.writeString(Files.createTempFile(folder, "text", ""), text);
     String shown = "IllegalStateException: " + text.replace("abc12345", "(masked:PASSWORD)");

@@ -83,18 +83,18 @@ final class ApplicationsIT {
   @ParameterizedTest(name = "Vert.x 4.5 on JDK {0}")
   @ValueSource(ints = {17, 25})
   @Tag("full")
-  void vertx4(int jdk) throws IOException {
+  void updatesAVertx4Application(int jdk) throws IOException {
     updateAllProtocols(jdk, BUILT.resolve("vertx4/target/vertx4-fat.jar"));
   }
 
   @Test
-  void vertx5OnJdk25() throws IOException {
+  void updatesAVertx5ApplicationOnJdk25() throws IOException {
     vertx5(25);
   }
 
   @Test
   @Tag("full")
-  void vertx5OnJdk17() throws IOException {
+  void updatesAVertx5ApplicationOnJdk17() throws IOException {
     vertx5(17);
   }
 
@@ -115,7 +115,7 @@ final class ApplicationsIT {
   @ParameterizedTest(name = "a generated Vert.x 5 project with a local codec on JDK {0}")
   @ValueSource(ints = {17, 25})
   @Tag("full")
-  void generated(int jdk) throws IOException {
+  void updatesAGeneratedVertxProject(int jdk) throws IOException {
     Path jar = BUILT.resolve("generated/target/generated-fat.jar");
     deploy(jdk, jar, "--standalone", "--conf={\"port\":\"" + port + "\"}");
     callHttp1();
@@ -127,7 +127,7 @@ final class ApplicationsIT {
   @ParameterizedTest(name = "Quarkus on JDK {0}")
   @ValueSource(ints = {17, 25})
   @Tag("full")
-  void quarkus(int jdk) throws IOException {
+  void updatesAQuarkusApplication(int jdk) throws IOException {
     Path directory = BUILT.resolve("quarkus/target/quarkus-app");
     deploy(jdk, directory, "--main=quarkus-run.jar", "--env=PORT=" + port);
     callHttp1();
@@ -139,7 +139,7 @@ final class ApplicationsIT {
   @ParameterizedTest(name = "Spring Boot on JDK {0}")
   @ValueSource(ints = {17, 25})
   @Tag("full")
-  void springBoot(int jdk) throws IOException {
+  void updatesASpringBootApplication(int jdk) throws IOException {
     Path jar = BUILT.resolve("spring-boot/target/spring-boot.jar");
     deploy(jdk, jar, "--health=/health", "--", "--server.port=" + port);
     callHttp1();

@@ -93,7 +93,7 @@ final class ChaosIT {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3})
-  void convergesToFullStrength(long seed) throws InterruptedException {
+  void clusterRecoversFullyFromRandomFaults(long seed) throws InterruptedException {
     Random random = new Random(seed);
     long end = System.nanoTime() + LENGTH.toNanos();
     while (System.nanoTime() - end < 0) {

@@ -63,7 +63,7 @@ final class ClientCommandsTest {
   }
 
   @Test
-  @DisplayName("lists are tables, JSON, or names")
+  @DisplayName("list commands print a table, JSON, or only names")
   void lists() {
     assertThat(api.run("hosts")).isZero();
     assertThat(api.stdout())
@@ -77,7 +77,7 @@ final class ClientCommandsTest {
   }
 
   @Test
-  @DisplayName("hosts says how to release the meshes of another cluster")
+  @DisplayName("the hosts command explains how to release the meshes of another cluster")
   void otherCluster() {
     JsonObject cluster =
         new JsonObject(api.answered("cluster")).put("other-clusters", List.of("0b9d7c52"));
@@ -86,7 +86,8 @@ final class ClientCommandsTest {
   }
 
   @Test
-  @DisplayName("hosts says how to regain quorum, and forget warns of a second quorum")
+  @DisplayName(
+      "the hosts command explains how to regain quorum, and forget warns of a second quorum")
   void lostQuorum() {
     JsonObject cluster =
         new JsonObject(api.answered("cluster"))

@@ -61,12 +61,12 @@ final class ClusterSessionTest {
         "http://a:b",
         "ftp://a"
       })
-  void otherTextsAreRefused(String url) {
+  void invalidApiUrlsAreRefused(String url) {
     assertThatThrownBy(() -> Server.parse(url)).hasMessageContaining("is not an API URL");
   }
 
   @Test
-  void withoutTlsATokenStaysOnThisMachine() throws IOException {
+  void tokenIsNotSentToARemoteHostWithoutTls() throws IOException {
     InetAddress other = InetAddress.getByAddress(new byte[] {(byte) 192, 0, 2, 1});
     assertThatThrownBy(() -> ClusterSession.requireLocal(other))
         .hasMessageContaining("not sent to 192.0.2.1 without TLS");
@@ -75,7 +75,7 @@ final class ClusterSessionTest {
   }
 
   @Test
-  void aTokenInPlaceOfItsFileIsNotShown() {
+  void tokenPassedAsAFileNameIsNotPrinted() {
     assertThat(api.run("--debug", "hosts", "--token-file", TOKEN)).isEqualTo(2);
     assertThat(api.stderr()).contains("no such file").doesNotContain(TOKEN);
   }

@@ -56,7 +56,7 @@ class DeployCommandTest {
     "shop-1.0.tar.gz, shop",
     "shop.zip, shop"
   })
-  void defaultName(String file, String name) {
+  void defaultServiceNameIsDerivedFromTheFileName(String file, String name) {
     assertThat(ServiceMessages.defaultName(Path.of(file))).isEqualTo(name);
   }
 
@@ -108,7 +108,7 @@ class DeployCommandTest {
   }
 
   @Test
-  void theOptionsOfTheVerdictReachTheHost() {
+  void versionComparisonOptionsAreSentToTheHost() {
     String options = " --accept /items/:id --accept 8081 --watch 0s --min-healthy 0s";
     String fields =
         "{\"accept\": [\"/items/:id\", \"8081\"], \"watch-ms\": 0, \"min-healthy-ms\": 0}";
@@ -126,7 +126,7 @@ class DeployCommandTest {
   }
 
   @Test
-  void aFileIsDeployedInItsOrderUntilAServiceFails() throws IOException {
+  void servicesOfAFileAreDeployedInOrderUntilOneFails() throws IOException {
     assertThat(api.run("deploy", serviceFile(", accept: /a"), "--accept=/b"))
         .as(api::stderr)
         .isZero();
@@ -208,7 +208,7 @@ class DeployCommandTest {
   }
 
   @Test
-  void aVariableThatLeftTheEnvFileGetsAWarning() throws IOException {
+  void warnsOfAVariableThatWasRemovedFromTheEnvFile() throws IOException {
     Path env = Files.writeString(folder.resolve(".env"), "KEPT=1\n");
     api.answer("services", FakeApi.golden("deployed").replace("created", "unchanged"))
         .answer("meshes/shop", "{\"service\": {\"env\": [\"DELETED\", \"KEPT\"]}}");
@@ -217,7 +217,7 @@ class DeployCommandTest {
   }
 
   @Test
-  void argumentsAreNotTakenForTheJar() {
+  void programArgumentsAreNotMistakenForTheJar() {
     assertThat(api.run("deploy", "--name", "shop", "--", "serve")).isZero();
     assertThat(lastDeployment().getJsonArray("arguments")).containsExactly("serve");
     assertThat(api.requests).hasSize(1);
@@ -344,7 +344,7 @@ class DeployCommandTest {
   }
 
   @Test
-  void envFilesAreReadAsPeopleWriteThem() {
+  void envFilesAcceptCommonSyntaxVariants() {
     String text =
         """
         # database

@@ -133,7 +133,7 @@ class LauncherTest {
   }
 
   @Test
-  @DisplayName("each command adds its classes to the archive of clients, at its first run")
+  @DisplayName("the first run of each command adds its classes to the client class archive")
   void clientArchive() throws Exception {
     installJvm("17.0.1");
     assertThat(archived("hosts", "A")).isEmpty();
@@ -172,7 +172,7 @@ class LauncherTest {
   }
 
   @Test
-  @DisplayName("a writer that fails leaves no archive, and is not started again")
+  @DisplayName("a failed attempt to write a class archive leaves none, and is not repeated")
   void failedArchive() throws Exception {
     installJvm("17.0.1");
     environment.put("DUMP_EXIT", "1");
@@ -218,7 +218,7 @@ class LauncherTest {
   }
 
   @Test
-  @DisplayName("a host trims its native heap only on a Java that can")
+  @DisplayName("a host trims its native heap only on a Java version that supports it")
   void nativeHeap() throws Exception {
     assertThat(hostFlags()).doesNotContain("TrimNative");
     environment.put("TRIM", "Periodic native trim enabled");

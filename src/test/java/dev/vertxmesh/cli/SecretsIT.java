@@ -88,7 +88,7 @@ final class SecretsIT {
   }
 
   @Test
-  void areMaskedForAStandaloneService() throws IOException {
+  void secretsOfAStandaloneServiceAreMasked() throws IOException {
     for (String library : System.getProperty("java.class.path").split(":", -1)) {
       if (library.matches(".*/(vertx-(core|web|auth)|netty-|jackson-core)[^/]*\\.jar")) {
         Files.copy(Path.of(library), jar.resolveSibling(Path.of(library).getFileName()));
@@ -103,7 +103,7 @@ final class SecretsIT {
 
   @Test
   @Tag("full")
-  void areMaskedForAClusteredService() {
+  void secretsOfAClusteredServiceAreMasked() {
     deploy(jar, "--clustered", "--verticle=Shop");
     assertNothingLeaks();
   }

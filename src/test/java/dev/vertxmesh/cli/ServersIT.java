@@ -68,21 +68,21 @@ final class ServersIT {
   }
 
   @Test
-  void springBoot() throws IOException {
+  void updatesAndRollsBackSpringBoot() throws IOException {
     deploy("spring-boot/target/spring-boot.jar", "--health=/health");
     update(http(port));
     rollBack(http(port), "GET /items/{name}", "ShopApplication.fail");
   }
 
   @Test
-  void undertow() throws IOException {
+  void updatesAndRollsBackUndertow() throws IOException {
     deploy("undertow/target/undertow-fat.jar", "--jvm-option=-Dmetrics.port=" + FreePorts.one());
     update(http(port));
     rollBack(http(port), "GET /items/:id", "ShopServlet.doGet");
   }
 
   @Test
-  void jettyDirectlyAndBehindNginx() throws IOException {
+  void updatesJettyDirectlyAndBehindNginxAndRollsItBack() throws IOException {
     assumeTrue(Files.isExecutable(NGINX), "needs nginx");
     deploy("jetty/target/jetty-fat.jar");
     int withKeepAlive = FreePorts.one();

@@ -221,7 +221,7 @@ final class ServiceCommandsTest {
   }
 
   @Test
-  void pathsAndMessagesStayText() {
+  void controlCharactersInPathsAndMessagesAreEscaped() {
     String path = "GET /\u001b[31m\u001b]0;title\u0007'$(id)\nfaked";
     rolledBack("shop-1.4.jar", "shop-1.5.jar", new Finding(path, path, path));
     assertThat(api.run("deploy", "--name=shop")).isEqualTo(1);

@@ -127,7 +127,7 @@ class ServiceFileSchemaTest implements AutoCloseable {
   }
 
   @Property(tries = 500, edgeCases = EdgeCasesMode.NONE)
-  void theyAgreeOnCombinedOptions(@ForAll("files") String yaml) {
+  void schemaAndParserAgreeOnCombinedOptions(@ForAll("files") String yaml) {
     assertThat(disagreement(yaml)).isEmpty();
     Statistics.collect(fitsSchema(yaml));
     Statistics.coverage(

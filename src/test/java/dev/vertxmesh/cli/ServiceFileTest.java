@@ -136,7 +136,7 @@ class ServiceFileTest {
 
   @ParameterizedTest
   @CsvSource({"UTF-8,''", "UTF-8,\ufeff", "UTF-16LE,\ufeff", "UTF-16BE,''"})
-  void fileIsReadHoweverItWasSaved(String charset, String mark) throws IOException {
+  void fileIsReadRegardlessOfItsEncoding(String charset, String mark) throws IOException {
     List<ServiceFile.Service> plain = read(ALL);
     Files.write(file, (mark + ALL.replace("\n", "\r\n")).getBytes(Charset.forName(charset)));
     assertThat(read()).isEqualTo(plain);
@@ -426,7 +426,8 @@ class ServiceFileTest {
           <<: {files: shop.jar, workdir: /srv} | exclude each other
           java: 11 | 17
           """)
-  void badFilesAndJavasAreRefusedWithTheirLine(String line, String problem) throws IOException {
+  void invalidFilesAndJavaVersionsAreRefusedWithTheirLine(String line, String problem)
+      throws IOException {
     Files.write(folder.resolve("large"), new byte[300_000]);
     assertThatThrownBy(() -> read(SHOP + "    " + line)).hasMessageContainingAll("line 4", problem);
   }

@@ -179,7 +179,7 @@ class CompatibleClientTest {
   }
 
   @Test
-  @DisplayName("an earlier host remembers no exits")
+  @DisplayName("a host of an earlier release reports no exited replicas")
   void exits() throws Exception {
     assertThat(
             await(client.ask(ADDRESS, Action.LIST_EXITS, JsonObject.of(), Exits.class, PATIENCE))

@@ -59,7 +59,7 @@ class OlderTrafficHostsTest {
   }
 
   @Test
-  void earlierControllerRefusesOnceAndItsHostReports() throws Exception {
+  void fallsBackToTheHostAfterAnOlderControllerRefusesOnce() throws Exception {
     AtomicInteger refusals = new AtomicInteger();
     vertx
         .eventBus()

@@ -15,7 +15,7 @@ class OlderWordingTest {
   }
 
   @Test
-  void sentencesOfEarlierReleasesAreRead() {
+  void outcomesAreParsedFromMessagesOfEarlierReleases() {
     assertThat(OlderWording.outcome("the update was rolled back: replica 0 failed"))
         .contains(RequestOutcome.ROLLED_BACK);
     assertThat(OlderWording.outcome("proc pool.0.e1 takes no actors: it is stopping"))

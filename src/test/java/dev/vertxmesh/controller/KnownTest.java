@@ -35,7 +35,7 @@ class KnownTest {
   }
 
   @Test
-  @DisplayName("an entry that was lost is written again")
+  @DisplayName("a lost registry entry is written again")
   void lost() {
     assertThat(TestCluster.await(mesh.registry().meshes().remove(entry))).isTrue();
 

@@ -38,7 +38,7 @@ class PagesTest {
   }
 
   @Test
-  @DisplayName("each message that troubleshooting.md lists as a symptom is one of ours")
+  @DisplayName("each message that troubleshooting.md lists as a symptom exists in the code")
   void symptoms() {
     String sources =
         files(MAIN, file -> file.toString().endsWith(".java")).stream()

@@ -62,7 +62,7 @@ final class ExitHistoryTest {
   }
 
   @Test
-  void aReplicaThatWasRunningHasDiedWithItsHost() throws IOException {
+  void replicaStoredAsRunningIsRecordedAsLostWithItsHost() throws IOException {
     ExitHistory history = open();
     history.started(exit(1, false));
     Files.writeString(logs.resolve("p1.out"), "serving\n");

@@ -178,7 +178,8 @@ final class ContractTest {
   }
 
   @Test
-  @DisplayName("exits name the hosts that do not answer, and a log may be limited to days")
+  @DisplayName(
+      "the list of exits names unresponsive hosts, and a log can be limited by age in days")
   void history() {
     assertThat(api.get("/api/v1/services/till/exits").json().getJsonArray("unanswered"))
         .containsExactly("alpha");

@@ -597,7 +597,7 @@ final class HttpApiTest {
   }
 
   @Test
-  @DisplayName("how a rank ended is found, however long ago")
+  @DisplayName("the termination of a rank is found, however old it is")
   void rankThatEndedLongAgo() {
     List<MeshEvent> past = new ArrayList<>(List.of(FakeCluster.killed(0)));
     past.addAll(FakeCluster.restarts(1, 700));

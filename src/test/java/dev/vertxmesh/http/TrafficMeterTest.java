@@ -51,7 +51,7 @@ class TrafficMeterTest {
   }
 
   @Test
-  void onlyManyFailuresAreAProblem() {
+  void onlyAHighFailureRateIsReportedAsAProblem() {
     assertThat(rates(0, 0).problem()).isEmpty();
     assertThat(rates(100, 1).problem()).isEmpty();
     assertThat(rates(40, 40).problem()).contains("100% of requests fail");

@@ -124,7 +124,7 @@ class PlainApplicationTest {
 
   @ParameterizedTest
   @ValueSource(ints = {17, 25})
-  @DisplayName("A last response arrives intact although its socket takes only a part at a time")
+  @DisplayName("The final response of a connection arrives intact despite partial writes")
   void fullSocket(int jdk) throws Exception {
     host.java = Jdks.java(jdk).toString();
     String content = IntStream.range(0, 450).boxed().toList().toString();
@@ -223,7 +223,8 @@ class PlainApplicationTest {
 
   @ParameterizedTest
   @ValueSource(ints = {17, 25})
-  @DisplayName("Plain HTTP/1 is recorded, shed and drained on any server; other traffic is unread")
+  @DisplayName(
+      "Plain HTTP/1 is recorded, shed and drained on any server; other traffic is only counted")
   void plainHttp(int jdk) throws Exception {
     host.java = Jdks.java(jdk).toString();
     String content = IntStream.range(0, 5000).boxed().toList().toString();

@@ -52,7 +52,8 @@ final class ServletsIT {
   }
 
   @Test
-  void recordsShedsAndDrainsJettyWithTls(@TempDir Path directory) throws Exception {
+  void recordsRequestsAndShedsAndDrainsConnectionsOnJettyWithTls(@TempDir Path directory)
+      throws Exception {
     recordsShedsAndDrains("jetty/target/jetty-fat.jar", true, "GET /slow/:id", directory);
   }
 

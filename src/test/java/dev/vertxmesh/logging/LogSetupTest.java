@@ -48,7 +48,7 @@ class LogSetupTest {
             + "<appender name='b' class='ch.qos.logback.classic.AsyncAppender'><appender-ref ref='a'/></appender>"
             + "<root level='INFO'><appender-ref ref='b'/></root>"
       })
-  @DisplayName("logs to its output, once")
+  @DisplayName("a proc has exactly one console appender, whatever its configuration")
   void output(String xml) throws Exception {
     LoggerContext logback = configured(xml);
     LogSetup.Logback.prepareProc(logback);
@@ -61,7 +61,7 @@ class LogSetupTest {
 
   @Test
   @DisplayName(
-      "can write the mesh and the rank of an actor in each line, even when it is read again")
+      "log lines can include an actor's mesh and rank, even after the configuration is reloaded")
   void rank() throws Exception {
     LoggerContext logback = configured("");
     LogSetup.Logback.prepareProc(logback);

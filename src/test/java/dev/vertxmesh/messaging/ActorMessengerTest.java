@@ -285,7 +285,7 @@ class ActorMessengerTest extends MessagingFixture {
   }
 
   @Test
-  @DisplayName("asks that return from an inbox are sent again before later ones")
+  @DisplayName("asks that a proc returns unprocessed are resent before later ones")
   void returnedFromInbox() {
     rank.startElsewhere();
     List<Future<Outcome>> asks = new ArrayList<>();
@@ -296,7 +296,7 @@ class ActorMessengerTest extends MessagingFixture {
   }
 
   @Test
-  @DisplayName("an ask that returns after a later one has reached the successor is not delivered")
+  @DisplayName("a returned ask is not resent if a later one has already reached the successor")
   void overtaken() {
     rank.startElsewhere();
     List<Future<Outcome>> asks = new ArrayList<>();

@@ -318,7 +318,7 @@ class MessagingTest extends MessagingFixture {
     "throw, REPORT, THREW, -1",
     "rank, FAIL, CODEC, -1"
   })
-  @DisplayName("an ask that fails after an actor has begun it may have been processed")
+  @DisplayName("an ask that fails after an actor has received it is marked as possibly processed")
   void processed(String what, EscapeAction onEscape, FailureKind kind, int code) {
     ActorMesh actors = spawn(2, spec -> spec.onEscape(onEscape));
     assertFails(actors.ask(0, "", String.class, doing(what)), kind, code, true);

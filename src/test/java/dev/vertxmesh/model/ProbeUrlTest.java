@@ -33,7 +33,7 @@ class ProbeUrlTest {
         "http://u:p@a/",
         "ftp://a/"
       })
-  void refusesAnythingElse(String text) {
+  void refusesAnInvalidPathOrUrl(String text) {
     assertThat(ProbeUrl.parse(text)).isEmpty();
   }
 }

@@ -31,7 +31,7 @@ class RankTablePropertyTest {
 
   @Property(tries = 300)
   @Label("changes, counts, runs and cells are those of the naive table")
-  void likeNaive(@ForAll("sizes") int size, @ForAll("changes") List<Change> changes) {
+  void behavesLikeANaiveTable(@ForAll("sizes") int size, @ForAll("changes") List<Change> changes) {
     RankTable table = new RankTable(size, INITIAL);
     Cell[] naive = new Cell[size];
     Arrays.fill(naive, INITIAL);
@@ -85,7 +85,7 @@ class RankTablePropertyTest {
 
   @Property(tries = 300)
   @Label("the runs of some ranks are those of the naive table, and no others")
-  void runsOfSome(
+  void visitsTheRunsOfTheSelectedRanks(
       @ForAll("sizes") int size,
       @ForAll("changes") List<Change> changes,
       @ForAll("someRanks") Ranks wanted) {

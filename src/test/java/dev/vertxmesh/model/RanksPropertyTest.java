@@ -22,7 +22,8 @@ class RanksPropertyTest {
 
   @Property
   @Label("union, intersect and minus are those of sets")
-  void algebraIsThatOfSets(@ForAll("sets") Set<Integer> left, @ForAll("sets") Set<Integer> right) {
+  void setOperationsMatchThoseOfJavaSets(
+      @ForAll("sets") Set<Integer> left, @ForAll("sets") Set<Integer> right) {
     Set<Integer> union = new HashSet<>(left);
     union.addAll(right);
     Set<Integer> common = new HashSet<>(left);
@@ -39,7 +40,8 @@ class RanksPropertyTest {
 
   @Property
   @Label("the ranks are those of the set, in order, and no others")
-  void holdsTheSet(@ForAll("sets") Set<Integer> set, @ForAll @IntRange(max = 50) int probe) {
+  void containsExactlyTheGivenRanks(
+      @ForAll("sets") Set<Integer> set, @ForAll @IntRange(max = 50) int probe) {
     Ranks ranks = ranks(set);
     assertThat(ranks.stream().boxed()).containsExactlyElementsOf(new TreeSet<>(set));
     assertThat(ranks.size()).isEqualTo(set.size());
@@ -82,7 +84,7 @@ class RanksPropertyTest {
 
   @Property(tries = 60)
   @Label("a set of many runs stays that of the model through changes of any width")
-  void manyRuns(@ForAll long seed) {
+  void largeSetStaysCorrectThroughRandomChanges(@ForAll long seed) {
     Random random = new Random(seed);
     int limit = 1 + random.nextInt(6_000);
     BitSet model = new BitSet();

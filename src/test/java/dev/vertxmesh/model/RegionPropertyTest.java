@@ -67,7 +67,8 @@ class RegionPropertyTest {
 
   @Property
   @Label("slices of slices take the members that cutting by hand leaves, in order")
-  void slicesOfSlices(@ForAll("extents") Extent extent, @ForAll("cuts") List<Cut> cuts) {
+  void nestedSlicesSelectTheExpectedRanks(
+      @ForAll("extents") Extent extent, @ForAll("cuts") List<Cut> cuts) {
     Region region = Region.of(extent);
     List<Point> members =
         IntStream.range(0, extent.ranks()).mapToObj(rank -> new Point(extent, rank)).toList();
@@ -99,7 +100,7 @@ class RegionPropertyTest {
 
   @Property
   @Label("sets of ranks translate as their ranks do one by one")
-  void setsTranslateAsRanksDo(
+  void setsAreConvertedLikeTheirIndividualRanks(
       @ForAll("regions") Region region, @ForAll("sets") Set<Integer> someBaseRanks) {
     Ranks base = Ranks.of(someBaseRanks.stream().mapToInt(Integer::intValue).toArray());
     Ranks view = region.viewRanks(base);

@@ -26,7 +26,7 @@ class ValueMeshTest {
   }
 
   @Test
-  @DisplayName("gives the ranks of a kind")
+  @DisplayName("ranksOf returns the ranks whose values match a predicate")
   void ranksOf() {
     assertThat(mesh.ranksOf("down"::equals)).hasToString("1-2");
     assertThat(mesh.ranksOf("nowhere"::equals)).isEqualTo(Ranks.none());

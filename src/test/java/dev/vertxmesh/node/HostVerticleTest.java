@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 class HostVerticleTest {
 
   @Test
-  @DisplayName("keeps the settings that it has given its meshes")
+  @DisplayName("deploying a host keeps the Mesh that the application has configured")
   void ownSettings(@TempDir Path directory) {
     try (TestCluster cluster = TestCluster.of(1)) {
       Vertx vertx = cluster.node(0);

@@ -92,7 +92,7 @@ class LauncherHookTest {
   }
 
   @Test
-  void clusterManagerOfTheApplicationStays() {
+  void applicationClusterManagerIsNotReplaced() {
     System.setProperty(KEYS, keys);
     for (ClusterManager own :
         List.of(new HazelcastClusterManager(new Config()), new HazelcastClusterManager() {})) {

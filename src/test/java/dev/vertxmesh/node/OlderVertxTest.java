@@ -41,7 +41,8 @@ final class OlderVertxTest {
   @ParameterizedTest
   @ValueSource(strings = "4.5.21")
   @Timeout(120)
-  void everyStartNamesBothVersions(String version, @TempDir Path first) throws IOException {
+  void everyEntryPointNamesTheFoundAndSupportedVertxVersions(String version, @TempDir Path first)
+      throws IOException {
     Files.writeString(
         Files.createDirectories(first.resolve("META-INF/vertx")).resolve("vertx-version.txt"),
         version + "\n");

@@ -25,7 +25,8 @@ class HttpsProxyTest {
           https://chat.example | proxy:99999          | ''            | direct
           https://chat.example | http://me:pw@proxy:1 | ''            | direct
           """)
-  void choosesTheRoute(URI url, String proxy, String exempt, String route) {
+  void choosesAProxyOrADirectConnectionFromTheEnvironment(
+      URI url, String proxy, String exempt, String route) {
     assertThat(
             HttpsProxy.of(url, Map.of("HTTPS_PROXY", proxy, "no_proxy", exempt))
                 .map(address -> address.getHostString() + ":" + address.getPort())

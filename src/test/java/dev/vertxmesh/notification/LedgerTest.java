@@ -50,7 +50,7 @@ class LedgerTest {
   }
 
   @Test
-  void aHostThatIsCutOffLeavesTheChangeToTheOthers() {
+  void partitionedHostLeavesReportingToTheOthers() {
     assertThat(look("c", Future.succeededFuture(false), "c").await()).isEmpty();
     assertThat(look("a", Future.succeededFuture(true), "a", "b").await().orElseThrow())
         .map(Change::text)

@@ -43,7 +43,7 @@ class ReportedClusterTest {
   }
 
   @Test
-  void theFirstHostOfASideReportsTheLossOfQuorumAndItsReturn() {
+  void firstHostOfAPartitionReportsTheLossAndReturnOfQuorum() {
     assertThat(during(60, false, true)).as("it waits for its first quorum").isEmpty();
     assertThat(during(1, true, true)).isEmpty();
     assertThat(during(3, false, true)).as("a short gap").isEmpty();

@@ -184,14 +184,14 @@ class WebhookTest {
   }
 
   @Test
-  void anEndlessResponseHoldsNothingUp() {
+  void endlessResponseDoesNotBlockLaterMessages() {
     endpoint.answer(request -> request.response().setChunked(true).write("o"));
     post("first", "second");
     awaitEvents(List.of("first", "second"));
   }
 
   @Test
-  void aFullQueueDropsItsOldest() {
+  void fullQueueDropsItsOldestMessage() {
     CompletableFuture<HttpServerRequest> held = new CompletableFuture<>();
     endpoint.answer(held::complete);
     List<String> events =

@@ -216,7 +216,7 @@ class FailedActorTest {
   }
 
   @Test
-  void restartHandsOverWhatAPausedConsumerHolds() {
+  void restartPassesAPausedConsumersMessagesToTheSuccessor() {
     spawn(spec());
     cluster.await(ask("pause").compose(paused -> actors.cast(0, "held")));
 
@@ -227,7 +227,7 @@ class FailedActorTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void earlierTimersDoNotFireButThoseOfStopDo(boolean injected) {
+  void onlyTimersSetDuringStopFireAfterAFailure(boolean injected) {
     script.firstStart =
         actor -> {
           actor.vertx(injected).setPeriodic(1, id -> actor.note("tick"));
@@ -305,7 +305,7 @@ class FailedActorTest {
   }
 
   @Test
-  void singletonStaysDownWhileAThreadIsInItsCode() {
+  void singletonIsNotRestartedWhileAThreadStillRunsItsCode() {
     script.firstStart =
         actor -> {
           actor

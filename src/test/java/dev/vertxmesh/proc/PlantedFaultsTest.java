@@ -42,13 +42,13 @@ class PlantedFaultsTest {
 
   @ParameterizedTest(name = "{0} on {1}")
   @MethodSource("faults")
-  @DisplayName("Each fault has the outcome of its row")
+  @DisplayName("Each injected fault has the outcome that the fault table specifies")
   void outcome(Fault fault, Threading threading, Row row) {
     assertThat(PlantedFaults.observe(row, fault, threading)).isEqualTo(row.outcome());
   }
 
   @Test
-  @DisplayName("Each fault has the outcome of its row on the virtual threads of JDK 25")
+  @DisplayName("Each injected fault has its specified outcome on the virtual threads of JDK 25")
   void virtualThreads(@TempDir Path folder) throws Exception {
     Path outcomes = folder.resolve("outcomes");
     Path log = folder.resolve("log");
@@ -78,7 +78,7 @@ class PlantedFaultsTest {
   }
 
   @Test
-  @DisplayName("The manual's table of what is detected has the same rows")
+  @DisplayName("The manual's table of detected faults matches the tested faults")
   void manual() throws IOException {
     List<String> documented =
         Files.readAllLines(Path.of("docs/supervision.md")).stream()

@@ -61,7 +61,8 @@ class BatchesTest {
   }
 
   @Test
-  @DisplayName("an earlier sender finds the bytes that it knows, and a text in every refusal")
+  @DisplayName(
+      "a sender of an earlier release gets the format that it knows, and a text in every refusal")
   void earlierSender() {
     assertThat(write(batch(Outcome.refused(RANK, FailureKind.REFUSED, 404, ""))).getBytes())
         .startsWith(released(404, "the actor refused the message with code 404").getBytes());
@@ -76,7 +77,8 @@ class BatchesTest {
     "-1, does not consume what it is sent, NO_CONSUMER",
     "-1, java.lang.IllegalStateException, OTHER"
   })
-  @DisplayName("what an earlier proc has refused may have been processed, whatever its words say")
+  @DisplayName(
+      "a message refused by an older proc counts as possibly processed, whatever the refusal says")
   void earlierProc(int code, String text, FailureKind kind) {
     Outcome outcome = readOne(released(code, text));
     assertThat(OlderWording.failure(outcome)).isEqualTo(kind);

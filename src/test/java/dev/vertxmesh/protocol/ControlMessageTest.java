@@ -17,7 +17,7 @@ class ControlMessageTest {
 
   @Property
   @Label("Any text comes back as it was, from one line")
-  void roundTrip(
+  void anyTextRoundTripsThroughOneLine(
       @ForAll Verb verb,
       @ForAll @CharRange(from = 0, to = 127) @CharRange(from = 'À', to = 'ÿ') String text) {
     ControlMessage message = new ControlMessage(verb, text);

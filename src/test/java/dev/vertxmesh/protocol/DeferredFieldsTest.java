@@ -27,7 +27,7 @@ class DeferredFieldsTest {
   }
 
   @Test
-  void isEncodedOnceAndNotWhenAKnownFieldIsRead() {
+  void objectIsEncodedOnlyOnceAndNotToReadAKnownField() {
     assertThat(deferred.getInteger("format")).isEqualTo(2);
     assertThat(encodings).hasValue(0);
 

@@ -54,7 +54,7 @@ class EventBusContractIT {
   }
 
   @Test
-  @DisplayName("spawn, ask, cast, subscribe, fail, read, stop")
+  @DisplayName("a plain event-bus client can spawn, message, watch and stop a mesh")
   void life() {
     JsonObject state = spawn(actors("life"));
     assertThat(state.getString("status")).isEqualTo("running");

@@ -26,13 +26,13 @@ class FrozenProcIT {
   private static final int ASKS = 600;
 
   @Test
-  void briefly() {
+  void asksSurviveABriefFreeze() {
     freeze(SharedCluster.MESH, Duration.ofSeconds(2), 1);
   }
 
   @Test
   @Tag("endurance")
-  void forFifteenSeconds() {
+  void asksSurviveAFreezeOfFifteenSeconds() {
     try (RealCluster cluster = RealCluster.start(1, "mesh.hang-timeout", "60s")) {
       freeze(cluster.mesh(cluster.client().vertx()), Duration.ofSeconds(15), 4);
     }

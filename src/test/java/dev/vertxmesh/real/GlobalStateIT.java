@@ -66,7 +66,8 @@ class GlobalStateIT {
   }
 
   @Test
-  @DisplayName("it starts, answers, uses shared data, restarts and stops")
+  @DisplayName(
+      "an actor that changes global state starts, answers, uses shared data, restarts and stops")
   void staysSupervised() {
     ProcMesh proc = await(MESH.spawn(1, ProcSpec.named("tenants-proc")));
     ActorMesh actor = await(proc.spawn(ActorSpec.of("tenants", Tenants.class)));

@@ -35,7 +35,7 @@ class HowToIT {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("pages")
-  void works(Path page) {
+  void commandsOfEachHowToPageWork(Path page) {
     try (Terminal terminal = new Terminal(folder)) {
       terminal.run(MarkdownPage.of(page.toString()).blocks());
     }

@@ -65,7 +65,8 @@ class LauncherKeysIT {
   }
 
   @Test
-  @DisplayName("both join over mutual TLS, and one with other keys does not start")
+  @DisplayName(
+      "a host and an owner join over mutual TLS, and a launcher with other keys does not start")
   void join() throws IOException {
     String keys = KeyFile.make(directory.resolve("keys.p12")).toString();
     Launcher host =

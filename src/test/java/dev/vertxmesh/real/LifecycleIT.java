@@ -210,7 +210,7 @@ class LifecycleIT {
   }
 
   @Test
-  void rollOfProcsCountsTheCastsThatAWorkerLeaves() throws IOException {
+  void rollingUpdateOfProcsCountsUnprocessedCastsAsDropped() throws IOException {
     ProcMesh procs = await(MESH.spawn(1, ProcSpec.named("backlog-procs")));
     try {
       ActorMesh actors = spawn(procs, spec("backlog").threading(Threading.WORKER));
@@ -232,7 +232,7 @@ class LifecycleIT {
   }
 
   @Test
-  void singletonWhoseThreadKeepsWorkingLosesItsProc() throws IOException {
+  void procIsReplacedIfItsFailedSingletonKeepsRunning() throws IOException {
     ProcSpec proc = ProcSpec.named("stuck-proc").setting("mesh.actor.stop-timeout", "1s");
     ActorMesh singleton = await(MESH.singleton(spec("stuck"), proc));
     try {

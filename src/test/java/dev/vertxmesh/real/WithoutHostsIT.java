@@ -190,7 +190,7 @@ class WithoutHostsIT {
 
   @Test
   @Tag("full")
-  void frozenOwnerIsFoundByTheExpiryWhileItIsStillAMember() {
+  void leaseExpiryDetectsAFrozenOwnerThatIsStillAMember() {
     settings.put(
         "mesh.cluster.config",
         RealCluster.quickConfiguration("loopback.xml", 600, directory).toString());
@@ -217,7 +217,7 @@ class WithoutHostsIT {
   @Test
   @Tag("full")
   @EnabledIf("dev.vertxmesh.real.Lan#isPermitted")
-  void ownerThatIsCutOffLosesItsMesh() throws IOException {
+  void partitionedOwnerLosesItsMesh() throws IOException {
     Lan.Machine machine = foundOnLan();
     spawn(start(), LEASE);
     machine.unplug();

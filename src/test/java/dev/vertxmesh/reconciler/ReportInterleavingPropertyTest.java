@@ -30,7 +30,7 @@ class ReportInterleavingPropertyTest {
 
   @Property(tries = 300)
   @Label("the reports of one incarnation lead to the same state in any order and any batches")
-  void sameState(@ForAll("steps") List<Step> steps, @ForAll Random random) {
+  void reportOrderDoesNotAffectTheState(@ForAll("steps") List<Step> steps, @ForAll Random random) {
     MeshFixture inOrder = spawning(Restart.never());
     List<Report> reports = new ArrayList<>();
     steps.forEach(step -> play(inOrder, step, reports));
@@ -49,7 +49,7 @@ class ReportInterleavingPropertyTest {
 
   @Property(tries = 300)
   @Label("repeating earlier reports between restarts changes no assignment and causes no event")
-  void repeats(@ForAll("steps") List<Step> steps, @ForAll Random random) {
+  void repeatedReportsChangeNothing(@ForAll("steps") List<Step> steps, @ForAll Random random) {
     MeshFixture mesh = spawning(Restart.always());
     List<Report> reports = new ArrayList<>();
     for (Step step : steps) {
@@ -65,7 +65,7 @@ class ReportInterleavingPropertyTest {
 
   @Property(tries = 300)
   @Label("with terminations that the host observes in between, each rank still ends exactly once")
-  void endsOnce(@ForAll("steps") List<Step> steps, @ForAll Random random) {
+  void eachRankTerminatesExactlyOnce(@ForAll("steps") List<Step> steps, @ForAll Random random) {
     MeshFixture source = spawning(Restart.never());
     List<Report> reports = new ArrayList<>();
     steps.forEach(step -> play(source, step, reports));

@@ -27,7 +27,7 @@ class OrphanPolicyTest {
     "false, RUNNING, 75, ORPHAN",
     "false, NOT_ASKED, 75, ORPHAN"
   })
-  void verdictComesAfterEnoughSilence(
+  void orphanIsDecidedOnlyAfterTheControllerIsUnreachableLongEnough(
       boolean isMember, Agents agents, int seconds, Verdict verdict) {
     for (int now = 0; now < seconds; now++) {
       assertThat(policy.onSilence(LEASE, isMember, agents, ofSeconds(now)))
@@ -37,7 +37,7 @@ class OrphanPolicyTest {
   }
 
   @Test
-  void stallOfTheObserverIsNoSilence() {
+  void observerStallDoesNotCountAsUnreachableTime() {
     assertThat(policy.onSilence(LEASE, false, Agents.STOPPED, Duration.ofMinutes(10)))
         .isEqualTo(Verdict.UNDECIDED);
   }

@@ -27,7 +27,7 @@ final class ServiceTextTest {
         "mesh 'shop' already exists and is not a deployed service",
         "rank 1 of shop-procs: the mesh was scaled down"
       })
-  void causeStaysAsItIs(String said) {
+  void causeTextIsNotReworded(String said) {
     assertThat(text.of(event(Kind.FAILED, said))).isEqualTo("shop: replica 1 failed: " + said);
   }
 

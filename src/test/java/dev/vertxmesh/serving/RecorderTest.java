@@ -43,7 +43,7 @@ class RecorderTest {
     "/a\u001bb\u202ec, GET /a?b?c",
     "*, GET /"
   })
-  void namesAPath(String target, String name) {
+  void routeNameOmitsIdentifiersAndSecrets(String target, String name) {
     recorder.request("GET", target).responded(200);
     assertThat(routes()).extracting(Route::name).containsExactly(name);
   }
@@ -110,7 +110,7 @@ class RecorderTest {
 
   @ParameterizedTest
   @CsvSource({"true, 1, 1", "false, 3, 2"})
-  void aConnectionThatCanBeMovedCountsOnceForEachRoute(boolean movable, long all, long repeated) {
+  void sheddableConnectionCountsOnceForEachRoute(boolean movable, long all, long repeated) {
     Shedding.KeptAlive connection = new Shedding().add();
     for (String path : List.of("/a", "/b", "/a")) {
       recorder.request("GET", path, connection).responded(200);

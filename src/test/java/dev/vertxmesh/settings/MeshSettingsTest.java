@@ -35,7 +35,7 @@ class MeshSettingsTest {
 
   @ParameterizedTest
   @MethodSource("all")
-  void everySettingSaysWhatItDoesAndWhatExtremesCost(Setting<?> setting) {
+  void everySettingDocumentsItsMeaningAndTheCostOfExtremeValues(Setting<?> setting) {
     assertThat(setting.name()).matches("mesh(\\.[a-z]+(-[a-z]+)*)+");
     assertThat(List.of(setting.meaning(), setting.extremes()))
         .allMatch(sentence -> sentence.endsWith(".") && sentence.length() < 100)
@@ -53,7 +53,7 @@ class MeshSettingsTest {
   }
 
   @Test
-  @DisplayName("the documented defaults")
+  @DisplayName("settings have their documented defaults")
   void defaults() {
     Settings defaults = Settings.defaults();
     assertThat(defaults.get(MeshSettings.SUPERVISION_POLL_FREQUENCY)).hasSeconds(10);

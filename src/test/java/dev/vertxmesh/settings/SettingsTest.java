@@ -71,7 +71,7 @@ class SettingsTest {
 
   @Property(tries = 50)
   @Label("the order of adding does not matter between sources")
-  void orderOfAdding(@ForAll Random random) {
+  void precedenceDoesNotDependOnTheOrderOfAddingSources(@ForAll Random random) {
     List<SettingsLayer> shuffled = new ArrayList<>(oneOfEach());
     Collections.shuffle(shuffled, random);
     Settings settings = Settings.of(shuffled.toArray(SettingsLayer[]::new));

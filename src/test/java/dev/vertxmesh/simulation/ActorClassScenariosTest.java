@@ -20,14 +20,14 @@ class ActorClassScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void startsWhereItsClassIsAndStoresNothingThatOlderHostsRefuse() {
+  void actorStartsOnAHostWithItsClassAndStoresNothingThatOlderHostsRefuse() {
     assertThat(hostsOf(SHOP)).containsExactly("c");
     assertThat(result(world.host("a").store().get(POOL)).orElseThrow().order().actorType())
         .isEmpty();
   }
 
   @Test
-  void migratesAndFailsOverOnlyToHostsWithItsClass() {
+  void actorMigratesAndFailsOverOnlyToHostsWithItsClass() {
     world.start("d", "e");
     shutDown(world.host("c"));
     world.run(ofMinutes(1));
@@ -39,7 +39,7 @@ class ActorClassScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void leavesAHostWithoutItsClassOnceThereIsABetterOne() {
+  void actorLeavesAHostWithoutItsClassOnceABetterHostExists() {
     faults.powerOff(world.host("c"));
     world.run(ofMinutes(2));
     world.start("d");

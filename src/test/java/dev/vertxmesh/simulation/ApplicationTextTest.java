@@ -40,7 +40,7 @@ class ApplicationTextTest {
   }
 
   @Property(tries = 40)
-  void reachesEventsDeploymentsAndVersions(@ForAll("texts") String text) {
+  void applicationTextIsPreservedInEventsDeploymentsAndVersions(@ForAll("texts") String text) {
     World world = new World(1, false);
     Deployments service = new Deployments(world);
     world.start("a");

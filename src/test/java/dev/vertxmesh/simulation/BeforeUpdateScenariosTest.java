@@ -209,7 +209,7 @@ class BeforeUpdateScenariosTest extends Scenario {
   }
 
   @Test
-  void aStopEndsTheRun() {
+  void stoppingTheServiceAbortsItsBeforeUpdateTask() {
     create();
     Future<Deployed> second = deploy(world.host("c"), SECOND, 2, 170, 0);
     awaitRun(2);

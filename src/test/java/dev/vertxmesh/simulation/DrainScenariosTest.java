@@ -153,7 +153,7 @@ class DrainScenariosTest extends Scenario {
   }
 
   @Test
-  void controllerThatIsCutOffRefersADrainToItsSuccessor() {
+  void partitionedControllerRefersADrainToItsSuccessor() {
     world.start("a", "b", "c");
     world.spawn("c", Spec.pool(2));
     faults.partition(world.machine("c"), Block.DROP_MEMBERS, ofMinutes(3));
@@ -165,7 +165,7 @@ class DrainScenariosTest extends Scenario {
   }
 
   @Test
-  void drainOutlastsARegistryThatFails() {
+  void drainSurvivesRegistryFailures() {
     world.start("a", "b", "c");
     world.spawn("c", Spec.pool(2));
     faults.crash(world.host("c"));

@@ -98,7 +98,7 @@ class FailoverScenariosTest extends Scenario {
   }
 
   @Test
-  void hostThatWasOnlyCutOffKeepsItsRanks() {
+  void hostThatWasOnlyPartitionedKeepsItsRanks() {
     deploy(Spec.pool(3));
     List<Instance> before = running(SHOP);
 
@@ -110,7 +110,7 @@ class FailoverScenariosTest extends Scenario {
   }
 
   @Test
-  void tokensRiseAcrossTakeovers() {
+  void fencingTokensIncreaseAcrossFailovers() {
     deploy(Spec.pool(3));
     for (int takeover = 0; takeover < 3; takeover++) {
       Host controller = world.controllerOf(SHOP);
@@ -200,7 +200,7 @@ class FailoverScenariosTest extends Scenario {
   }
 
   @Test
-  void hostThatShutsDownWhileItIsCutOffLeavesItsMeshesToTheOthers() {
+  void partitionedHostThatShutsDownLeavesItsMeshesToTheOthers() {
     deploy(Spec.pool(3));
     faults.freeze(world.host("b").jvm, ofSeconds(50));
     faults.freeze(world.host("c").jvm, ofSeconds(50));

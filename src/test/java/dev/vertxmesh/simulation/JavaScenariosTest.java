@@ -38,7 +38,7 @@ class JavaScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void neitherScalingNorRebalancingNorAFailoverUsesAnotherHost() {
+  void replicasOnlyRunOnHostsWithTheRequiredJava() {
     result(deploy(25, 2));
     result(deploy(25, 3));
     world.run(ofMinutes(2));
@@ -63,7 +63,7 @@ class JavaScenariosTest extends ScriptedScenario {
     "clustered,start-first",
     "clustered,stop-first"
   })
-  void anUpdateMovesTheReplicas(String runtime, String order) {
+  void updateMigratesReplicasToHostsWithTheRequiredJava(String runtime, String order) {
     options.put("runtime", runtime).put("update-order", order);
     result(deploy(17, 3));
     assertThat(hosts()).containsExactlyInAnyOrder("a", "b", "c");

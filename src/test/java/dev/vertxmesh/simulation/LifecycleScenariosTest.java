@@ -54,7 +54,7 @@ class LifecycleScenariosTest extends Scenario {
   }
 
   @Test
-  void blockedSingletonLosesItsProcBeforeItsSuccessorStarts() {
+  void procOfABlockedSingletonIsTerminatedBeforeItsSuccessorStarts() {
     deploy(Spec.pool(1).fastFailover().forever(), Spec.actors(SHOP).forever());
     Proc first = instance(SHOP, 0).proc;
 
@@ -89,7 +89,7 @@ class LifecycleScenariosTest extends Scenario {
   }
 
   @Test
-  void updateInPlaceHandsOverWhatTheDeadlineLeaves() {
+  void inPlaceUpdatePassesUnprocessedMessagesToTheSuccessor() {
     deploy(Spec.pool(1));
     actor(0).flood(300);
 
@@ -115,7 +115,7 @@ class LifecycleScenariosTest extends Scenario {
   }
 
   @Test
-  void rankWithoutRestartCountsItsCastsBeforeTheMeshEnds() {
+  void rankWithoutRestartReportsDroppedCastsBeforeTheMeshTerminates() {
     deploy(Spec.pool(1), Spec.actors(SHOP).without("restart"));
     actor(0).flood(50);
 

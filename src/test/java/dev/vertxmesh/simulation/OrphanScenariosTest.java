@@ -71,7 +71,7 @@ class OrphanScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void onlyAnOwnedMeshHasAnEntryAndOnlyUntilItStops() {
+  void onlyAnOwnedMeshHasAKeepaliveAndOnlyUntilItStops() {
     own(LEASE);
     world.run(ofMinutes(3));
     assertThat(entries()).map(entry -> entry.record().mesh()).containsExactly(SHOP);
@@ -107,7 +107,7 @@ class OrphanScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void orphanWithoutAnEntryIsCleanedUp() {
+  void orphanWithoutAKeepaliveIsCleanedUp() {
     ownWithoutHosts(LEASE);
     world.cluster.clearLeases();
     faults.crash(owner);
@@ -123,7 +123,7 @@ class OrphanScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void spawnWaitsForTheRanksOfAnOrphanAlthoughItsEntryExpiresEarly() {
+  void spawnWaitsForTheRanksOfAnOrphanAlthoughItsKeepaliveExpiresEarly() {
     ownWithoutHosts(LEASE);
     faults.crash(owner);
     world.cluster.stepWallClock(ofHours(1));
@@ -153,7 +153,7 @@ class OrphanScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void nameOfAHealthyMeshWithoutAnEntryIsRefusedAtOnce() {
+  void nameOfAHealthyMeshWithoutAKeepaliveIsRefusedAtOnce() {
     world.cluster.leasesHang = true;
     ownWithoutHosts(LEASE);
     long begun = world.timeline.now();
@@ -163,7 +163,7 @@ class OrphanScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void healthyMeshSurvivesAMapThatHangs() {
+  void healthyMeshSurvivesAnUnresponsiveLeaseMap() {
     ownWithoutHosts(LEASE);
     world.cluster.leasesHang = true;
     assertSurvives();

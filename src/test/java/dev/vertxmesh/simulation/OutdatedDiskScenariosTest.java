@@ -322,7 +322,7 @@ class OutdatedDiskScenariosTest extends Scenario {
   }
 
   @Test
-  void stateThatAStopHasMissedIsKept() {
+  void newerStateIsKeptWhenAnOutdatedHostStopsTheService() {
     Snapshot alone = deployAlone();
     growUpdateAndCutPower();
     disk.restore(alone);

@@ -160,7 +160,7 @@ class PollScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void procsOfASilentHostAreReachableWhileTheyAnswer() {
+  void procsOfAnUnreachableHostAreReachableWhileTheyAnswer() {
     spawn(Spec.hosts("both", 2));
     Inbox ofHosts = subscribe("both");
     Runnable answerAgain = requests.drop(to(world.host("a")));

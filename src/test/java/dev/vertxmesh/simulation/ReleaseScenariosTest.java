@@ -118,7 +118,7 @@ class ReleaseScenariosTest extends Scenario {
   }
 
   @Test
-  void warningAboutTheNewReplicaDoesNotEndTheOldOne() {
+  void warningAboutTheNewReplicaDoesNotStopTheOldOne() {
     create(1);
     Deployment update = begin(FAILING, new JsonObject());
     world.await("the trial", () -> running(SERVICE).size() == 2);
@@ -268,7 +268,7 @@ class ReleaseScenariosTest extends Scenario {
 
   @ParameterizedTest
   @ValueSource(strings = {"min-healthy-ms", "warm-up-ms"})
-  void storedPaceGivesEachReplicaAFullTrial(String option) {
+  void explicitMinHealthyOrWarmUpGivesEachReplicaAFullTrial(String option) {
     create(8, defaultPace().put(option, FULL_TRIAL));
     List<Long> starts = watchStarts(V2);
 
@@ -278,7 +278,7 @@ class ReleaseScenariosTest extends Scenario {
   }
 
   @Test
-  void stopFirstReplicasStillTakeTurns() {
+  void stopFirstReplicasAreStillUpdatedOneAtATime() {
     create(8, defaultPace().put("update-order", "stop-first"));
     IntSummaryStatistics serving = watchRunningRanks(SERVICE);
 
@@ -334,7 +334,7 @@ class ReleaseScenariosTest extends Scenario {
   }
 
   @Test
-  void outageAfterTheUpdateLeavesTheVersion() {
+  void outageAfterTheUpdateCausesNoRollback() {
     create(2);
     assertThat(update(V2)).isEqualTo("updated");
     List<Instance> before = running(SERVICE);

@@ -125,7 +125,7 @@ class SamplingScenariosTest extends Scenario {
   }
 
   @Test
-  void stoppedServiceIsNotAsked() {
+  void stoppedServiceIsNotPolled() {
     create(2);
     deployments.serving.onStop();
     world.await("the stop", world.host("a").stopService(SERVICE)::isComplete);
@@ -156,7 +156,7 @@ class SamplingScenariosTest extends Scenario {
   }
 
   @Test
-  void successorBeginsTheHistoryAgain() {
+  void trafficHistoryRestartsAfterAFailover() {
     create(3);
     faults.crash(world.controllerOf(PROCS));
     world.run(ofMinutes(3));

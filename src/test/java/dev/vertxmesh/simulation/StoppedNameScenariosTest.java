@@ -110,7 +110,7 @@ class StoppedNameScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void deploymentWaitsForTheReplicaOnAHostThatIsCutOffAndSaysWhy() {
+  void deploymentWaitsForTheReplicaOnAPartitionedHostAndSaysWhy() {
     world.start("a");
     Deployments service = new Deployments(world);
     world.await(
@@ -230,7 +230,7 @@ class StoppedNameScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void singletonWaitsUntilTheHostThatIsCutOffHasFencedItself() {
+  void singletonWaitsUntilThePartitionedHostHasFencedItself() {
     Spec proc = Spec.pool(1).with("restart", "always").fastFailover();
     world.start("a", "b", "c");
     timeToSpawn("b", proc);

@@ -109,7 +109,7 @@ class StoreEdgeScenariosTest extends Scenario {
   }
 
   @Test
-  void hostThatHasTheJarStaysListedWhileTheLastOneHasNoRoomForIt() {
+  void hostWithTheJarStaysAVoterWhileTheRemainingHostCannotStoreIt() {
     world.start("a", "b", "c");
     faults.refuseJars(world.machine("c"), ofMinutes(10));
     assertThat(outcome(deploy(V1))).isEqualTo("created");

@@ -250,7 +250,7 @@ class StoreScenariosTest extends Scenario {
   }
 
   @Test
-  void controllerThatWasCutOffLearnsThatItsMeshWasStopped() {
+  void partitionedControllerLearnsThatItsMeshWasStopped() {
     deploy(Spec.pool(3).startFirst(), Spec.actors(SHOP).startFirst());
     faults.partition(world.machine("a"), Block.DROP, ofMinutes(3));
     world.run(ofSeconds(40));

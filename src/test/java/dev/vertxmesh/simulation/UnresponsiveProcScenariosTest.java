@@ -49,7 +49,8 @@ class UnresponsiveProcScenariosTest extends ScriptedScenario {
     "stop-first, 1, NEW, rolled back",
     "stop-first, 2, NEW_BEFORE_ITS_VERTICLE_STARTS, rolled back",
   })
-  void updateEnds(String order, int replicas, Affected affected, String result) {
+  void updateCompletesOrRollsBackDespiteUnresponsiveProcs(
+      String order, int replicas, Affected affected, String result) {
     JsonObject options = JsonObject.of("runtime", "clustered", "update-order", order);
     world.start("a");
     world.run(ofSeconds(30));

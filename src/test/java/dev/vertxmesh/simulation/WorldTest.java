@@ -47,7 +47,7 @@ class WorldTest extends Scenario {
   }
 
   @Test
-  void detectsARepeatedToken() {
+  void detectsAReusedFencingToken() {
     Instance stopped = instance(SHOP, 1);
     succeeds(operator.stop(SHOP, 1));
 
@@ -66,7 +66,7 @@ class WorldTest extends Scenario {
   }
 
   @Test
-  void detectsASuccessThatIsNotTrue() {
+  void detectsAFalselyReportedSuccess() {
     MeshState unchanged = state(SHOP);
     Command roll =
         new Command(

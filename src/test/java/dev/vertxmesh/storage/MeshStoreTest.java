@@ -226,7 +226,7 @@ class MeshStoreTest {
   }
 
   @Test
-  void hostThatWasCutOffDoesNotWriteAMeshThatTheOthersHaveDeleted() {
+  void partitionedHostDoesNotWriteAMeshThatTheOthersHaveDeleted() {
     TwoOfThree view = quorums.get(2);
     await(view.cutOff());
     await(

@@ -97,7 +97,7 @@ class TrialTest {
   }
 
   @Test
-  void keepsAVersionWhileBothFailAlike() {
+  void keepsAVersionIfTheOldOneFailsEqually() {
     Behaviour outage = (route, time, random) -> new Response(time < 1_500 ? 200 : 503, 5);
     assertThat(outcomes(seed -> shop(seed).update(outage, outage)))
         .allMatch(outcome -> outcome.verdict().result() == Result.NOT_WORSE);
@@ -237,7 +237,8 @@ class TrialTest {
     "4xx:GET /reports/daily, -2, 1, false",
     "4xx:GET /reports/daily, 403, 1, false"
   })
-  void acceptsPatternsAndKinds(String accepted, int status, double millis, boolean rolledBack) {
+  void exemptionsSupportWildcardsAndKindsOfRegression(
+      String accepted, int status, double millis, boolean rolledBack) {
     Outcome outcome =
         shop(1)
             .path(0, "/reports/daily")
@@ -388,7 +389,7 @@ class TrialTest {
   }
 
   @Test
-  void findsATimerThatHoldsTheEventLoop() {
+  void findsATimerThatBlocksTheEventLoop() {
     assertThat(judge(Accepted.NOTHING, holding("old", 60_000), holding("new", 1_000)).cause())
         .contains("event loop: held", "at Shop.tick(Shop.java:9)");
     assertThat(judge(Accepted.NOTHING, holding("old", 1_000), holding("new", 1_000)).findings())

@@ -72,7 +72,7 @@ class TrafficHistoryTest {
   }
 
   @Test
-  void marksTheStepsWithTrafficThatWasNotRead() {
+  void marksIntervalsWithUnmeasuredTraffic() {
     for (long second = 5; second <= 15; second += 5) {
       Optional<Long> unread = Optional.of(Math.min(second, 10));
       Evidence totals =

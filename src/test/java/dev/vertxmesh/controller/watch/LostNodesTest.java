@@ -12,7 +12,7 @@ class LostNodesTest {
 
   @ParameterizedTest(name = "lease of {0} s: after {1} s")
   @CsvSource({"60, 90", "30, 45", "10, 25", "1, 16"})
-  void waitDependsOnTheLease(int lease, int over) {
+  void waitAfterANodeIsLostDependsOnTheLease(int lease, int over) {
     assertThat(LostNodes.waitAfter(Duration.ofSeconds(lease))).hasSeconds(over);
   }
 }

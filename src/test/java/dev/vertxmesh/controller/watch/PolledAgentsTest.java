@@ -73,7 +73,7 @@ class PolledAgentsTest {
   }
 
   @Test
-  @DisplayName("a clock may begin below zero")
+  @DisplayName("polling works with negative clock values")
   void clockBelowZero() {
     assertThat(agents.ask("a", at(-100))).isTrue();
     agents.missed("a", at(-100), false, at(-100));

@@ -81,7 +81,7 @@ class ReplicaArchiveTest {
         "--module-path=lib",
         "@options"
       })
-  void optionsThatConcernClassLoadingTurnItOff(String option) throws IOException {
+  void classLoadingOptionsDisableTheArchive(String option) throws IOException {
     assertThat(ReplicaArchive.of(plan(option))).isEmpty();
     assertThat(
             ReplicaArchive.of(plan().withEnvironment(Map.of("JAVA_TOOL_OPTIONS", "-ea " + option))))

@@ -74,7 +74,7 @@ class Http1ParserTest {
   }
 
   @Test
-  void aLastResponseChangesNeitherItsBodyNorAnUnfinishedHeader() {
+  void addingConnectionCloseKeepsTheBodyAndUnfinishedHeaders() {
     assertThat(LastResponse.closing("HTTP/1.1 200\r\nKeep-Alive: 5\r\n\r\nConnection: a\r\n"))
         .isEqualTo("HTTP/1.1 200\r\nConnection: close\r\n\r\nConnection: a\r\n");
     assertThat(LastResponse.closing("HTTP/1.1 200\r\nSet-Coo"))

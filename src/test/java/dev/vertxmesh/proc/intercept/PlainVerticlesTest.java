@@ -169,7 +169,7 @@ class PlainVerticlesTest {
   }
 
   @Test
-  @DisplayName("see the number of instances of their service, in each instance")
+  @DisplayName("each verticle sees the instance count of its service")
   void instanceCount() {
     given(
         service(3, Optional.empty(), Map.of()),

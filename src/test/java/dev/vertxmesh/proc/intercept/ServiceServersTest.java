@@ -113,7 +113,7 @@ class ServiceServersTest {
   }
 
   @Test
-  void getNoConnectionBeforeTheHealthPathPasses() throws IOException {
+  void serversGetNoConnectionBeforeTheHealthPathPasses() throws IOException {
     status = 503;
     spawn(Web.class, new JsonObject(), Optional.of("/health"));
     await().atMost(PATIENCE).until(() -> SEEN.contains("/health"));
@@ -129,7 +129,7 @@ class ServiceServersTest {
   }
 
   @Test
-  void canBeScrapedAfterAFailureAndDoNotCountScrapesAsRequests() {
+  void serversCanBeScrapedAfterAFailureAndDoNotCountScrapesAsRequests() {
     spawn(Web.class, new JsonObject(), Optional.empty());
     bench.awaitStatus(0, Status.RUNNING);
     status = 404;
@@ -148,7 +148,7 @@ class ServiceServersTest {
   }
 
   @Test
-  void learnOfATakenPortWhileTheyWaitForTheHealthPath() throws IOException {
+  void portConflictIsDetectedWhileWaitingForTheHealthPath() throws IOException {
     try (ServerSocket other = new ServerSocket(port, 1, LOOPBACK)) {
       spawn(Web.class, new JsonObject(), Optional.of("/health"));
       assertThat(bench.awaitStatus(0, Status.FAILED).event().orElseThrow().cause().message())
@@ -157,8 +157,7 @@ class ServiceServersTest {
   }
 
   @Test
-  void passTheHealthCheckAlthoughTheyRedirectPlainRequests(@TempDir Path folder)
-      throws IOException {
+  void serversThatRedirectPlainRequestsPassTheHealthCheck(@TempDir Path folder) throws IOException {
     Path keys = folder.resolve("keys.p12");
     KeyFile.make(keys);
     spawn(Web.class, JsonObject.of("keys", keys.toString()), Optional.of("/health"));
@@ -168,7 +167,7 @@ class ServiceServersTest {
 
   @ParameterizedTest(name = "with a shutdown handler: {0}")
   @ValueSource(booleans = {false, true})
-  void answerAnOpenTcpRequestBeforeTheyStop(boolean handler) throws IOException {
+  void serversAnswerAnOpenTcpRequestBeforeTheyStop(boolean handler) throws IOException {
     spawn(Echo.class, JsonObject.of("handler", handler), Optional.empty());
     bench.awaitStatus(0, Status.RUNNING);
     try (Socket socket = connect()) {
@@ -184,7 +183,7 @@ class ServiceServersTest {
   }
 
   @Test
-  void reportTheRequestsThatTheStopTimeoutInterrupts() throws IOException {
+  void requestsInterruptedByTheStopTimeoutAreReported() throws IOException {
     spawn(Echo.class, new JsonObject(), Optional.empty(), Optional.of(Duration.ofSeconds(1)));
     bench.awaitStatus(0, Status.RUNNING);
     try (Socket socket = connect()) {
@@ -202,7 +201,7 @@ class ServiceServersTest {
   }
 
   @Test
-  void nameTheStandaloneRuntimeWhenACodecCannotCrossJvms() {
+  void errorOfALocalOnlyCodecSuggestsTheStandaloneRuntime() {
     spawn(Projects.class, new JsonObject(), Optional.empty());
     bench.awaitStatus(0, Status.RUNNING);
     ProcBench other = bench;

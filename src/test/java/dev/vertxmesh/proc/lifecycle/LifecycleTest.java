@@ -38,7 +38,7 @@ class LifecycleTest {
   }
 
   @Test
-  void failedInstanceLeavesWhatItHasNotBegun() {
+  void unprocessedMessagesOfAFailedInstanceAreReclaimed() {
     fillInbox();
     assertThat(actor.begin(first)).isTrue();
 
@@ -66,7 +66,7 @@ class LifecycleTest {
   }
 
   @Test
-  void overtakenCastIsCountedUnlessItIsBegunLater() {
+  void overtakenCastCountsAsDroppedUnlessItIsProcessedLater() {
     fillInbox();
     actor.begin(third);
     actor.begin(first);
@@ -75,7 +75,7 @@ class LifecycleTest {
   }
 
   @Test
-  void messageWhoseSenderHasAFailureIsNotHandedOver() {
+  void messageAlreadyReportedAsFailedIsNotHandedOver() {
     fillInbox();
 
     assertThat(actor.settle(first)).isTrue();
@@ -83,7 +83,7 @@ class LifecycleTest {
   }
 
   @Test
-  void closedInboxLeavesOtherWorkAlone() {
+  void closingTheInboxStillAdmitsOtherWork() {
     fillInbox();
     actor.closeInbox();
 
@@ -101,7 +101,7 @@ class LifecycleTest {
   }
 
   @Test
-  void singletonIsReleasedOnlyWhenNoThreadIsInItsCode() {
+  void singletonIsReleasedOnlyWhenNoThreadRunsItsCode() {
     singleton.terminate();
     assertThat(singleton.onDeadline()).isTrue();
 
