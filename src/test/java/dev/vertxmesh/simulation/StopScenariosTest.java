@@ -88,7 +88,7 @@ class StopScenariosTest extends ScriptedScenario {
   }
 
   private void rankOneStops() {
-    actor(1).stop(ActorStop.graceful("at last", Duration.ZERO));
+    actor(1).stop(ActorStop.graceful("at last", FakeActor.STOP_TIMEOUT));
   }
 
   @Test
