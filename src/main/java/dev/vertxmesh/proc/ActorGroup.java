@@ -56,6 +56,9 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   private final Handover<Envelope> handover;
   private final Map<Promise<Void>, Ranks> awaitingRelease = new LinkedHashMap<>();
 
+  /** The ranks that were released in this event-loop turn, by the address of their controller. */
+  private final Map<String, Ranks> releases = new LinkedHashMap<>();
+
   /** Whether all actors were stopped, so that no inbox waits for a successor. */
   private boolean closed;
 
@@ -446,6 +449,13 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     }
   }
 
+  /** A release changes no state, so it is reported only to the controller, which waits for it. */
+  @Override
+  public void onReleased(SpawnedActors spawn, Ranks released) {
+    releases.merge(spawn.spawn().request().controller(), released, Ranks::union);
+    onChange(Ranks.none());
+  }
+
   private void reportChanges() {
     Ranks changed = changes.orElseGet(Ranks::builder).build();
     changes = Optional.empty();
@@ -454,6 +464,9 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     if (!changed.isEmpty()) {
       reporter.changed(mesh, changed);
     }
+    releases.forEach(
+        (controller, ranks) -> reporter.changedFor(controller, mesh, ranks.minus(changed)));
+    releases.clear();
     for (Promise<Void> waiting : List.copyOf(awaitingRelease.keySet())) {
       if (!blockingRanks().intersects(awaitingRelease.get(waiting))) {
         awaitingRelease.remove(waiting);

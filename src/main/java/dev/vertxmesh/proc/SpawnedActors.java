@@ -93,6 +93,9 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   interface Listener {
     void onChange(Ranks changed);
 
+    /** Terminated ranks no longer keep their successors from starting. */
+    void onReleased(SpawnedActors spawn, Ranks released);
+
     /**
      * Ranks have terminated, also those that were replaced; {@link #onChange} was called before.
      */
@@ -616,7 +619,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
 
   private void onReleased(Ranks released) {
     cancelTimersIfDone();
-    listener.onChange(spawn.startsFirst() ? Ranks.none() : released.intersect(current));
+    listener.onReleased(this, spawn.startsFirst() ? Ranks.none() : released.intersect(current));
   }
 
   private void cancelTimersIfDone() {

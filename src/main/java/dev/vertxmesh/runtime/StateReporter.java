@@ -105,6 +105,15 @@ public final class StateReporter {
     }
   }
 
+  /** Reports these ranks to one receiver only, if it is known. */
+  public void changedFor(String receiver, String mesh, Ranks ranks) {
+    Stream stream = streams.getOrDefault(mesh, Map.of()).get(receiver);
+    if (stream != null) {
+      stream.unreported = stream.unreported.union(ranks);
+      send(stream, new HashMap<>());
+    }
+  }
+
   /** Completes when every receiver has received everything, or does not answer. */
   public Future<Void> quiet() {
     Promise<Void> quiet = Promise.promise();
