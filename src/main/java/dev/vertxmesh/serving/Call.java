@@ -79,7 +79,8 @@ public final class Call {
       subtree = full;
       template = full + '*';
     } else if (full.length() > 1 && (template == null || template.endsWith("*"))) {
-      // Frameworks with their own routing take /*, which would make one route of all requests.
+      // Ignore a root wildcard: frameworks with their own routing register it, and all requests
+      // would count as one route.
       template = full + '*';
     }
   }

@@ -19,7 +19,10 @@ public final class Examiner {
 
   private Examiner() {}
 
-  /** Passes both texts to {@code result}; one that takes too long is replaced by the reason. */
+  /**
+   * Passes the thread dump and the histogram to {@code result}. A step that fails or times out
+   * yields an explanation instead.
+   */
   public static void examine(BiConsumer<String, String> result) {
     start(
         () ->

@@ -18,7 +18,7 @@ public final class GrpcStatus {
     return type.startsWith("application/grpc") && !type.startsWith("application/grpc-web");
   }
 
-  /** The HTTP status that {@code code} counts as; {@code otherwise} if that is null. */
+  /** Maps a gRPC status to an HTTP status; returns {@code otherwise} if {@code code} is null. */
   private static int asHttp(CharSequence code, int otherwise) {
     if (code == null) {
       return otherwise;

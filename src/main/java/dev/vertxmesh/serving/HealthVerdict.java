@@ -4,7 +4,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/** Judges what the HTTP servers of one replica answered on its health path. */
+/** Evaluates the responses of one replica's HTTP servers on the health path. */
 public final class HealthVerdict {
 
   /** Distinguishes probes from traffic, even in other replicas that a probe reaches by chance. */

@@ -38,7 +38,7 @@ public final class Heap {
 
   private static long periodStart;
 
-  /** The pauses before the current period; null before the first one. */
+  /** The total GC pause time at the start of the current period; null before the first period. */
   private static Duration earlierPauses;
 
   private static boolean thrashed;
@@ -144,7 +144,7 @@ public final class Heap {
       System.gc();
     }
     if (free() < HISTOGRAM_BYTES) {
-      // Running out of memory would end the JVM, and lose the thread dump too.
+      // Running out of memory would terminate the JVM, and lose the thread dump too.
       return "no class histogram: only " + (free() >> 10) + " KB of the heap are free";
     }
     try {

@@ -20,21 +20,21 @@ import java.util.function.Function;
 public final class LoopWatch {
 
   private static final String VERTX_THREAD = "io.vertx.core.impl.VertxThread";
-  private static final long MILLI = 1_000_000;
-  private static final long HOLD = 100 * MILLI;
-  private static final long BLOCKED = 1000 * MILLI;
+  private static final long NANOS_PER_MILLI = 1_000_000;
+  private static final long HOLD_NANOS = 100 * NANOS_PER_MILLI;
+  private static final long BLOCKED_NANOS = 1000 * NANOS_PER_MILLI;
 
   /** The age at which a task is first sampled, and the initial sampling interval. */
-  private static final long SAMPLE = 20 * MILLI;
+  private static final long SAMPLE_NANOS = 20 * NANOS_PER_MILLI;
 
-  private static final long IDLE_POLL = HOLD - SAMPLE;
-  private static final long TOLERATED_DELAY = 5 * MILLI;
+  private static final long IDLE_POLL = HOLD_NANOS - SAMPLE_NANOS;
+  private static final long TOLERATED_DELAY = 5 * NANOS_PER_MILLI;
 
   private final Function<Thread, Optional<Recorder>> owners;
   private final long hangTimeout;
   private final BiConsumer<Thread, StackTraceElement[]> onHang;
   private List<Loop> loops = List.of();
-  private long listedAt = System.nanoTime() - BLOCKED;
+  private long listedAt = System.nanoTime() - BLOCKED_NANOS;
   private long polledAt = System.nanoTime();
   private long pause;
   private volatile Map<Recorder, Duration> blocked = Map.of();
@@ -64,7 +64,7 @@ public final class LoopWatch {
     return Arrays.asList(threads).subList(0, root.enumerate(threads));
   }
 
-  /** For how long an event loop has been held for {@code owner}, if for over a second. */
+  /** How long code of {@code owner} has been blocking an event loop; empty up to one second. */
   public Optional<Duration> blocked(Recorder owner) {
     return Optional.ofNullable(blocked.get(owner));
   }
@@ -74,7 +74,7 @@ public final class LoopWatch {
     long now = System.nanoTime();
     long passed = Math.min(now - polledAt, pause + TOLERATED_DELAY);
     long late = now - polledAt - passed;
-    if (now - listedAt >= BLOCKED) {
+    if (now - listedAt >= BLOCKED_NANOS) {
       listedAt = now;
       list();
     }
@@ -83,9 +83,9 @@ public final class LoopWatch {
     for (Loop loop : loops) {
       Task task = loop.check(now, passed, late);
       if (task != null) {
-        pause = Math.min(pause, Math.max(SAMPLE, task.age / 10));
-        if (task.age > BLOCKED && task.owner != null) {
-          Duration age = Duration.ofMillis(task.age / MILLI);
+        pause = Math.min(pause, Math.max(SAMPLE_NANOS, task.age / 10));
+        if (task.age > BLOCKED_NANOS && task.owner != null) {
+          Duration age = Duration.ofMillis(task.age / NANOS_PER_MILLI);
           longest.merge(task.owner, age, (one, other) -> one.compareTo(other) > 0 ? one : other);
         }
       }
@@ -149,7 +149,7 @@ public final class LoopWatch {
     /** Samples this event loop, and returns its long-running task, or null if it has none. */
     Task check(long now, long passed, long late) {
       long start = taskStart();
-      if (start == 0 || now - start < SAMPLE) {
+      if (start == 0 || now - start < SAMPLE_NANOS) {
         task = null;
       } else if (task == null || task.start != start) {
         task = new Task(start, Math.max(0, now - start - late), cpuTime());
@@ -173,8 +173,11 @@ public final class LoopWatch {
       task.cpu = cpu;
       task.sampled += passed;
       task.age += passed;
-      long millis = (long) ((double) task.age * task.holding / Math.max(1, task.sampled)) / MILLI;
-      if (task.owner != null && millis >= HOLD / MILLI && millis > task.recordedMillis) {
+      long millis =
+          (long) ((double) task.age * task.holding / Math.max(1, task.sampled)) / NANOS_PER_MILLI;
+      if (task.owner != null
+          && millis >= HOLD_NANOS / NANOS_PER_MILLI
+          && millis > task.recordedMillis) {
         task.frame = task.frame == null ? Names.frame(stack) : task.frame;
         task.owner.held(task.frame, task.recordedMillis, millis);
         task.recordedMillis = millis;

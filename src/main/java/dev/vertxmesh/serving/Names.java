@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Turns paths, addresses, messages and stacks into short and harmless text. */
+/** Normalizes, truncates and sanitizes paths, addresses, messages and stack frames. */
 public final class Names {
 
   private static final int MAX_LENGTH = 100;
 
-  /** From this length on, a segment with two digits is taken for an identifier. */
+  /** A segment of at least this length is treated as an identifier if it has two or more digits. */
   private static final int TOKEN_LENGTH = 16;
 
   /** Any segment with this many digits is treated as an identifier. */
@@ -91,12 +91,12 @@ public final class Names {
     return name == null ? text : name.append(text, copied, text.length()).toString();
   }
 
-  /** A name as it is reported. */
+  /** Truncates and sanitizes a name for reporting. */
   public static String harmless(String name) {
     return harmless(name, MAX_LENGTH);
   }
 
-  /** At most {@code limit} characters, with a question mark for each that is not printable. */
+  /** Truncates to {@code limit} characters, and replaces unprintable ones with question marks. */
   static String harmless(String text, int limit) {
     StringBuilder clean = new StringBuilder();
     text.substring(0, Math.min(text.length(), limit))

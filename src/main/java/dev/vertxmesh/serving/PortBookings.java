@@ -20,9 +20,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * kernel alone would let unrelated meshes split the connections of one port between them.
  *
  * <p>A booking is a shared lock on one byte of the port's file, at a position derived from the
- * mesh's name, so it expires with its process. The file has the name of the last group that has
- * booked it, which counts only while that position is locked. File locks belong to the JVM, hence
- * the static state. Booking and releasing block.
+ * mesh's name, so it expires with its process. The file contains the name of the last group to book
+ * the port; the name is valid only while that group's byte is locked. File locks belong to the JVM,
+ * hence the static state. Booking and releasing block.
  */
 public final class PortBookings {
 
@@ -57,7 +57,8 @@ public final class PortBookings {
   }
 
   /**
-   * The end of a message about a port that is taken; empty if no other mesh is known to have it.
+   * Returns a suffix for a port-conflict message that names the mesh holding the port; empty if it
+   * is unknown.
    */
   public static String describeHolder(int port) {
     String group = HOLDERS.get(port);
@@ -108,11 +109,11 @@ public final class PortBookings {
    * processes.
    */
   private static boolean lock(FileChannel file, int port, String group) throws IOException {
-    FileLock turn = file.lock(0, 1, false);
-    try (turn) {
+    FileLock mutex = file.lock(0, 1, false);
+    try (mutex) {
       HOLDERS.remove(port);
       if (lock(file, position(group))) {
-        sign(file, group);
+        writeGroupName(file, group);
         return true;
       }
       holder(file).ifPresent(other -> HOLDERS.put(port, other));
@@ -127,7 +128,7 @@ public final class PortBookings {
     }
   }
 
-  private static void sign(FileChannel file, String group) {
+  private static void writeGroupName(FileChannel file, String group) {
     try {
       file.truncate(0).write(StandardCharsets.UTF_8.encode(group), 0);
     } catch (IOException full) {

@@ -28,13 +28,13 @@ public final class Recorder {
   private static final long UNANSWERED_NANOS = 1_000 * Evidence.STALLED_MICROS;
 
   /**
-   * When an HTTP request counts as unanswered. A long poll may still succeed, so an HTTP request is
-   * given up much later than a message.
+   * The timeout after which an HTTP request counts as unanswered. It is much longer than that of a
+   * message, because a long poll may still succeed.
    */
-  private static final long LONGEST_POLL_NANOS = Duration.ofMinutes(5).toNanos();
+  private static final long HTTP_TIMEOUT_NANOS = Duration.ofMinutes(5).toNanos();
 
   private static final int STATUS_NOT_FOUND = 404;
-  private static final int MAX_PLACES = 50;
+  private static final int MAX_LOCATIONS = 50;
   private static final int MAX_MESSAGE_LENGTH = 200;
   private static final int MAX_CAUSES = 10;
 
@@ -42,18 +42,21 @@ public final class Recorder {
    * The number of lists of open calls, a power of two. Threads use different lists, so that they
    * rarely share a lock.
    */
-  private static final int LISTS = 16;
+  private static final int STRIPES = 16;
 
   private static final String OTHER_METHOD = "OTHER ";
 
-  /** The exception that this thread has recorded with its call, and may report once more. */
-  private static final ThreadLocal<Throwable> ESCAPING = new ThreadLocal<>();
+  /**
+   * This thread's last handler exception. It is already recorded, and is remembered so that {@link
+   * #uncaught(Throwable)} does not count it twice.
+   */
+  private static final ThreadLocal<Throwable> LAST_RECORDED = new ThreadLocal<>();
 
   private final LongSupplier clock;
   private final long started;
 
-  /** The lists of HTTP requests, and then those of messages. */
-  private final OpenCalls[] open = new OpenCalls[2 * LISTS];
+  /** The open calls: HTTP requests in the first half of the array, messages in the second. */
+  private final OpenCalls[] open = new OpenCalls[2 * STRIPES];
 
   private final Tally connections = new Tally(Evidence.ALL, 0).firsts;
   private final Tallies routes = new Tallies();
@@ -90,8 +93,8 @@ public final class Recorder {
    * Records the arrival of an HTTP request on {@code connection}, which is null if it is not known.
    */
   public Call request(String method, String target, KeptAlive connection) {
-    int ofThread = (int) Thread.currentThread().getId() & (LISTS - 1);
-    OpenCalls list = open[method == null ? LISTS + ofThread : ofThread];
+    int stripe = (int) Thread.currentThread().getId() & (STRIPES - 1);
+    OpenCalls list = open[method == null ? STRIPES + stripe : stripe];
     Call call = new Call(this, list, method, target, connection, clock.getAsLong());
     if (call.start - list.add(call).start >= timeoutNanos(call)) {
       expire(list, call.start);
@@ -99,10 +102,7 @@ public final class Recorder {
     return call;
   }
 
-  /**
-   * Records that a client has sent something that cannot be read as a request, and may expect an
-   * answer.
-   */
+  /** Records client traffic that cannot be parsed as a request, but may expect a response. */
   public void unread() {
     unread.increment();
   }
@@ -121,7 +121,7 @@ public final class Recorder {
   }
 
   private static long timeoutNanos(Call call) {
-    return call.method == null ? UNANSWERED_NANOS : LONGEST_POLL_NANOS;
+    return call.method == null ? UNANSWERED_NANOS : HTTP_TIMEOUT_NANOS;
   }
 
   /**
@@ -148,7 +148,10 @@ public final class Recorder {
     firsts.forEach(count);
   }
 
-  /** The tallies of {@link Evidence#firsts} that a call of that route counts in. */
+  /**
+   * Returns the {@link Evidence#firsts} tallies to update: the route's if this is the connection's
+   * first call on the route, and also the overall one if it is the connection's first call.
+   */
   private List<Tally> firsts(Call call, Tally route) {
     if (call.firsts != null) {
       return call.firsts;
@@ -211,8 +214,8 @@ public final class Recorder {
    * call.
    */
   public void uncaught(Throwable exception) {
-    boolean recorded = exception.equals(ESCAPING.get());
-    ESCAPING.remove();
+    boolean recorded = exception.equals(LAST_RECORDED.get());
+    LAST_RECORDED.remove();
     if (!recorded) {
       countUncaught();
       thrown(exception);
@@ -220,7 +223,7 @@ public final class Recorder {
   }
 
   void escaped(Throwable exception, Call call) {
-    ESCAPING.set(exception);
+    LAST_RECORDED.set(exception);
     if (call.method != null) {
       countUncaught();
     }
@@ -236,7 +239,7 @@ public final class Recorder {
     add(describe(exception, ""));
   }
 
-  /** Records an exception of a request of which only the name of the route is known. */
+  /** Records an exception for a route, when the individual request is unknown. */
   public void thrown(Throwable exception, String route) {
     add(describe(exception, Names.harmless(route)));
   }
@@ -245,7 +248,7 @@ public final class Recorder {
     add(describe(exception, tally(call, false).name));
   }
 
-  /** Describes the deepest cause that has passed through the application's own code. */
+  /** Describes the deepest cause whose stack trace contains application code. */
   private static Thrown describe(Throwable exception, String route) {
     Throwable chosen = exception;
     String frame = "";
@@ -260,7 +263,7 @@ public final class Recorder {
       String rawMessage = chosen.getMessage();
       message = rawMessage == null ? "" : Names.harmless(rawMessage, MAX_MESSAGE_LENGTH);
     } catch (RuntimeException | StackOverflowError | LinkageError broken) {
-      // The methods of an exception are the application's code; its type is still known.
+      // The application may override these methods, and they may throw. The type is still recorded.
     }
     String type = Names.harmless(chosen.getClass().getName(), MAX_MESSAGE_LENGTH);
     return new Thrown(type, frame, message, route, 1);
@@ -268,7 +271,7 @@ public final class Recorder {
 
   private synchronized void add(Thrown one) {
     boolean fits =
-        exceptions.size() < MAX_PLACES || exceptions.containsKey(one.type() + one.frame());
+        exceptions.size() < MAX_LOCATIONS || exceptions.containsKey(one.type() + one.frame());
     Thrown kept = fits ? one : new Thrown(OTHER, "", one.message(), one.route(), 1);
     exceptions.merge(
         kept.type() + kept.frame(),
@@ -283,11 +286,11 @@ public final class Recorder {
   }
 
   /**
-   * Records that a block of an event loop has grown from {@code fromMillis}, which is 0 for a new
-   * one, to {@code toMillis}.
+   * Records that the duration of an event-loop block has grown from {@code fromMillis} (0 for a new
+   * block) to {@code toMillis}.
    */
   synchronized void held(String frame, long fromMillis, long toMillis) {
-    String place = holds.size() < MAX_PLACES || holds.containsKey(frame) ? frame : OTHER;
+    String place = holds.size() < MAX_LOCATIONS || holds.containsKey(frame) ? frame : OTHER;
     Hold before = holds.getOrDefault(place, new Hold(place, 0, 0, 0));
     holds.put(
         place,

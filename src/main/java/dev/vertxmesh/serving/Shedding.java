@@ -52,8 +52,8 @@ public final class Shedding {
     private final AtomicBoolean gone = new AtomicBoolean();
     private final BitSet used = new BitSet();
 
-    /** Whether its server can ask it to close. */
-    private volatile boolean movable;
+    /** Whether the server supports shedding this connection. */
+    private volatile boolean sheddable;
 
     /**
      * Whether this is the connection's first request on the given route. If the connection cannot
@@ -61,7 +61,7 @@ public final class Shedding {
      */
     synchronized boolean isFirstUse(int route) {
       if (used.get(route)) {
-        return !movable;
+        return !sheddable;
       }
       used.set(route);
       return true;
@@ -69,13 +69,13 @@ public final class Shedding {
 
     /** Whether its next request is the first on any route. */
     synchronized boolean isUnused() {
-      return used.isEmpty() || !movable;
+      return used.isEmpty() || !sheddable;
     }
 
-    /** Whether to ask it to close now; true at most once. */
+    /** Whether the server should ask the client to close this connection now; true at most once. */
     public boolean isShed() {
-      if (!movable) {
-        movable = true;
+      if (!sheddable) {
+        sheddable = true;
       }
       boolean shed =
           left.get() > 0

@@ -13,23 +13,26 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class Tallies {
 
-  /** The limit for the names that the application declares, and again for all others. */
+  /**
+   * The limit on names, applied separately to those that the application declares and to all
+   * others.
+   */
   static final int MAX_NAMES = 300;
 
-  private static final int AT_FIRST_SIGHT = 50;
-  private static final int SIGHTINGS = 3;
-  private static final int REMEMBERED = 4096;
+  private static final int MAX_ADMITTED_ON_FIRST_USE = 50;
+  private static final int MIN_OCCURRENCES = 3;
+  private static final int MAX_CANDIDATES = 4096;
   private static final int MAX_KEY_LENGTH = 100;
 
   /** Keyed by prefix and then by the rest of the name, so that a lookup builds no string. */
   private final Map<String, Map<String, Tally>> tallies = new ConcurrentHashMap<>();
 
   private final List<Tally> all = new ArrayList<>();
-  private int declared;
+  private int declaredCount;
   private int chosen;
 
   /** How often each recent name without a slot was seen, keyed by hash. */
-  private final Map<Integer, Integer> sightings = new LinkedHashMap<>();
+  private final Map<Integer, Integer> occurrences = new LinkedHashMap<>();
 
   /** Returns the tally of a name; null if it has no slot. */
   Tally find(String prefix, String rest) {
@@ -53,9 +56,9 @@ final class Tallies {
     if (known != null) {
       return known;
     }
-    if (isDeclared && declared < MAX_NAMES) {
-      declared++;
-    } else if (chosen < AT_FIRST_SIGHT || (chosen < MAX_NAMES && recurs(prefix, rest))) {
+    if (isDeclared && declaredCount < MAX_NAMES) {
+      declaredCount++;
+    } else if (chosen < MAX_ADMITTED_ON_FIRST_USE || (chosen < MAX_NAMES && recurs(prefix, rest))) {
       chosen++;
     } else {
       return null;
@@ -64,10 +67,11 @@ final class Tallies {
   }
 
   private boolean recurs(String prefix, String rest) {
-    if (sightings.size() >= REMEMBERED) {
-      sightings.remove(sightings.keySet().iterator().next());
+    if (occurrences.size() >= MAX_CANDIDATES) {
+      occurrences.remove(occurrences.keySet().iterator().next());
     }
-    return sightings.merge(31 * prefix.hashCode() + rest.hashCode(), 1, Integer::sum) >= SIGHTINGS;
+    return occurrences.merge(31 * prefix.hashCode() + rest.hashCode(), 1, Integer::sum)
+        >= MIN_OCCURRENCES;
   }
 
   /**

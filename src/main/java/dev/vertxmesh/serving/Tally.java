@@ -31,7 +31,7 @@ final class Tally {
 
   final String name;
 
-  /** Its place in its table. */
+  /** The index of this tally in its {@link Tallies} table. */
   final int index;
 
   /**

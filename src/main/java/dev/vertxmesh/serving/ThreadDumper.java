@@ -21,7 +21,9 @@ public final class ThreadDumper {
 
   private ThreadDumper() {}
 
-  /** Each thread with its state, below it its frames and monitors, then an empty line. */
+  /**
+   * Returns the full dump: for each thread its state, its frames and monitors, and an empty line.
+   */
   public static List<String> lines() {
     ThreadInfo[] threads = ManagementFactory.getThreadMXBean().dumpAllThreads(true, false);
     return Arrays.stream(threads)
@@ -30,7 +32,10 @@ public final class ThreadDumper {
         .toList();
   }
 
-  /** At most {@code limit} characters: the threads that matter most, with their top frames. */
+  /**
+   * Returns a dump of at most {@code limit} characters, with the top frames of the most relevant
+   * threads.
+   */
   static String brief(int limit) {
     ThreadMXBean bean = ManagementFactory.getThreadMXBean();
     List<ThreadInfo> threads =

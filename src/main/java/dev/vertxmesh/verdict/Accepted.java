@@ -61,11 +61,12 @@ public record Accepted(List<String> names) {
    * {@code address orders} and {@code port 80}.
    */
   private static boolean matches(String pattern, String subject) {
-    return fits(pattern, subject) || fits(pattern, subject.substring(subject.indexOf(' ') + 1));
+    return matchesGlob(pattern, subject)
+        || matchesGlob(pattern, subject.substring(subject.indexOf(' ') + 1));
   }
 
   /** Matches each part at its first occurrence, so that no pattern needs backtracking. */
-  private static boolean fits(String pattern, String text) {
+  private static boolean matchesGlob(String pattern, String text) {
     String[] parts = pattern.split("\\*", -1);
     if (parts.length == 1 || !text.startsWith(parts[0])) {
       return pattern.equals(text);

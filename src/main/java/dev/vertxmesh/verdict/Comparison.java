@@ -28,10 +28,10 @@ final class Comparison {
   static final String EVENT_LOOP = "event loop";
 
   /**
-   * By how much the share of bad requests over all routes must rise to count. The value is high,
-   * because clients use the routes unevenly.
+   * The minimum increase in the share of bad requests over all routes. It is high because clients
+   * use the routes unevenly.
    */
-  private static final double OVERALL = 0.2;
+  private static final double MIN_OVERALL_INCREASE = 0.2;
 
   private static final int OVERALL_TESTS = 3;
 
@@ -39,31 +39,31 @@ final class Comparison {
    * A route counts as missing if the new version should have had at least this many requests for
    * it, and had none.
    */
-  private static final int MISSED = 8;
+  private static final int MIN_EXPECTED_REQUESTS = 8;
 
   private static final int MIN_HOLDS = 5;
   private static final long MIN_HOLD_MILLIS = 100;
-  private static final double HELD_SHARE = 0.15;
+  private static final double MIN_HELD_SHARE = 0.15;
   private static final int HELD_FACTOR = 4;
 
   /**
    * The trial waits for each route with at least this share of the traffic, until the new version
    * has served it a few times.
    */
-  private static final double RARE = 0.02;
+  private static final double MIN_ROUTE_SHARE = 0.02;
 
-  private static final int TRIED = 3;
+  private static final int MIN_ROUTE_REQUESTS = 3;
   private static final Pair IDLE = new Pair(Route.idle(ALL), Route.idle(ALL));
 
   private final Accepted accepted;
   private final Map<String, RouteComparison> routes = new TreeMap<>();
-  private final Symptom errors = new Symptom(OVERALL, 3);
-  private final Symptom slow = new Symptom(OVERALL, 4);
+  private final Symptom errors = new Symptom(MIN_OVERALL_INCREASE, 3);
+  private final Symptom slow = new Symptom(MIN_OVERALL_INCREASE, 4);
   private final Symptom notFound = new Symptom(0.005, 3);
   private Trend latencyTrend = new Trend();
   private Counts requests = Counts.NONE;
   private Counts missingFiles = Counts.NONE;
-  private Route oldFirsts = Route.idle(ALL);
+  private Route oldFirstRequests = Route.idle(ALL);
   private WarmUp warmUp = WarmUp.NONE;
   private boolean cold;
   private final Sessions sessions = new Sessions();
@@ -80,7 +80,7 @@ final class Comparison {
     this.accepted = accepted;
   }
 
-  /** Takes what the old version had served before the comparison. */
+  /** Records the old version's traffic before the comparison as the baseline. */
   void begin(Evidence reference) {
     sessions.begin(reference);
   }
@@ -92,8 +92,10 @@ final class Comparison {
     latencyTrend = new Trend();
   }
 
-  /** Adds one period, in which the new version had the share {@code fair} of the replicas. */
-  void add(Evidence before, Evidence after, WarmUp current, double fair) {
+  /**
+   * Adds the traffic of the old ({@code before}) and the new version ({@code after}) in one period.
+   */
+  void add(Evidence before, Evidence after, WarmUp current, double newReplicaShare) {
     warmUp = current;
     Map<String, Pair> served = pairs(before.routes(), after.routes());
     Map<String, Pair> firsts = pairs(before.byConnection(), after.byConnection());
@@ -104,13 +106,15 @@ final class Comparison {
         Pair pair = route.getValue();
         RouteComparison comparison =
             routes.computeIfAbsent(name, first -> new RouteComparison(name, accepted));
-        sum = sum.plus(comparison.add(pair, firsts.getOrDefault(name, IDLE), warmUp, fair));
+        sum =
+            sum.plus(
+                comparison.add(pair, firsts.getOrDefault(name, IDLE), warmUp, newReplicaShare));
         requests = requests.plus(pair.errors());
       }
     }
     Pair connections = firsts.getOrDefault(ALL, IDLE);
     cold = routes.values().stream().anyMatch(RouteComparison::isColdAsBefore);
-    addOverall(sum, connections, fair);
+    addOverall(sum, connections, newReplicaShare);
     long oldAll = before.httpRequests();
     long newAll = after.httpRequests();
     notFound.add(
@@ -120,7 +124,7 @@ final class Comparison {
             Evidence.NOT_FOUND,
             connections.before().requests(),
             connections.after().requests()),
-        fair);
+        newReplicaShare);
     missingFiles = missingFiles.plus(part(served, Evidence.FILE_NOT_FOUND, oldAll, newAll));
 
     sessions.add(before, after);
@@ -131,10 +135,13 @@ final class Comparison {
     fresh = fresh.plus(withoutRoutes(after, margin));
   }
 
-  private void addOverall(Share sum, Pair connections, double fair) {
-    oldFirsts = oldFirsts.plus(connections.before(), 1);
-    errors.add(sum.errors(), connections.errors(), fair);
-    slow.add(sum.slow(), connections.slowerThan(RouteComparison.slowFrom(oldFirsts, warmUp)), fair);
+  private void addOverall(Share sum, Pair connections, double newReplicaShare) {
+    oldFirstRequests = oldFirstRequests.plus(connections.before(), 1);
+    errors.add(sum.errors(), connections.errors(), newReplicaShare);
+    slow.add(
+        sum.slow(),
+        connections.slowerThan(RouteComparison.slowFrom(oldFirstRequests, warmUp)),
+        newReplicaShare);
     latencyTrend.add(sum.latency());
     slow.standing(
         warmUp.judge(latencyTrend.hasPassed(slow.tolerated()), cold, latencyTrend.isSteady()));
@@ -146,7 +153,7 @@ final class Comparison {
    */
   private boolean excusesHolds() {
     return (warmUp.granted() && !warmUp.isOver())
-        || (cold && routes.values().stream().noneMatch(RouteComparison::isSlowerThanEver));
+        || (cold && routes.values().stream().noneMatch(RouteComparison::isSlowBeyondWarmUp));
   }
 
   private static Map<String, Pair> pairs(List<Route> before, List<Route> after) {
@@ -179,13 +186,13 @@ final class Comparison {
     return requests;
   }
 
-  private double falseAlarmsOfEachTest() {
+  private double falseAlarmRatePerTest() {
     return FALSE_ALARMS / (RouteComparison.TESTS * routes.size() + OVERALL_TESTS);
   }
 
   /** The ways in which the new version is worse. */
   List<Finding> findings() {
-    double each = falseAlarmsOfEachTest();
+    double each = falseAlarmRatePerTest();
     Optional<Finding> overall = overall(each);
     List<Finding> findings = new ArrayList<>();
     routes.forEach(
@@ -196,7 +203,7 @@ final class Comparison {
                     exception(name::equals))
                 .ifPresent(findings::add));
     if (notFound.isWorse(each)) {
-      findings.addAll(missingRoutes(MISSED));
+      findings.addAll(missingRoutes(MIN_EXPECTED_REQUESTS));
     }
     if (findings.isEmpty()) {
       overall.ifPresent(findings::add);
@@ -218,7 +225,7 @@ final class Comparison {
       warnings.add(
           "the new version answered requests for static files with 404: if they were renamed, pages that are still open cannot load them");
     }
-    double each = falseAlarmsOfEachTest();
+    double each = falseAlarmRatePerTest();
     for (RouteComparison route : routes.values()) {
       String name = route.old().declared().orElse(false) ? route.old().name() : "a route";
       if (route.isColdAsBefore() && route.slow.isUnproven(each)) {
@@ -249,16 +256,18 @@ final class Comparison {
 
   /** Whether a large part of the new version's requests looks bad. */
   boolean isHarmful() {
-    return (errors.isSuspect() && excess(route -> route.errors) >= OVERALL)
-        || (slow.isSuspect() && excess(route -> route.slow) >= OVERALL)
+    return (errors.isSuspect() && excess(route -> route.errors) >= MIN_OVERALL_INCREASE)
+        || (slow.isSuspect() && excess(route -> route.slow) >= MIN_OVERALL_INCREASE)
         || heldLoop(2).isPresent();
   }
 
-  /** Whether a route that the old version serves has hardly been tried on the new one. */
+  /** Whether a common route of the old version has had too few requests on the new one. */
   boolean hasUntriedRoutes() {
-    double common = Math.max(2 * TRIED, RARE * requests().oldAll());
+    double common = Math.max(2 * MIN_ROUTE_REQUESTS, MIN_ROUTE_SHARE * requests().oldAll());
     return routes.values().stream()
-        .anyMatch(route -> route.old().requests() >= common && route.fresh().requests() < TRIED);
+        .anyMatch(
+            route ->
+                route.old().requests() >= common && route.fresh().requests() < MIN_ROUTE_REQUESTS);
   }
 
   /**
@@ -266,14 +275,14 @@ final class Comparison {
    * requests each.
    */
   private Optional<Finding> overall(double falseAlarms) {
-    if (errors.isWorse(falseAlarms) && excess(route -> route.errors) >= OVERALL) {
+    if (errors.isWorse(falseAlarms) && excess(route -> route.errors) >= MIN_OVERALL_INCREASE) {
       return Optional.of(
           RouteComparison.failing(
               sum(RouteComparison::old),
               sum(RouteComparison::fresh),
               exception(name -> !accepted.covers(name, Kind.ERRORS))));
     }
-    return slow.isWorse(falseAlarms) && excess(route -> route.slow) >= OVERALL
+    return slow.isWorse(falseAlarms) && excess(route -> route.slow) >= MIN_OVERALL_INCREASE
         ? Optional.of(
             RouteComparison.slower(sum(RouteComparison::old), sum(RouteComparison::fresh)))
         : Optional.empty();
@@ -306,7 +315,7 @@ final class Comparison {
    * found, so two signs are required: the new version never serves the route, and has about as many
    * additional 404 responses. A scanner causes only the second sign.
    */
-  private List<Finding> missingRoutes(int leastExpected) {
+  private List<Finding> missingRoutes(int minExpected) {
     Counts all = notFound.total();
     double scale = (double) all.newAll() / all.oldAll();
     double more = all.excess() * all.newAll();
@@ -319,11 +328,11 @@ final class Comparison {
             .toList();
     List<Finding> missing =
         unserved.stream()
-            .filter(route -> scale * route.requests() >= leastExpected)
+            .filter(route -> scale * route.requests() >= minExpected)
             .filter(route -> scale * route.requests() <= 2 * more)
             .map(route -> new Finding(route, route.requests() + " were served", after))
             .toList();
-    boolean servesNothing = all.newBad() == all.newAll() && all.newAll() >= 2L * leastExpected;
+    boolean servesNothing = all.newBad() == all.newAll() && all.newAll() >= 2L * minExpected;
     return missing.isEmpty() && servesNothing && unserved.size() > 1
         ? List.of(new Finding(ALL, "%s of %s got 404".formatted(all.oldBad(), all.oldAll()), after))
         : missing;
@@ -333,11 +342,12 @@ final class Comparison {
    * Finds code that holds an event loop much more in the new version. The latency can miss that,
    * because the JVM does not see the requests that wait meanwhile.
    */
-  private Optional<Finding> heldLoop(int fewest) {
+  private Optional<Finding> heldLoop(int minHolds) {
     double before = share(old.holds().stream().mapToLong(Hold::millis).sum(), old);
     return fresh.holds().stream()
-        .filter(hold -> hold.count() >= fewest && !accepted.covers(EVENT_LOOP, Kind.LATENCY))
-        .filter(hold -> share(hold.millis(), fresh) >= Math.max(HELD_SHARE, HELD_FACTOR * before))
+        .filter(hold -> hold.count() >= minHolds && !accepted.covers(EVENT_LOOP, Kind.LATENCY))
+        .filter(
+            hold -> share(hold.millis(), fresh) >= Math.max(MIN_HELD_SHARE, HELD_FACTOR * before))
         .max(Comparator.comparingLong(Hold::millis))
         .map(
             hold ->

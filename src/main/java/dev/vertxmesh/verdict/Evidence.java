@@ -15,8 +15,8 @@ import java.util.stream.Stream;
  *
  * @param millis how long the replicas were observed, summed over them
  * @param exceptions grouped by type and frame
- * @param holds the code that has held an event loop for 100 ms or more
- * @param unread how often clients sent something that could not be read; empty if they never did
+ * @param holds the code locations that have blocked an event loop for 100 ms or more
+ * @param unread how often client traffic could not be parsed; empty for zero
  * @param firsts the first request of each connection for each route, and under {@link #ALL} the
  *     first request of each connection overall; empty if the replicas do not distinguish
  *     connections
@@ -31,19 +31,19 @@ public record Evidence(
 
   public static final Evidence NONE = new Evidence(0, List.of(), List.of(), List.of());
 
-  /** What {@link Route#name} begins with for an event-bus address. */
+  /** The prefix of {@link Route#name} for an event-bus address. */
   public static final String ADDRESS = "address ";
 
   /** After waiting this long for a response, a request is {@link Route#overdue}. */
   public static final long OVERDUE_MICROS = 1_000_000;
 
-  /** The name of the requests that matched no route. */
+  /** The route name for requests that matched no route. */
   public static final String NOT_FOUND = "(not found)";
 
-  /** The name of the requests for a static file that does not exist. */
+  /** The route name for requests for a missing static file. */
   public static final String FILE_NOT_FOUND = "(file not found)";
 
-  /** The name of all routes and addresses together. */
+  /** The route name for the total of all routes and addresses. */
   public static final String ALL = "(all requests)";
 
   /** After waiting this long for a response, a request is {@link Route#stalled}. */
@@ -56,16 +56,18 @@ public record Evidence(
    * The requests of one route or address. Each is counted once, when its outcome is known.
    *
    * @param name {@code GET /items/:id}, or {@code address orders.new}
-   * @param requests all of them, whatever their outcome
+   * @param requests the total count, whatever the outcome
    * @param failed answered with 5xx or a failed reply, or their consumer threw
    * @param rejected answered with 4xx
    * @param dropped their connection or stream was closed before the response began
-   * @param unanswered given up without a response after 10 seconds or more
-   * @param latency until the response began; for those without one, until they were counted
-   * @param overdue how many were seen waiting for a second; they are not in {@code requests} yet
+   * @param unanswered abandoned without a response after 10 seconds or more
+   * @param latency the time until the response began or, without a response, until the request was
+   *     counted
+   * @param overdue requests that were still pending after one second; they are not in {@code
+   *     requests} yet
    * @param declared true if the name is a template of the application, rather than a client's path
    * @param denied how many of the rejected ones got 401 or 403; empty for none
-   * @param stalled how many were seen waiting for 10 seconds; empty for none
+   * @param stalled requests that were still pending after 10 seconds; empty for none
    * @param warmUp the mean latency of a replica's first 8, 16, 32 and so on requests, in
    *     microseconds
    */
@@ -89,7 +91,7 @@ public record Evidence(
       warmUp = warmUp.filter(means -> !means.isEmpty()).map(List::copyOf);
     }
 
-    /** A route that is not known to be declared. */
+    /** Creates a route whose name is not known to be a route template. */
     public Route(
         String name,
         long requests,
@@ -179,7 +181,7 @@ public record Evidence(
       return sum;
     }
 
-    /** Whether it has neither a request with an outcome, nor one that waits. */
+    /** Whether the route has no completed and no overdue or stalled requests. */
     public boolean isIdle() {
       return requests <= 0 && overdue <= 0 && stalled.isEmpty();
     }
@@ -206,12 +208,12 @@ public record Evidence(
    *
    * @param type the name of the class
    * @param frame the application's top frame, as in {@code Cart.total(Cart.java:88)}
-   * @param message of the latest one, shortened
-   * @param route the name of the latest route or address that it failed; empty if none is known
+   * @param message the shortened message of the latest exception
+   * @param route the route or address on which it was last thrown; empty if none is known
    */
   public record Thrown(String type, String frame, String message, String route, long count) {
 
-    /** As in {@code NullPointerException at Cart.total(Cart.java:88)}. */
+    /** Returns a summary such as {@code NullPointerException at Cart.total(Cart.java:88)}. */
     public String summary() {
       return type.substring(type.lastIndexOf('.') + 1) + (frame.isEmpty() ? "" : " at " + frame);
     }
@@ -222,7 +224,7 @@ public record Evidence(
   }
 
   /**
-   * How often and for how long the code at one place has held an event loop.
+   * How often and for how long one code location has blocked an event loop.
    *
    * @param frame the application's top frame
    * @param millis the total duration
@@ -246,7 +248,7 @@ public record Evidence(
     unread = unread.filter(count -> count > 0);
   }
 
-  /** The evidence of replicas whose traffic was all read. */
+  /** Creates evidence without unparsed traffic and without per-connection statistics. */
   public Evidence(long millis, List<Route> routes, List<Thrown> exceptions, List<Hold> holds) {
     this(millis, routes, exceptions, holds, Optional.empty(), Optional.empty());
   }
@@ -272,7 +274,7 @@ public record Evidence(
     return new Evidence(millis, routes, exceptions, holds);
   }
 
-  /** Whether the requests of that name have found a route or an address. */
+  /** Whether the name denotes a real route or address, rather than a not-found category. */
   static boolean isRoute(String name) {
     return !name.equals(NOT_FOUND) && !name.equals(FILE_NOT_FOUND);
   }
@@ -305,12 +307,12 @@ public record Evidence(
         firsts.map(renamed));
   }
 
-  /** The evidence of both together. */
+  /** Returns the sum of this evidence and {@code other}. */
   public Evidence plus(Evidence other) {
     return combine(other, 1);
   }
 
-  /** What the same replica has added since {@code earlier}. */
+  /** Returns the difference from an {@code earlier} sample of the same replica. */
   public Evidence since(Evidence earlier) {
     return combine(earlier, -1);
   }

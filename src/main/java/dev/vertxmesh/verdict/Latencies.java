@@ -52,7 +52,7 @@ public record Latencies(List<Long> micros, List<Long> counts) {
     return sum;
   }
 
-  /** The microseconds that {@code share} of the values do not exceed; 0 if there are none. */
+  /** Returns the latency at quantile {@code share} in microseconds; 0 for an empty histogram. */
   public long quantile(double share) {
     double missing = share * total();
     for (int bucket = 0; bucket < micros.size(); bucket++) {

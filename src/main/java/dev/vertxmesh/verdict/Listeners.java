@@ -28,8 +28,8 @@ final class Listeners {
   private Listeners() {}
 
   /**
-   * Returns what the old version listens on and the new one does not. A port that has only changed
-   * its number may be ephemeral, so it counts only if no request reaches the new version.
+   * Returns the ports and addresses on which only the old version listens. A port that has only
+   * changed its number may be ephemeral, so it counts only if no request reaches the new version.
    *
    * @param unreached whether the old version has HTTP requests, and the new one none
    */
@@ -40,7 +40,7 @@ final class Listeners {
     }
     Optional<String> refusal = bindFailure(fresh);
     String notOpen = "not open" + refusal.map(why -> ": " + why).orElse("");
-    if (unreached || fewest(fresh) < fewest(old)) {
+    if (unreached || minPortCount(fresh) < minPortCount(old)) {
       lost(old, fresh, Sample::ports)
           .forEach(port -> findings.add(new Finding("port " + port, "open", notOpen)));
     }
@@ -48,7 +48,7 @@ final class Listeners {
     if (refusal.isPresent()
         && findings.isEmpty()
         && bindFailure(old).isEmpty()
-        && fewest(fresh) <= fewest(old)) {
+        && minPortCount(fresh) <= minPortCount(old)) {
       Matcher port = PORT.matcher(refusal.get());
       findings.add(new Finding(port.find() ? "port " + port.group(1) : "ports", "-", notOpen));
     }
@@ -68,11 +68,11 @@ final class Listeners {
         .findFirst();
   }
 
-  private static int fewest(List<Sample> samples) {
+  private static int minPortCount(List<Sample> samples) {
     return samples.stream().mapToInt(sample -> sample.ports().size()).min().orElseThrow();
   }
 
-  /** What every old replica has, and no new one. */
+  /** Returns the ports or addresses that all old replicas have and all new ones lack. */
   private static <T> Stream<T> lost(
       List<Sample> old, List<Sample> fresh, Function<Sample, List<T>> listening) {
     return listening.apply(old.get(0)).stream()

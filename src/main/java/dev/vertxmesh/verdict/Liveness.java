@@ -13,8 +13,8 @@ import java.util.function.ToLongFunction;
  */
 public final class Liveness {
 
-  private static final long FAILING_FOR = 8_000;
-  private static final long FULL_FOR = 15_000;
+  private static final long HEALTH_FAILURE_TIMEOUT = 8_000;
+  private static final long FULL_HEAP_TIMEOUT = 15_000;
 
   /** The usage ratio at which a heap counts as full. */
   public static final double FULL = 0.9;
@@ -36,7 +36,7 @@ public final class Liveness {
   private boolean irreplaceable;
   private int healthy;
   private Optional<Long> outageSince = Optional.empty();
-  private long troubledAt;
+  private long lastUnhealthyAt;
   private long notBefore = Long.MIN_VALUE;
   private long backoff = FIRST_BACKOFF;
 
@@ -62,33 +62,33 @@ public final class Liveness {
     irreplaceable = value;
   }
 
-  /** Takes the samples of those of the {@code running} replicas that have answered. */
+  /** Records one round of samples. A {@code running} replica that did not answer has no sample. */
   public void observe(List<String> running, List<Sample> samples, long now) {
     failingSince.keySet().retainAll(running);
     fullSince.keySet().retainAll(running);
     unhealthy.keySet().retainAll(running);
     healthy = 0;
-    int troubled = 0;
+    int failingCount = 0;
     for (Sample sample : samples) {
       problem(sample, now)
           .ifPresentOrElse(
               why -> unhealthy.put(sample.replica(), why),
               () -> unhealthy.remove(sample.replica()));
       if (sample.unhealthy().isPresent() || unhealthy.containsKey(sample.replica())) {
-        troubled++;
+        failingCount++;
       } else {
         healthy++;
       }
     }
     boolean spared = irreplaceable && samples.stream().anyMatch(this::failsOnlyItsHealthPath);
-    boolean outage = spared || (troubled > 1 && troubled > healthy);
+    boolean outage = spared || (failingCount > 1 && failingCount > healthy);
     if (spared
         && periods.next(samples).routes().stream().anyMatch(route -> route.successes() > 0)) {
       outageSince = Optional.of(now);
     }
     outageSince = outage ? outageSince.or(() -> Optional.of(now)) : Optional.empty();
-    troubledAt = unhealthy.isEmpty() ? troubledAt : now;
-    backoff = now - troubledAt >= MAX_BACKOFF ? FIRST_BACKOFF : backoff;
+    lastUnhealthyAt = unhealthy.isEmpty() ? lastUnhealthyAt : now;
+    backoff = now - lastUnhealthyAt >= MAX_BACKOFF ? FIRST_BACKOFF : backoff;
   }
 
   private boolean failsOnlyItsHealthPath(Sample sample) {
@@ -101,20 +101,21 @@ public final class Liveness {
   }
 
   private Optional<String> problem(Sample sample, long now) {
-    long failing = lasted(failingSince, sample, sample.unhealthy().isPresent(), now);
-    long full = lasted(fullSince, sample, sample.heap() >= FULL, now);
+    long failing = conditionDuration(failingSince, sample, sample.unhealthy().isPresent(), now);
+    long full = conditionDuration(fullSince, sample, sample.heap() >= FULL, now);
     if (isBlocked(sample)) {
       return Optional.of("an event loop is blocked");
     }
-    if (full >= FULL_FOR) {
+    if (full >= FULL_HEAP_TIMEOUT) {
       return Optional.of(
           "its heap stays %s %% full after garbage collection: look for a leak, or raise --memory"
               .formatted(Math.round(100 * sample.heap())));
     }
-    return sample.unhealthy().filter(why -> failing >= FAILING_FOR);
+    return sample.unhealthy().filter(why -> failing >= HEALTH_FAILURE_TIMEOUT);
   }
 
-  private static long lasted(Map<String, Long> since, Sample sample, boolean holds, long now) {
+  private static long conditionDuration(
+      Map<String, Long> since, Sample sample, boolean holds, long now) {
     if (!holds) {
       since.remove(sample.replica());
       return 0;
@@ -135,7 +136,7 @@ public final class Liveness {
     return outageSince.isPresent();
   }
 
-  /** The replica to replace now. Each one that is returned doubles the pause before the next. */
+  /** Returns the replica to replace now, if any. Each replacement doubles the back-off. */
   public Optional<Replacement> next(long now) {
     if (unhealthy.isEmpty()
         || now < notBefore

@@ -18,7 +18,7 @@ public final class Regression {
   private static final int PERIODS = 15;
 
   /** A route without history is presumed to have had this many successful requests. */
-  private static final int PRESUMED = 50;
+  private static final int PRESUMED_REQUESTS = 50;
 
   private final Accepted accepted;
   private final Periods periods = new Periods();
@@ -34,7 +34,7 @@ public final class Regression {
     this.reference = reference;
   }
 
-  /** Takes samples of the replicas, and returns how they have become worse. */
+  /** Records samples of the replicas, and returns the regression that they show, if any. */
   public Optional<Finding> observe(List<Sample> samples) {
     List<Sample> healthy = samples.stream().filter(one -> one.unhealthy().isEmpty()).toList();
     if (2 * healthy.size() < samples.size()) {
@@ -61,7 +61,7 @@ public final class Regression {
         period.routes().stream()
             .filter(route -> Evidence.isRoute(route.name()))
             .filter(route -> !known.contains(route.name()))
-            .map(route -> new Route(route.name(), PRESUMED, 0, 0, 0, 0, Latencies.NONE, 0))
+            .map(route -> new Route(route.name(), PRESUMED_REQUESTS, 0, 0, 0, 0, Latencies.NONE, 0))
             .toList();
     return new Evidence(0, routes, List.of(), List.of());
   }

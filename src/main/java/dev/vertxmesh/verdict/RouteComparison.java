@@ -24,7 +24,10 @@ final class RouteComparison {
   private static final long MARGIN_MICROS = 50_000;
   private static final double P90 = 0.9;
 
-  /** A new replica may be this many times slower than an old one was after as many requests. */
+  /**
+   * During its warm-up, a new replica may be this many times slower than an old replica was at the
+   * same request count.
+   */
   private static final int COLD_FACTOR = 2;
 
   /**
@@ -41,11 +44,14 @@ final class RouteComparison {
   private Trend latencyTrend = new Trend();
   private Trend denialTrend = new Trend();
   private long repeatedDenials;
-  private boolean coldAsBefore;
+  private boolean matchesOldWarmUp;
   private Route old;
   private Route fresh;
 
-  /** What the old and the new version have served of one route in one period. */
+  /**
+   * One route's traffic in one period, in the old ({@code before}) and the new version ({@code
+   * after}).
+   */
   record Pair(Route before, Route after) {
 
     Counts errors() {
@@ -71,7 +77,7 @@ final class RouteComparison {
     }
   }
 
-  /** What one period adds to the tests of all routes together. */
+  /** This route's contribution to the overall tests for one period. */
   record Share(Counts errors, Counts slow, Totals latency) {
 
     static final Share NONE = new Share(Counts.NONE, Counts.NONE, Totals.NONE);
@@ -88,17 +94,19 @@ final class RouteComparison {
     compared.removeIf(kind -> accepted.covers(name, kind));
   }
 
-  /** Adds the requests of one period, and those of them that were the first of a connection. */
-  Share add(Pair requests, Pair firsts, WarmUp warmUp, double fair) {
+  /**
+   * Adds the requests of one period. {@code firsts} has only the first request of each connection.
+   */
+  Share add(Pair requests, Pair firsts, WarmUp warmUp, double newReplicaShare) {
     Counts bad = Counts.NONE;
     if (compares(Kind.ERRORS)) {
       bad = requests.errors();
-      errors.add(bad, firsts.errors(), fair);
+      errors.add(bad, firsts.errors(), newReplicaShare);
     }
     if (compares(Kind.REJECTIONS)) {
       Counts denied = requests.rejected(true);
-      rejections.add(requests.rejected(false), firsts.rejected(false), fair);
-      denials.add(denied, firsts.rejected(true), fair);
+      rejections.add(requests.rejected(false), firsts.rejected(false), newReplicaShare);
+      denials.add(denied, firsts.rejected(true), newReplicaShare);
       denialTrend.add(new Totals(denied.newAll(), denied.newBad(), denied.newBad()));
       repeatedDenials += denied.newBad() - firsts.rejected(true).newBad();
     }
@@ -107,13 +115,13 @@ final class RouteComparison {
     if (compares(Kind.LATENCY) && old.latency().total() > 0) {
       long limit = slowFrom(old, warmUp);
       late = requests.slowerThan(limit);
-      slow.add(late, firsts.slowerThan(limit), fair);
+      slow.add(late, firsts.slowerThan(limit), newReplicaShare);
       latency = latency(requests.after(), slowFrom(old, WarmUp.NONE));
       latencyTrend.add(latency);
     }
     old = old.plus(requests.before(), 1);
     fresh = fresh.plus(requests.after(), 1);
-    coldAsBefore = warmUp.limit() > 0 && followsOldWarmUp();
+    matchesOldWarmUp = warmUp.limit() > 0 && followsOldWarmUp();
     return new Share(bad, late, latency);
   }
 
@@ -122,7 +130,7 @@ final class RouteComparison {
   }
 
   /**
-   * Decides whether latency and denials count now.
+   * Decides whether latency and denials currently count against the new version.
    *
    * @param cold whether any route is warming up as the old version did; a rare route may share its
    *     cache
@@ -132,7 +140,9 @@ final class RouteComparison {
     boolean steady = latencyTrend.isSteady();
     slow.standing(
         warmUp.judge(
-            latencyTrend.hasPassed(slow.tolerated()), coldAsBefore || (cold && !steady), steady));
+            latencyTrend.hasPassed(slow.tolerated()),
+            matchesOldWarmUp || (cold && !steady),
+            steady));
     boolean lockedOut =
         denialTrend.isAllBad()
             && (repeatedDenials >= REPEATED_DENIALS || denialTrend.total().all() >= Trend.MANY);
@@ -153,11 +163,11 @@ final class RouteComparison {
 
   /** Whether the new version is slow, but not much slower than the old one was at its own start. */
   boolean isColdAsBefore() {
-    return coldAsBefore && latencyTrend.total().bad() > (1 - P90) * latencyTrend.total().all();
+    return matchesOldWarmUp && latencyTrend.total().bad() > (1 - P90) * latencyTrend.total().all();
   }
 
-  boolean isSlowerThanEver() {
-    return !coldAsBefore && 2 * latencyTrend.total().bad() > latencyTrend.total().all();
+  boolean isSlowBeyondWarmUp() {
+    return !matchesOldWarmUp && 2 * latencyTrend.total().bad() > latencyTrend.total().all();
   }
 
   private boolean followsOldWarmUp() {
@@ -168,11 +178,12 @@ final class RouteComparison {
       step++;
     }
     // Quick requests finish first, so a later mean may be the higher one.
-    long then = Collections.max(means.subList(step, means.size()));
-    return served.mean() <= COLD_FACTOR * then && then > COLD_FACTOR * old.latency().quantile(0.5);
+    long oldWarmUpMean = Collections.max(means.subList(step, means.size()));
+    return served.mean() <= COLD_FACTOR * oldWarmUpMean
+        && oldWarmUpMean > COLD_FACTOR * old.latency().quantile(0.5);
   }
 
-  /** The latency from which a request is slow, in microseconds. */
+  /** Returns the latency threshold for a slow request, in microseconds. */
   static long slowFrom(Route old, WarmUp warmUp) {
     // A control replica that has just started has finished only its quick requests.
     long open = old.overdue() - old.latency().above(Evidence.OVERDUE_MICROS);
@@ -218,8 +229,8 @@ final class RouteComparison {
   }
 
   /**
-   * Describes the first symptom that is worse, if any. {@code exception} is what the new version
-   * throws on this route, or empty.
+   * Describes the first symptom that is worse, if any. {@code exception} describes the new
+   * version's exception on this route, and may be empty.
    */
   Optional<Finding> finding(Predicate<Symptom> isWorse, String exception) {
     if (isWorse.test(errors)) {

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one replica reports at one time.
+ * A snapshot of one replica's health and traffic.
  *
  * @param replica names the instance
  * @param addresses the addresses of the cluster's event bus that it consumes

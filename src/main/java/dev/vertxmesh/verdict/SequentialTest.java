@@ -18,7 +18,7 @@ final class SequentialTest {
   /** The alternative hypotheses: the factors by which the odds of a bad request may have risen. */
   private static final double[] ODDS_RATIOS = {2, 5, 30, 1_000};
 
-  private static final int SMALLEST_BLOCK = 8;
+  private static final int MIN_BLOCK_SIZE = 8;
 
   /**
    * The maximum number of one version's requests that wait to be matched. Older ones are no longer
@@ -30,12 +30,12 @@ final class SequentialTest {
    * The limit of one block's likelihood ratio. Replicas are sampled some milliseconds apart, which
    * can make a single block misleadingly strong.
    */
-  private static final double STRONGEST_BLOCK = 500;
+  private static final double MAX_BLOCK_RATIO = 500;
 
-  private static final double LIKELY = 20;
+  private static final double LIKELY_EVIDENCE = 20;
 
   /** The limit of the evidence, which keeps it finite after a long run of bad blocks. */
-  private static final double CERTAIN = 1e100;
+  private static final double MAX_EVIDENCE = 1e100;
 
   private final double tolerance;
   private final int persistence;
@@ -71,22 +71,22 @@ final class SequentialTest {
   /**
    * Creates a test without data.
    *
-   * @param tolerance the {@linkplain Counts#excess excess} from which a difference matters
-   * @param persistence in how many blocks it must have been seen
+   * @param tolerance the smallest {@linkplain Counts#excess excess} that matters
+   * @param persistence the number of blocks that must show that excess
    */
   SequentialTest(double tolerance, int persistence) {
     this.tolerance = tolerance;
     this.persistence = persistence;
   }
 
-  /** Adds what both versions have served in one period. */
+  /** Adds the request counts of one period. */
   void add(Counts period) {
     total = total.plus(period);
     if (!open.hasBoth() && open.oldAll + open.newAll > MAX_UNMATCHED) {
       open = Counts.NONE;
     }
     open = open.plus(period);
-    if (open.hasBoth() && open.oldAll + open.newAll >= SMALLEST_BLOCK) {
+    if (open.hasBoth() && open.oldAll + open.newAll >= MIN_BLOCK_SIZE) {
       for (int index = 0; index < evidence.length; index++) {
         evidence[index] = withOpenBlock(index);
       }
@@ -100,7 +100,7 @@ final class SequentialTest {
     return total;
   }
 
-  /** Whether the new version is worse, at that probability of a false alarm. */
+  /** Whether the new version is worse, at the given false-alarm probability. */
   boolean isWorse(double falseAlarms) {
     return total.excess() >= tolerance
         && worseBlocks >= persistence
@@ -117,7 +117,7 @@ final class SequentialTest {
    * version is worse.
    */
   boolean isLikelyWorse() {
-    return total.excess() >= tolerance && provisional() > LIKELY;
+    return total.excess() >= tolerance && provisional() > LIKELY_EVIDENCE;
   }
 
   private double provisional() {
@@ -134,9 +134,9 @@ final class SequentialTest {
    * any block, so the initial weight of 1 is spread over all blocks.
    */
   private double withOpenBlock(int index) {
-    double stake = 1.0 / ((blocks + 1.0) * (blocks + 2.0));
-    double ratio = Math.min(STRONGEST_BLOCK, likelihoodRatio(open, ODDS_RATIOS[index]));
-    return Math.min(CERTAIN, (evidence[index] + stake) * ratio);
+    double priorWeight = 1.0 / ((blocks + 1.0) * (blocks + 2.0));
+    double ratio = Math.min(MAX_BLOCK_RATIO, likelihoodRatio(open, ODDS_RATIOS[index]));
+    return Math.min(MAX_EVIDENCE, (evidence[index] + priorWeight) * ratio);
   }
 
   /**
@@ -145,16 +145,16 @@ final class SequentialTest {
    */
   private static double likelihoodRatio(Counts block, double odds) {
     long bad = block.oldBad + block.newBad;
-    long fewest = Math.max(0, bad - block.oldAll);
+    long minNewBad = Math.max(0, bad - block.oldAll);
     long most = Math.min(bad, block.newAll);
-    if (fewest == most) {
+    if (minNewBad == most) {
       return 1;
     }
     double logOdds = Math.log(odds);
     double logTerm = 0;
     double central = 0;
-    double noncentral = (fewest - block.newBad) * logOdds;
-    for (long k = fewest; k < most; k++) {
+    double noncentral = (minNewBad - block.newBad) * logOdds;
+    for (long k = minNewBad; k < most; k++) {
       logTerm +=
           Math.log((double) (block.newAll - k) * (bad - k))
               - Math.log((k + 1.0) * (block.oldAll - bad + k + 1));

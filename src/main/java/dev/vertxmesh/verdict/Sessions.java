@@ -10,15 +10,15 @@ import java.util.Map;
  */
 final class Sessions {
 
-  private static final int FEWEST = 3;
-  private static final double MORE_DENIALS = 1.5;
+  private static final int MIN_COUNT = 3;
+  private static final double DENIAL_FACTOR = 1.5;
 
   /** At least this share of the additional denials is followed by a login. */
-  private static final double LOGINS = 0.25;
+  private static final double MIN_LOGIN_SHARE = 0.25;
 
   private static final int STANDARD_DEVIATIONS = 2;
 
-  private final Usage usual = new Usage();
+  private final Usage baseline = new Usage();
   private final Usage fresh = new Usage();
 
   private static final class Usage {
@@ -36,32 +36,33 @@ final class Sessions {
   }
 
   void begin(Evidence reference) {
-    usual.add(reference);
+    baseline.add(reference);
   }
 
   void add(Evidence before, Evidence after) {
-    usual.add(before);
+    baseline.add(before);
     fresh.add(after);
   }
 
   /** Whether the new version denies more requests than usual. */
   boolean areLost() {
-    return fresh.denied >= FEWEST && fresh.denied > MORE_DENIALS * expected(usual.denied);
+    return fresh.denied >= MIN_COUNT && fresh.denied > DENIAL_FACTOR * expected(baseline.denied);
   }
 
   /** Whether the clients that were denied seem to log in again. */
   boolean areRenewed() {
-    double needed = Math.max(FEWEST, LOGINS * (fresh.denied - expected(usual.denied)));
+    double needed =
+        Math.max(MIN_COUNT, MIN_LOGIN_SHARE * (fresh.denied - expected(baseline.denied)));
     return fresh.denied > 0
         && fresh.successes.keySet().stream().anyMatch(route -> surplus(route) >= needed);
   }
 
   private double surplus(String route) {
-    double expected = expected(usual.successes.getOrDefault(route, 0L));
+    double expected = expected(baseline.successes.getOrDefault(route, 0L));
     return fresh.successes.get(route) - expected - STANDARD_DEVIATIONS * Math.sqrt(expected);
   }
 
   private double expected(long usualCount) {
-    return (double) usualCount * fresh.requests / Math.max(1, usual.requests);
+    return (double) usualCount * fresh.requests / Math.max(1, baseline.requests);
   }
 }

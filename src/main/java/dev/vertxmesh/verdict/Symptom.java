@@ -20,7 +20,7 @@ final class Symptom {
     PASSED
   }
 
-  private static final int PERSISTENCE_OF_PROOF = 2;
+  private static final int CONNECTION_TEST_PERSISTENCE = 2;
   private static final double STANDARD_DEVIATIONS = 2.5;
 
   private final double tolerance;
@@ -29,7 +29,7 @@ final class Symptom {
   private SequentialTest connections;
   private Standing standing = Standing.COUNTS;
 
-  /** How many more bad connections the new version has than its share, and the variance of that. */
+  /** The new version's bad connections in excess of its expected share; its variance follows. */
   private double surplus;
 
   private double variance;
@@ -45,16 +45,18 @@ final class Symptom {
     surplus = 0;
     variance = 0;
     requests = new SequentialTest(tolerance, persistence);
-    connections = new SequentialTest(tolerance, PERSISTENCE_OF_PROOF);
+    connections = new SequentialTest(tolerance, CONNECTION_TEST_PERSISTENCE);
   }
 
-  /** Adds one period, in which the new version had the share {@code fair} of the replicas. */
-  void add(Counts served, Counts firsts, double fair) {
+  /**
+   * Adds one period. {@code newReplicaShare} is the fraction of replicas that ran the new version.
+   */
+  void add(Counts served, Counts firsts, double newReplicaShare) {
     requests.add(served);
     connections.add(firsts);
     long bad = firsts.oldBad() + firsts.newBad();
-    surplus += firsts.newBad() - fair * bad;
-    variance += fair * (1 - fair) * bad;
+    surplus += firsts.newBad() - newReplicaShare * bad;
+    variance += newReplicaShare * (1 - newReplicaShare) * bad;
   }
 
   void standing(Standing next) {
@@ -62,7 +64,7 @@ final class Symptom {
   }
 
   /**
-   * Discards the counts of a symptom that was put down to warm-up, so that they do not count
+   * Discards the counts of a symptom that was attributed to warm-up, so that they do not count
    * against the next replica.
    */
   void onNewReplica() {

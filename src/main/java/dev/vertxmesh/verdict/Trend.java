@@ -13,13 +13,13 @@ final class Trend {
    * How many requests suffice to judge the trend if nearly all of them are bad. Otherwise it takes
    * {@link #MANY}.
    */
-  private static final int FEW = 16;
+  private static final int MIN_REQUESTS = 16;
 
   static final int MANY = 100;
 
   private static final double NEARLY_ALL = 0.95;
-  private static final double FALLING = 0.9;
-  private static final double FALLING_EVENLY = 0.94;
+  private static final double FALLING_RATIO = 0.9;
+  private static final double STEADY_RATIO = 0.94;
   private static final int MIN_PERIODS = 8;
 
   /** The totals after each period with requests. */
@@ -57,7 +57,7 @@ final class Trend {
    * minimum count.
    */
   private Totals latest(double part) {
-    long wanted = Math.max(FEW / 2, Math.round(part * total().all));
+    long wanted = Math.max(MIN_REQUESTS / 2, Math.round(part * total().all));
     int from = history.size() - 1;
     while (from > 0 && total().all - history.get(from).all < wanted) {
       from--;
@@ -76,11 +76,11 @@ final class Trend {
 
   boolean isFalling() {
     Totals late = latest(0.5);
-    return late.mean() < FALLING * total().plus(late, -1).mean();
+    return late.mean() < FALLING_RATIO * total().plus(late, -1).mean();
   }
 
   boolean isAllBad() {
-    return total().all >= FEW && total().bad >= NEARLY_ALL * total().all;
+    return total().all >= MIN_REQUESTS && total().bad >= NEARLY_ALL * total().all;
   }
 
   /** Whether there are enough requests to say that the cost is not falling. */
@@ -91,6 +91,6 @@ final class Trend {
     // The very first requests are slower in any version.
     Totals late = latest(0.4);
     return history.size() > MIN_PERIODS
-        && late.mean() >= FALLING_EVENLY * latest(0.8).plus(late, -1).mean();
+        && late.mean() >= STEADY_RATIO * latest(0.8).plus(late, -1).mean();
   }
 }

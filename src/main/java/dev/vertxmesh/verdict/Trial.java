@@ -29,26 +29,26 @@ public final class Trial {
   /**
    * The factors by which a trial may exceed its minimum while it lacks requests or has a suspicion.
    */
-  private static final int WAIT_FOR_TRAFFIC = 2;
+  private static final int TRAFFIC_WAIT_FACTOR = 2;
 
-  private static final int WAIT_FOR_PROOF = 12;
+  private static final int PROOF_WAIT_FACTOR = 12;
   private static final long MAX_EXTENSION = 60_000;
 
-  /** How long a further replica of a proven version is on trial at least. */
-  private static final long BRIEF = 1_000;
+  /** The minimum trial duration for further replicas of a proven version. */
+  private static final long SHORT_TRIAL_MILLIS = 1_000;
 
   /**
    * How long only the new version must fail its health path to count as worse. Replicas are not
    * probed at the same moment, so a short difference proves nothing.
    */
-  private static final long UNHEALTHY_FOR = 3_000;
+  private static final long MIN_UNHEALTHY_MILLIS = 3_000;
 
   private static final long BALANCE_INTERVAL = 500;
 
-  /** The part of its fair share of the requests that each version should have at least. */
-  private static final double NEW_SHARE = 0.6;
+  /** The minimum fraction of its expected request share that each version should receive. */
+  private static final double MIN_NEW_SHARE = 0.6;
 
-  private static final double OLD_SHARE = 0.3;
+  private static final double MIN_OLD_SHARE = 0.3;
 
   /** The share of its connections that a version sheds at first. */
   private static final double INITIAL_SHED_SHARE = 0.15;
@@ -82,8 +82,8 @@ public final class Trial {
   private long newRequests;
   private long recentConnections;
   private long unread;
-  private double pressure = INITIAL_SHED_SHARE;
-  private Optional<Long> warmingAt = Optional.empty();
+  private double shedShare = INITIAL_SHED_SHARE;
+  private Optional<Long> lastWarmingUpAt = Optional.empty();
   private boolean hasPassed;
 
   /** The share of their connections that the replicas of each version are to close. */
@@ -107,7 +107,7 @@ public final class Trial {
     this.comparison = new Comparison(accepted);
   }
 
-  /** Takes samples of both versions that were asked for at the same time. */
+  /** Records simultaneous samples of both versions, and returns the connection shares to close. */
   public Shed observe(List<Sample> oldSamples, List<Sample> newSamples, long time) {
     old = oldSamples;
     fresh = newSamples;
@@ -130,8 +130,8 @@ public final class Trial {
         before,
         after,
         new WarmUp(now - youngest, warmUp.orElse(WARM_UP), warmUp.isPresent()),
-        fairShare());
-    warmingAt = comparison.isWarmingUp() ? Optional.of(now) : warmingAt;
+        newReplicaShare());
+    lastWarmingUpAt = comparison.isWarmingUp() ? Optional.of(now) : lastWarmingUpAt;
     unread += before.unread().orElse(0L) + after.unread().orElse(0L);
     recentConnections += before.connections() + after.connections();
     boolean onlyNew = Periods.unhealthy(fresh).isPresent() && Periods.unhealthy(old).isEmpty();
@@ -161,30 +161,33 @@ public final class Trial {
           suspect
               ? recentConnections < (harmful ? WANTED_IF_HARMFUL : WANTED_CONNECTIONS)
               : recentNew == 0 && recentOld > 0;
-      pressure = lacking ? Math.min(1, 2 * pressure) : Math.max(INITIAL_SHED_SHARE, pressure / 2);
+      shedShare =
+          lacking ? Math.min(1, 2 * shedShare) : Math.max(INITIAL_SHED_SHARE, shedShare / 2);
       balancedAt = now;
       recentOld = 0;
       recentNew = 0;
       recentConnections = 0;
     }
-    return suspect ? new Shed(pressure, harmful ? 1 : pressure) : shed;
+    return suspect ? new Shed(shedShare, harmful ? 1 : shedShare) : shed;
   }
 
   /** The probability that a new connection reaches the new version. */
-  private double fairShare() {
+  private double newReplicaShare() {
     return (double) fresh.size() / Math.max(1, old.size() + fresh.size());
   }
 
   private Shed towardsFairShares() {
-    double fair = fairShare();
+    double expectedShare = newReplicaShare();
     long all = recentOld + recentNew;
-    if (recentNew < NEW_SHARE * fair * all) {
-      return new Shed(recentNew == 0 ? pressure : INITIAL_SHED_SHARE, 0);
+    if (recentNew < MIN_NEW_SHARE * expectedShare * all) {
+      return new Shed(recentNew == 0 ? shedShare : INITIAL_SHED_SHARE, 0);
     }
-    return recentOld < OLD_SHARE * (1 - fair) * all ? new Shed(0, INITIAL_SHED_SHARE) : Shed.NONE;
+    return recentOld < MIN_OLD_SHARE * (1 - expectedShare) * all
+        ? new Shed(0, INITIAL_SHED_SHARE)
+        : Shed.NONE;
   }
 
-  /** What the old version had served when the trial began. */
+  /** The old version's traffic totals at the start of the trial. */
   public Evidence reference() {
     return reference.orElse(Evidence.NONE);
   }
@@ -204,7 +207,7 @@ public final class Trial {
    * notice.
    */
   public boolean isProven() {
-    return hasPassed && warmingAt.isEmpty();
+    return hasPassed && lastWarmingUpAt.isEmpty();
   }
 
   /**
@@ -212,12 +215,12 @@ public final class Trial {
    * requests extends its trial as far as a full one.
    */
   public Optional<Verdict> earlyVerdict(long elapsed, long minimum) {
-    return decide(elapsed, isProven() ? BRIEF : minimum, minimum);
+    return decide(elapsed, isProven() ? SHORT_TRIAL_MILLIS : minimum, minimum);
   }
 
   private Optional<Verdict> decide(long elapsed, long earliest, long minimum) {
     List<Finding> findings = new ArrayList<>(comparison.findings());
-    if (unhealthySince.filter(since -> now - since >= UNHEALTHY_FOR).isPresent()) {
+    if (unhealthySince.filter(since -> now - since >= MIN_UNHEALTHY_MILLIS).isPresent()) {
       findings.add(
           new Finding(Verdict.HEALTH_PATH, "passes", Periods.unhealthy(fresh).orElseThrow()));
     }
@@ -227,7 +230,7 @@ public final class Trial {
             .filter(finding -> !accepted.covers(finding.subject()))
             .toList();
     // A server may open some time after the application is ready.
-    boolean waited = elapsed >= extended(minimum, WAIT_FOR_TRAFFIC);
+    boolean waited = elapsed >= extended(minimum, TRAFFIC_WAIT_FACTOR);
     if (waited) {
       findings.addAll(missing);
     }
@@ -241,7 +244,7 @@ public final class Trial {
     if (elapsed < earliest
         || unhealthySince.isPresent()
         || (!waited && (lacksTraffic || !missing.isEmpty()))
-        || needsMoreTime(elapsed, extended(minimum, WAIT_FOR_PROOF))) {
+        || needsMoreTime(elapsed, extended(minimum, PROOF_WAIT_FACTOR))) {
       return Optional.empty();
     }
     hasPassed = true;
@@ -254,7 +257,7 @@ public final class Trial {
    */
   private boolean needsMoreTime(long elapsed, long limit) {
     long begun = firstSeen.values().stream().min(Long::compare).orElse(now);
-    boolean justWarm = warmingAt.filter(at -> now - at < limit / 2).isPresent();
+    boolean justWarm = lastWarmingUpAt.filter(at -> now - at < limit / 2).isPresent();
     return comparison.isWarmingUp()
         || (comparison.isSuspect() && (elapsed < limit || justWarm))
         || (isUnreached() && Math.max(elapsed, now - begun) < limit);

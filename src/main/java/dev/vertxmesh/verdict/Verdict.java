@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * @param requests how many requests of the new version were compared
  * @param findings the ways in which the new version is worse; empty unless the result is {@code
  *     WORSE}
- * @param warnings what was not measured, or differs without being a reason for a rollback
+ * @param warnings gaps in the measurement, and differences that do not justify a rollback
  */
 public record Verdict(
     Result result, long requests, List<Finding> findings, Optional<List<String>> warnings) {
@@ -65,7 +65,7 @@ public record Verdict(
       return new Finding(subject, before, after, declared, Optional.of(only.word));
     }
 
-    /** As in {@code GET /items: p90 610 ms (old version: p90 14 ms)}. */
+    /** Returns a summary such as {@code GET /items: p90 610 ms (old version: p90 14 ms)}. */
     public String summary() {
       return "%s: %s (old version: %s)".formatted(subject, after, before);
     }

@@ -17,7 +17,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>The JDK's client before 17.0.17 fails its open requests at any GOAWAY (JDK-8335181). So the
  * frame waits for the middle of a pause between requests, when the client has taken one response
- * and is not yet sending the next request. A client that never pauses gets it all the same.
+ * and is not yet sending the next request. A client that never pauses still gets the frame
+ * eventually.
  */
 public final class GoAway extends Http2ConnectionAdapter {
 
@@ -41,7 +42,7 @@ public final class GoAway extends Http2ConnectionAdapter {
   private final Http2ConnectionHandler codec;
   private final Runnable then;
   private final long started = System.nanoTime();
-  private Future<?> inPause;
+  private Future<?> idleTimer;
   private long pauseStart;
   private boolean measuresPause;
   private long waitNanos = IDLE_NANOS;
@@ -61,7 +62,7 @@ public final class GoAway extends Http2ConnectionAdapter {
   /**
    * Sends the frame within {@code limit}. Must run on the event loop of the connection.
    *
-   * @param then runs after that, or at once if the connection has another protocol
+   * @param then runs after the frame is sent, or at once if the connection has another protocol
    */
   public static void announce(ChannelPipeline connection, Duration limit, Runnable then) {
     ChannelHandlerContext http2 = connection.context(Http2ConnectionHandler.class);
@@ -71,18 +72,18 @@ public final class GoAway extends Http2ConnectionAdapter {
     }
     GoAway frame = new GoAway(http2, then);
     frame.codec.connection().addListener(frame);
-    Future<?> latest = frame.sendAfter(limit.toNanos());
-    http2.channel().closeFuture().addListener(closed -> latest.cancel(false));
+    Future<?> deadlineTimer = frame.sendAfter(limit.toNanos());
+    http2.channel().closeFuture().addListener(closed -> deadlineTimer.cancel(false));
     if (frame.codec.connection().numActiveStreams() == 0) {
-      frame.inPause = frame.sendAfter(IDLE_NANOS);
+      frame.idleTimer = frame.sendAfter(IDLE_NANOS);
     }
   }
 
   @Override
   public void onStreamActive(Http2Stream stream) {
     long now = System.nanoTime();
-    if (inPause != null) {
-      inPause.cancel(false);
+    if (idleTimer != null) {
+      idleTimer.cancel(false);
     }
     if (measuresPause) {
       measuresPause = false;
@@ -99,7 +100,7 @@ public final class GoAway extends Http2ConnectionAdapter {
       measuresPause = true;
       pauseStart = System.nanoTime();
       if (waitNanos >= MIN_WAIT_NANOS || pauseStart - started < PAUSE_SEARCH_NANOS) {
-        inPause = sendAfter(Math.max(waitNanos, MIN_WAIT_NANOS));
+        idleTimer = sendAfter(Math.max(waitNanos, MIN_WAIT_NANOS));
       } else {
         context.executor().execute(this::send);
       }
