@@ -151,15 +151,15 @@ final class FailureDetector {
     List<String> suspects = new ArrayList<>();
     peers.forEach(
         (node, peer) -> {
-          boolean isSilent = peer.deadAt.isEmpty() && peer.isUnseenFor(missed, now);
-          if (!isSelf(node) && peer.wasListed && (!isMember(node) || isSilent)) {
+          boolean isUnresponsive = peer.deadAt.isEmpty() && peer.isUnseenFor(missed, now);
+          if (!isSelf(node) && peer.wasListed && (!isMember(node) || isUnresponsive)) {
             suspects.add(node);
           }
         });
     return suspects;
   }
 
-  /** The peers that have answered, with that digest, a request sent after {@code time}. */
+  /** The peers whose reply to a request sent after {@code time} carried {@code digest}. */
   List<Peer> agreeingAfter(Duration time, String digest) {
     List<Peer> agreeing = new ArrayList<>();
     for (Peer peer : peers.values()) {

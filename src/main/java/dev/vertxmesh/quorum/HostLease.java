@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Tracks until when one host has quorum. The quorum lasts for one timeout from the moment when the
+ * Tracks the expiry of one host's quorum. The quorum lasts for one timeout from the moment when the
  * host <em>sent</em> heartbeats that a majority answered with the same roster. After each start,
  * the configured number of initial hosts must also agree on the roster.
  */
@@ -44,8 +44,8 @@ final class HostLease {
   }
 
   /**
-   * Counts the votes, and extends the quorum if possible. Returns the latest time since which a
-   * majority has voted for this host.
+   * Counts the votes, and extends the quorum if possible. Returns the send time of the latest
+   * heartbeats acknowledged by a majority.
    */
   Optional<Duration> confirm(Roster current) {
     if (awaitsInitialHosts() && agreeingHosts() >= initialHosts) {
@@ -66,7 +66,7 @@ final class HostLease {
     return initialHosts > 1;
   }
 
-  /** How many hosts have the roster of this one, including itself. Each counts once. */
+  /** The number of distinct hosts that agree on this host's roster, including this host. */
   long agreeingHosts() {
     return peers.hostsOf(peers.agreeingAfter(FailureDetector.NEVER, roster.digest())).stream()
         .map(Voter::name)
@@ -74,12 +74,12 @@ final class HostLease {
         .count();
   }
 
-  /** The latest time since which a majority has voted for this host. */
+  /** Send time of the latest heartbeats acknowledged by a majority. */
   private Optional<Duration> confirmedAt(Roster current) {
     List<Peer> agreeing = peers.agreeingAfter(FailureDetector.NEVER, roster.digest());
     agreeing.sort((one, other) -> other.askedAt.compareTo(one.askedAt));
     List<Voter> votes = peers.hostsOf(agreeing);
-    // Bisects for the fewest peers that make a majority.
+    // Binary search for the smallest number of peers that completes a majority.
     int fewest = 0;
     for (int enough = votes.size(); fewest < enough; ) {
       int middle = (fewest + enough) / 2;
@@ -97,7 +97,7 @@ final class HostLease {
   private void extend(Duration confirmed) {
     if (peers.hasPassed(deadline)) {
       fencing.noteOutage();
-      // Removed hosts may have returned, and been lost again, while this host could not know.
+      // While this host had no quorum, removed hosts may have rejoined and been lost again.
       peers.forEach(
           (node, peer) -> peer.fencedAt = FailureDetector.latest(peer.fencedAt, peers.now()));
     }
@@ -106,7 +106,7 @@ final class HostLease {
     own.votedAt = FailureDetector.latest(own.votedAt, confirmed);
   }
 
-  /** Restarts the time after which this host has fenced itself. */
+  /** Restarts the self-fencing timeout. */
   void onClusterChanged() {
     deadline = FailureDetector.latest(deadline, peers.now());
   }
@@ -134,7 +134,10 @@ final class HostLease {
     return roster.get().orElseThrow().isMajority(present);
   }
 
-  /** Whether the quorum has expired so long ago that the procs which depend on it have exited. */
+  /**
+   * Whether this host has self-fenced: its quorum expired long enough ago for dependent procs to
+   * have exited.
+   */
   boolean isFenced() {
     return peers.hasPassed(deadline.plus(timeout));
   }

@@ -15,7 +15,7 @@ public final class InitialHosts {
 
   private InitialHosts() {}
 
-  /** Names a better value if several members are listed, and a host may still start alone. */
+  /** Recommends a higher value if several members are listed, and a host may still start alone. */
   public static Optional<String> advice(Settings settings) {
     long members = settings.get(MeshSettings.CLUSTER_MEMBERS).stream().distinct().count();
     if (members < MIN_MEMBERS || settings.get(MeshSettings.QUORUM_INITIAL_HOSTS) > 1) {

@@ -31,7 +31,7 @@ final class LocalRoster {
   /** The clusters that this host has left, and that may still have a majority without it. */
   private final List<Roster> abandoned = new ArrayList<>();
 
-  /** The last roster of each cluster that this host has left, the latest one last. */
+  /** The last roster of each cluster that this host has left, oldest first. */
   private final List<Roster> former = new ArrayList<>();
 
   private Optional<Roster> roster = Optional.empty();
@@ -188,8 +188,8 @@ final class LocalRoster {
   }
 
   /**
-   * Whether this host spreads changes: it pushes its roster, and sends extra heartbeats. If all
-   * hosts did, each change would cost O(n³). The others receive the roster in replies.
+   * Whether this host propagates roster changes: it pushes its roster, and sends extra heartbeats.
+   * If all hosts did, each change would cost O(n³). The others receive the roster in replies.
    */
   boolean isSpeaker() {
     return !peers.isLarge()

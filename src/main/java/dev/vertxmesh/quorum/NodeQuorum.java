@@ -325,7 +325,7 @@ public final class NodeQuorum implements Quorum, Shareable {
     private final QuorumUpgrade upgrade = new QuorumUpgrade(scheduler.now());
     private volatile Optional<Duration> expiresAt = Optional.empty();
     private volatile boolean kept;
-    private Future<?> looking = Future.succeededFuture();
+    private Future<?> pendingRefresh = Future.succeededFuture();
     private Verdict notified = majority.verdict();
 
     Vote(
@@ -398,8 +398,8 @@ public final class NodeQuorum implements Quorum, Shareable {
       known.present().forEach(host -> present.add(host.node()));
       boolean isCurrent =
           known.silent().isEmpty() && present.equals(new HashSet<>(ports.hosts().get()));
-      if (looking.isComplete() && (known.hasOlderHosts() || !isCurrent)) {
-        looking = look();
+      if (pendingRefresh.isComplete() && (known.hasOlderHosts() || !isCurrent)) {
+        pendingRefresh = look();
       }
     }
 

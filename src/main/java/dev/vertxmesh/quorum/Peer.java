@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What one host, the observer, knows about another node, the peer. All times are on the observer's
- * clock.
+ * The state that one host, the observer, keeps about another node, the peer. All times are on the
+ * observer's clock.
  */
 final class Peer {
 
@@ -21,7 +21,7 @@ final class Peer {
   /** The latest time at which it may have received a vote of the observer. */
   Duration votedAt;
 
-  /** Since when it has had no quorum, if it is in no voter list. */
+  /** The time from which the peer counts as fenced, provided that it is in no voter list. */
   Duration fencedAt;
 
   /** When its procs will have exited, once it is known to be dead. */
@@ -30,7 +30,7 @@ final class Peer {
   /** The digest in its latest request or reply. */
   String digest = "";
 
-  /** Since when it has been a member and has answered without a gap. */
+  /** The start of its current uninterrupted period as a responsive member. */
   Duration steadySince;
 
   /** When it was last added to the voter list. */
@@ -45,7 +45,7 @@ final class Peer {
   /** Whether it has ever replied with the observer's roster. */
   boolean hasVoted;
 
-  /** Whether nothing listened for heartbeats there at the last attempt. */
+  /** Whether the last heartbeat to the peer found no handler. */
   boolean abstains;
 
   Peer(Duration now, Duration fencedAfter) {

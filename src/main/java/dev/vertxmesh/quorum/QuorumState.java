@@ -130,10 +130,10 @@ final class QuorumState {
     return heartbeat(node, true);
   }
 
-  private Heartbeat heartbeat(String node, boolean mayHaveNews) {
+  private Heartbeat heartbeat(String node, boolean mayIncludeRoster) {
     Optional<Roster> own = roster.get();
     Optional<Roster> news =
-        mayHaveNews && own.isPresent() && !peers.peer(node).digest.equals(roster.digest())
+        mayIncludeRoster && own.isPresent() && !peers.peer(node).digest.equals(roster.digest())
             ? own
             : Optional.empty();
     return new Heartbeat(

@@ -28,7 +28,7 @@ final class Reconfiguration {
   private boolean diskFails;
 
   /** The digest of the roster under which this host's replica of the meshes last caught up. */
-  private String caughtUp = "";
+  private String caughtUpDigest = "";
 
   Reconfiguration(Voter self, FailureDetector peers, LocalRoster roster) {
     this.self = self;
@@ -42,8 +42,8 @@ final class Reconfiguration {
     hasReplica = present;
   }
 
-  void onCaughtUp(String under) {
-    caughtUp = under;
+  void onCaughtUp(String rosterDigest) {
+    caughtUpDigest = rosterDigest;
   }
 
   void onDiskState(boolean failing) {
@@ -54,12 +54,12 @@ final class Reconfiguration {
     return hasReplica
         && roster.isVoter(self.node())
         && roster.get().orElseThrow().lists().size() > 1
-        && !caughtUp.equals(roster.digest());
+        && !caughtUpDigest.equals(roster.digest());
   }
 
   /**
    * Settles the newest list or proposes the next one, if either is due. {@code confirmed} is the
-   * time since which a majority has voted for this host.
+   * send time of the latest heartbeats acknowledged by a majority.
    */
   void advance(Roster current, Optional<Duration> confirmed) {
     if (current.lists().size() > 1

@@ -15,8 +15,9 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * What hosts gossip and store: the voter lists in force, and the hosts that are known to be dead.
- * Merging is commutative and idempotent, so hosts converge without an election.
+ * The membership state that hosts gossip and store: the voter lists in force, and the hosts that
+ * are known to be dead. Merging is commutative and idempotent, so hosts converge without an
+ * election.
  *
  * <p>A change adds a list. Until a majority of <em>every</em> list has stored the same roster, all
  * of them are in force; then the newest is settled and the others are dropped. Two hosts that
@@ -38,7 +39,7 @@ public record Roster(
   /** How many facts are kept, besides those about listed voters. */
   private static final int RECENT_FACTS = 32;
 
-  /** What is known about the process of a host. */
+  /** The known state of a host's process. */
   enum Liveness {
     /** It may be running. As a fact, this refutes an earlier one. */
     ALIVE,

@@ -25,7 +25,7 @@ public interface VoterStore {
     }
   }
 
-  /** What an earlier run of this host stored last. */
+  /** The state last stored by an earlier run of this host. */
   Optional<Stored> restored();
 
   /**

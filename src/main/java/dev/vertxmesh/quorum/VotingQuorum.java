@@ -116,7 +116,7 @@ public final class VotingQuorum implements Quorum {
     this.ticks = new PeriodicTask(scheduler, () -> interval, (due, now) -> tick());
   }
 
-  /** Starts voting. Completes once this host has quorum, or has waited briefly for it in vain. */
+  /** Starts voting. Completes once this host has quorum, or after a short timeout. */
   public synchronized Future<Void> start() {
     store.restored().ifPresent(state()::restore);
     return endpoint
@@ -208,7 +208,7 @@ public final class VotingQuorum implements Quorum {
         .filter(voter -> voter.name().equals(host))
         .forEach(voter -> nodes.add(voter.node()));
     Optional.ofNullable(lastNodes.get(host))
-        .filter(node -> !state.peers().isReachable(node) && !is(node, Liveness.FORGOTTEN))
+        .filter(node -> !state.peers().isReachable(node) && !hasLiveness(node, Liveness.FORGOTTEN))
         .ifPresent(nodes::add);
     nodes.forEach(node -> declare(node, Liveness.FORGOTTEN));
     return whenStored(() -> !nodes.isEmpty());
@@ -216,15 +216,15 @@ public final class VotingQuorum implements Quorum {
 
   /** Declares the hosts of another cluster dead; false if none of {@code meshes} belongs to it. */
   public synchronized Future<Boolean> forgetCluster(String id, List<MeshRecord> meshes) {
-    List<MeshRecord> its =
+    List<MeshRecord> clusterMeshes =
         meshes.stream()
             .filter(
                 mesh -> mesh.clusterId().equals(Optional.of(id)) && mesh.isForeignTo(clusterIds()))
             .toList();
-    if (its.isEmpty()) {
+    if (clusterMeshes.isEmpty()) {
       return Future.succeededFuture(false);
     }
-    its.stream()
+    clusterMeshes.stream()
         .map(MeshRecord::node)
         .filter(node -> !state().peers().isMember(node))
         .forEach(node -> state.roster().declare(node, Liveness.FORGOTTEN));
@@ -268,7 +268,7 @@ public final class VotingQuorum implements Quorum {
       if (diskFailed && !saving) {
         save();
       }
-      askAll();
+      sendHeartbeats();
     }
     advance();
   }
@@ -298,7 +298,7 @@ public final class VotingQuorum implements Quorum {
 
   private void announce() {
     if (ticks.isRunning() && isStored() && state.roster().isSpeaker()) {
-      askAll();
+      sendHeartbeats();
     }
   }
 
@@ -306,7 +306,7 @@ public final class VotingQuorum implements Quorum {
    * Sends a heartbeat to every other member. The requests share one timestamp, so their replies
    * extend the quorum and each lease only once.
    */
-  private void askAll() {
+  private void sendHeartbeats() {
     Duration now = scheduler.now();
     state.peers().otherMembers().forEach(node -> ask(node, now));
   }
@@ -488,7 +488,7 @@ public final class VotingQuorum implements Quorum {
   // Queries
 
   /**
-   * What this host can grant its procs now.
+   * Returns the lease that this host can grant its procs now.
    *
    * @param meshes the registry as far as it is known; only read while a host is missing heartbeats
    */
@@ -615,15 +615,15 @@ public final class VotingQuorum implements Quorum {
 
   @Override
   public synchronized boolean hasStopped(String node) {
-    return is(Members.memberOf(node), Liveness.STOPPED);
+    return hasLiveness(Members.memberOf(node), Liveness.STOPPED);
   }
 
   @Override
   public synchronized boolean isForgotten(String node) {
-    return is(Members.memberOf(node), Liveness.FORGOTTEN);
+    return hasLiveness(Members.memberOf(node), Liveness.FORGOTTEN);
   }
 
-  private boolean is(String node, Liveness liveness) {
+  private boolean hasLiveness(String node, Liveness liveness) {
     return state().roster().get().filter(known -> known.liveness(node) == liveness).isPresent();
   }
 

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * What another host needs to take over the controller of a mesh.
+ * The state that another host needs to take over the controller of a mesh.
  *
  * @param takeovers as in the {@link MeshRecord}
  * @param order the specification of the mesh
@@ -53,7 +53,7 @@ public record ControllerRecord(
         : UnlistedJars.of(order.kind(), state);
   }
 
-  /** The lineage as a part of the state, like the list of jars. */
+  /** Encodes the lineage as a part of the state, like the list of jars. */
   public static JsonObject listing(Lineage lineage) {
     return JsonObject.of(LINEAGE, Json.toJson(lineage).put("version", LINEAGE_VERSION));
   }

@@ -48,7 +48,10 @@ public interface ControllerStore {
    */
   Future<Boolean> remove(ControllerRecord record, List<Remnant> remnants);
 
-  /** What earlier meshes of that name may have left running. Up to date after {@link #find}. */
+  /**
+   * The instances that earlier meshes of that name may have left running. Up to date after {@link
+   * #find}.
+   */
   Future<List<Remnant>> remnants(String mesh);
 
   /** The store of a node that is not a host, and so has no replica: the hosts copy its records. */

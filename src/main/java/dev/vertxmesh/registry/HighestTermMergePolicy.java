@@ -42,7 +42,10 @@ public final class HighestTermMergePolicy
     // It has no state.
   }
 
-  /** The epoch of a stored record, else its incarnation, else the lowest number of all. */
+  /**
+   * Returns the term of a stored value, from its epoch or else its incarnation; the lowest possible
+   * term if it has neither.
+   */
   private static Term term(MergingValue<Object> value) {
     return HazelcastMembers.valueOf(value) instanceof Long counter
         ? new Term(counter, 0)

@@ -16,7 +16,7 @@ public interface Leases {
   /** An entry, and the time until it expires. */
   record Entry(LeaseRecord record, @JsonProperty("left-ms") Duration left) {}
 
-  /** Writes the entry, whose time to live begins again. */
+  /** Writes the entry, and resets its time to live. */
   Future<Void> renew(LeaseRecord record);
 
   /** Removes the entry, unless it belongs to another epoch. */

@@ -10,7 +10,7 @@ import java.util.Optional;
  * disks. A controller that takes over reads what a majority has stored, so a later record that
  * lacks a confirmed command must come from an outdated disk.
  *
- * @param since the generation up to which the commands are not listed, and count as included
+ * @param since commands up to this generation are not listed, but count as included
  * @param commands the last command that each controller has proposed, oldest first
  * @param confirmed the last command that the disks of a majority are known to have stored
  */

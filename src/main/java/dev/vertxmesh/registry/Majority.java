@@ -47,7 +47,7 @@ public final class Majority implements Quorum, Shareable {
   public record Voter(String name, String node, String address, Instant since) {}
 
   /**
-   * What a host knows of the others.
+   * One host's view of the quorum.
    *
    * @param silent the hosts that left unexpectedly, and may still be running
    * @param hasOlderHosts whether a host that knows only this rule may be running

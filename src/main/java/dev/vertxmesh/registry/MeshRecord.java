@@ -182,7 +182,7 @@ public record MeshRecord(
         : Optional.of(name).filter(own -> isService());
   }
 
-  /** Whether the mesh has terminated, and is only listed for a while. */
+  /** Whether the mesh has terminated; its entry is then retained for a limited time. */
   public boolean hasEnded() {
     return Phase.ENDED.is(status);
   }

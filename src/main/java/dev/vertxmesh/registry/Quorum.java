@@ -52,7 +52,10 @@ public interface Quorum {
     return false;
   }
 
-  /** Reports that this host has stored all that a majority knew under that {@link #roster}. */
+  /**
+   * Reports that this host has stored all revisions read from a majority under the given {@link
+   * #roster}.
+   */
   default void onCaughtUp(String roster) {}
 
   /** Reports whether this host's disk fails. Such a host is not chosen to break ties. */
@@ -111,7 +114,7 @@ public interface Quorum {
     return false;
   }
 
-  /** Whether the host on {@code node} was declared dead with all that it ran. */
+  /** Whether the host on {@code node} was declared dead together with all its procs. */
   default boolean isForgotten(String node) {
     return isDead(node);
   }
@@ -135,9 +138,9 @@ public interface Quorum {
     return false;
   }
 
-  /** Brings the answers up to date with the membership. */
+  /** Refreshes the quorum state from the current membership. */
   Future<?> review();
 
-  /** Calls {@code listener} on the caller's context when one of the answers may have changed. */
+  /** Calls {@code listener} on the caller's context when the quorum state may have changed. */
   Registration watch(Runnable listener);
 }

@@ -158,19 +158,22 @@ public final class RecordMap<R> implements Records<R> {
         () -> new IllegalStateException("A node that is attached to a host has no map of its own"));
   }
 
-  private Future<List<R>> call(String what, Verb verb, Collection<String> keys, List<R> records) {
+  private Future<List<R>> call(
+      String operation, Verb verb, Collection<String> keys, List<R> records) {
     if (local.isPresent()) {
       return switch (verb) {
-        case GET, LIST -> read(what, verb, keys);
+        case GET, LIST -> read(operation, verb, keys);
         case CLAIM ->
             registry.blocking(
-                what, () -> now(verb, keys, records), claimed -> claimed.forEach(this::remove));
-        case PUT, REMOVE -> registry.blocking(what, () -> now(verb, keys, records));
+                operation,
+                () -> now(verb, keys, records),
+                claimed -> claimed.forEach(this::remove));
+        case PUT, REMOVE -> registry.blocking(operation, () -> now(verb, keys, records));
       };
     }
     List<String> texts = records.stream().map(record -> encode(record).getValue()).toList();
     return registry
-        .askHost(what, new Call(kind.map(), verb, List.copyOf(keys), texts))
+        .askHost(operation, new Call(kind.map(), verb, List.copyOf(keys), texts))
         .map(answer -> decoded(answer.stream().<Object>map(HazelcastJsonValue::new).toList()));
   }
 
@@ -178,13 +181,13 @@ public final class RecordMap<R> implements Records<R> {
    * Reads from the map. An unresponsive member blocks reads until it is removed, after about 20 s;
    * meanwhile they are answered from this node's cache.
    */
-  private Future<List<R>> read(String what, Verb verb, Collection<String> keys) {
+  private Future<List<R>> read(String operation, Verb verb, Collection<String> keys) {
     Optional<List<R>> answer = slowRead.isComplete() ? Optional.empty() : known(verb, keys);
     if (answer.isPresent()) {
       return Future.succeededFuture(answer.get());
     }
     listen();
-    Future<List<R>> read = registry.blocking(what, () -> now(verb, keys, List.of()));
+    Future<List<R>> read = registry.blocking(operation, () -> now(verb, keys, List.of()));
     return read.timeout(READ_TIMEOUT_MILLISECONDS, TimeUnit.MILLISECONDS)
         .recover(
             cause -> {
@@ -257,7 +260,7 @@ public final class RecordMap<R> implements Records<R> {
 
   private Optional<R> recordIn(Supplier<Object> value) {
     try {
-      return present(value.get());
+      return tryDecode(value.get());
     } catch (HazelcastSerializationException foreign) {
       return Optional.empty();
     }
@@ -298,9 +301,12 @@ public final class RecordMap<R> implements Records<R> {
     };
   }
 
-  private Future<Boolean> change(String what, Verb verb, R record) {
+  private Future<Boolean> change(String operation, Verb verb, R record) {
     return call(
-            what.formatted(kind.key().apply(record), kind.map()), verb, List.of(), List.of(record))
+            operation.formatted(kind.key().apply(record), kind.map()),
+            verb,
+            List.of(),
+            List.of(record))
         .map(done -> !done.isEmpty());
   }
 
@@ -342,8 +348,8 @@ public final class RecordMap<R> implements Records<R> {
   }
 
   /** Removes the entries of nodes that are gone, unless others have written them meanwhile. */
-  public Future<Void> removeAll(List<R> ofGone) {
-    return call("remove stale entries from " + kind.map(), Verb.REMOVE, List.of(), ofGone)
+  public Future<Void> removeAll(List<R> stale) {
+    return call("remove stale entries from " + kind.map(), Verb.REMOVE, List.of(), stale)
         .onSuccess(
             removed -> {
               if (!removed.isEmpty()) {
@@ -374,7 +380,7 @@ public final class RecordMap<R> implements Records<R> {
     Iterator<Object> each = values.iterator();
     while (each.hasNext()) {
       try {
-        present(each.next()).ifPresent(records::add);
+        tryDecode(each.next()).ifPresent(records::add);
       } catch (HazelcastSerializationException e) {
         LOG.warn("Skipped an unreadable entry of {}: {}", kind.map(), e.getMessage());
       }
@@ -393,15 +399,15 @@ public final class RecordMap<R> implements Records<R> {
             kind.key().apply(record),
             (key, stored) -> {
               own[0] =
-                  present(stored).filter(old -> kind.sameOwner().test(old, record)).isPresent();
+                  tryDecode(stored).filter(old -> kind.sameOwner().test(old, record)).isPresent();
               return own[0] ? null : stored;
             });
     return own[0];
   }
 
   /**
-   * Writes the record unless the stored one {@code stays}. Hazelcast retries an operation if its
-   * member leaves, so this very record may already be stored.
+   * Writes the record unless {@code stays} accepts the stored one. Hazelcast retries an operation
+   * if its member leaves, so this very record may already be stored.
    */
   private boolean write(R record, Predicate<R> stays) {
     String key = kind.key().apply(record);
@@ -409,7 +415,7 @@ public final class RecordMap<R> implements Records<R> {
     boolean[] own = {false};
     BiFunction<String, Object, Object> choice =
         (same, stored) -> {
-          own[0] = (own[0] && value.equals(stored)) || present(stored).filter(stays).isEmpty();
+          own[0] = (own[0] && value.equals(stored)) || tryDecode(stored).filter(stays).isEmpty();
           return own[0] ? value : stored;
         };
     try {
@@ -423,7 +429,7 @@ public final class RecordMap<R> implements Records<R> {
   }
 
   /** Decodes a stored value. An unreadable one has no owner, and may be replaced. */
-  private Optional<R> present(Object stored) {
+  private Optional<R> tryDecode(Object stored) {
     try {
       return Optional.ofNullable(stored).map(this::decode);
     } catch (RegistryException unreadable) {

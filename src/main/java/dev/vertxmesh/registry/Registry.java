@@ -56,7 +56,7 @@ public final class Registry implements MeshRegistry, Shareable {
 
   private static final String EPOCHS = "mesh.epochs";
   private static final String EPOCH_KEY = "epoch";
-  private static final String HOW_TO =
+  private static final String CLUSTERING_HINT =
       " Start it with -cluster (launchers), with ClusteredVertx.start, or with"
           + " Vertx.builder().withClusterManager(new"
           + " HazelcastClusterManager(config)).buildClustered().";
@@ -71,7 +71,7 @@ public final class Registry implements MeshRegistry, Shareable {
   private final Membership membership;
   private volatile ControllerStore controllerStore;
 
-  /** A call of the registry failed; the message says which, on what, and why. */
+  /** A failed registry call. The message names the operation, its target and the cause. */
   public static final class RegistryException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -138,11 +138,11 @@ public final class Registry implements MeshRegistry, Shareable {
     }
     throw new IllegalStateException(
         manager == null
-            ? "This Vertx is not clustered." + HOW_TO
+            ? "This Vertx is not clustered." + CLUSTERING_HINT
             : "This Vertx is clustered by "
                 + manager.getClass().getName()
                 + "; a mesh needs Hazelcast (vertx-hazelcast)."
-                + HOW_TO);
+                + CLUSTERING_HINT);
   }
 
   /**
@@ -166,7 +166,7 @@ public final class Registry implements MeshRegistry, Shareable {
     return meshes;
   }
 
-  /** What hosts need to take over controllers, by mesh. A proc cannot read it. */
+  /** The state that hosts need to take over controllers, by mesh. A proc cannot read it. */
   @Override
   public ControllerStore controllers() {
     return controllerStore;
@@ -226,7 +226,7 @@ public final class Registry implements MeshRegistry, Shareable {
               timeout.minusNanos(System.nanoTime() - begun).minus(TAKEOVER_POLL_INTERVAL);
           if (left.isNegative()
               || mesh.takeovers().isEmpty()
-              || !(lost || isGone.test(failure) || isReferred(failure))) {
+              || !(lost || isGone.test(failure) || isHandoverRefusal(failure))) {
             return Future.failedFuture(failure);
           }
           return vertx
@@ -271,7 +271,7 @@ public final class Registry implements MeshRegistry, Shareable {
     return promise.future().onComplete(done -> watch.close());
   }
 
-  private static boolean isReferred(Throwable failure) {
+  private static boolean isHandoverRefusal(Throwable failure) {
     return ErrorCode.of(failure)
         .or(() -> ErrorCode.of(failure.getCause()))
         .filter(ErrorCode.STALE_EPOCH::equals)
@@ -293,15 +293,16 @@ public final class Registry implements MeshRegistry, Shareable {
   }
 
   /**
-   * An epoch above all earlier ones in the whole cluster: the present millisecond, or the last
-   * epoch plus one if that is more. During a partition each side counts for itself.
+   * An epoch above all earlier ones in the whole cluster: the greater of the current time in
+   * milliseconds and the last epoch plus one. During a partition each side allocates epochs
+   * independently.
    */
   @Override
   public Future<Long> nextEpoch() {
-    String what = "next epoch";
+    String operation = "next epoch";
     return instance.isPresent()
-        ? blocking(what, () -> raiseEpoch(Instant.now().toEpochMilli(), 1))
-        : askHost(what, new RecordMap.Call(EPOCHS, RecordMap.Verb.CLAIM, List.of(), List.of()))
+        ? blocking(operation, () -> raiseEpoch(Instant.now().toEpochMilli(), 1))
+        : askHost(operation, new RecordMap.Call(EPOCHS, RecordMap.Verb.CLAIM, List.of(), List.of()))
             .map(answer -> Long.parseLong(answer.get(0)));
   }
 
@@ -327,7 +328,7 @@ public final class Registry implements MeshRegistry, Shareable {
   }
 
   /** Delegates an operation to this node's host, and returns the records in their stored form. */
-  Future<List<String>> askHost(String what, RecordMap.Call call) {
+  Future<List<String>> askHost(String operation, RecordMap.Call call) {
     String host = Members.memberOf(membership.localNode());
     DeliveryOptions options =
         new DeliveryOptions().setSendTimeout(CALL_DEADLINE.plus(ANSWER_GRACE).toMillis());
@@ -340,7 +341,7 @@ public final class Registry implements MeshRegistry, Shareable {
                     cause instanceof ReplyException refused
                             && refused.failureType() == ReplyFailure.RECIPIENT_FAILURE
                         ? new RegistryException(refused.getMessage(), refused)
-                        : worded(what, cause)));
+                        : registryFailure(operation, cause)));
   }
 
   /** Answers the call of a proc that is attached to this member. */
@@ -374,8 +375,8 @@ public final class Registry implements MeshRegistry, Shareable {
   }
 
   /** Runs a blocking call on a worker thread, concurrently with others. */
-  <T> Future<T> blocking(String what, Callable<T> call) {
-    return blocking(what, call, done -> {});
+  <T> Future<T> blocking(String operation, Callable<T> call) {
+    return blocking(operation, call, done -> {});
   }
 
   /**
@@ -383,20 +384,20 @@ public final class Registry implements MeshRegistry, Shareable {
    *
    * @param undo reverts a call that succeeds after its caller has received a failure
    */
-  <T> Future<T> blocking(String what, Callable<T> call, Consumer<T> undo) {
-    return bounded(what, vertx.executeBlocking(call, false), CALL_DEADLINE, undo);
+  <T> Future<T> blocking(String operation, Callable<T> call, Consumer<T> undo) {
+    return bounded(operation, vertx.executeBlocking(call, false), CALL_DEADLINE, undo);
   }
 
-  static <T> Future<T> bounded(String what, Future<T> call, Duration limit, Consumer<T> undo) {
+  static <T> Future<T> bounded(String operation, Future<T> call, Duration limit, Consumer<T> undo) {
     return call.timeout(limit.toMillis(), TimeUnit.MILLISECONDS)
         .recover(
             cause -> {
               call.onSuccess(undo::accept);
-              return Future.failedFuture(worded(what, cause));
+              return Future.failedFuture(registryFailure(operation, cause));
             });
   }
 
-  private static RegistryException worded(String what, Throwable cause) {
+  private static RegistryException registryFailure(String operation, Throwable cause) {
     String reason = String.valueOf(cause.getMessage());
     if (cause instanceof NoDataMemberInClusterException) {
       reason = "no host is left in the cluster. Start one, then restart whatever depended on it.";
@@ -405,6 +406,6 @@ public final class Registry implements MeshRegistry, Shareable {
     } else if (cause instanceof TimeoutException) {
       reason = "no answer within " + CALL_DEADLINE.toSeconds() + " s. Are the hosts reachable?";
     }
-    return new RegistryException("Registry: " + what + " failed: " + reason, cause);
+    return new RegistryException("Registry: " + operation + " failed: " + reason, cause);
   }
 }

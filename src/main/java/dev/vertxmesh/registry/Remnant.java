@@ -9,7 +9,7 @@ import java.util.List;
  * confirmed.
  *
  * @param host the name of their host; empty on a proc that an application has started
- * @param procs the ids of the procs that they are, or that they run on
+ * @param procs their proc ids or, for actors, the ids of the procs that host them
  * @param actors whether they are actors
  * @param standalone whether they are standalone replicas, which can outlive their host
  * @param fenced whether they are killed when their host loses its quorum
@@ -29,7 +29,7 @@ public record Remnant(
     procs = List.copyOf(procs);
   }
 
-  /** Those of {@code remnants} that may still run after {@code elapsed}, with the time left. */
+  /** Subtracts {@code elapsed} from each remnant's remaining time, and drops the expired ones. */
   public static List<Remnant> after(Duration elapsed, List<Remnant> remnants) {
     return remnants.stream()
         .filter(one -> one.left.compareTo(elapsed) > 0)

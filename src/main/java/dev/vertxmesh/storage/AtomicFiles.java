@@ -33,7 +33,7 @@ public final class AtomicFiles {
   public static void write(Path file, InputStream content) throws IOException {
     Path directory = file.toAbsolutePath().getParent();
     createDirectories(directory);
-    // The name is fixed, so that the next write removes what a crash has left.
+    // The name is fixed, so that the next write removes a temporary file left by a crash.
     Path temporary = directory.resolve("." + file.getFileName() + ".tmp");
     Files.deleteIfExists(temporary);
     Set<StandardOpenOption> create =

@@ -43,7 +43,7 @@ final class MeshFiles {
   private final Path jars;
   private final Map<String, StoredMesh> written = new HashMap<>();
 
-  /** For each mesh whose file could not be read and must not be overwritten, the reason. */
+  /** Maps each mesh whose file is unreadable, and must not be overwritten, to the read error. */
   private final Map<String, String> protectedFiles = new HashMap<>();
 
   private final Set<String> damaged = new HashSet<>();

@@ -44,7 +44,7 @@ public final class MeshStore implements ControllerStore {
   private static final Duration QUORUM_INTERVAL = Duration.ofMillis(100);
 
   /** How many terms the hosts in {@link Quorum#unsyncedNodes} are assumed to have used at most. */
-  private static final long UNSEEN_TERMS = 10;
+  private static final long MAX_UNSEEN_TERMS = 10;
 
   private final Ports ports;
   private final Quorum quorum;
@@ -98,7 +98,7 @@ public final class MeshStore implements ControllerStore {
     this.catchUps = new Sweeps(scheduler, interval, this::catchUp);
   }
 
-  /** Reads the disk, serves the other hosts, and restores what the registry lacks. */
+  /** Reads the disk, serves the other hosts, and restores missing registry entries. */
   public Future<?> start() {
     return onLoop(
         () ->
@@ -294,7 +294,7 @@ public final class MeshStore implements ControllerStore {
     if (known.revision().takeovers() > listed) {
       throw ErrorCode.STALE_EPOCH.because("mesh '" + lost.name() + "' has a later controller");
     }
-    long unseen = quorum.unsyncedNodes().isEmpty() ? 0 : UNSEEN_TERMS;
+    long unseen = quorum.unsyncedNodes().isEmpty() ? 0 : MAX_UNSEEN_TERMS;
     long takeovers = Math.max(listed, known.takeovers()) + unseen + 1;
     StoredMesh claimed = known.with(Optional.of(new Claim(takeovers, ports.members().localNode())));
     Future<?> fenced = isReplicated(known) ? fence(claimed) : Future.succeededFuture();
@@ -310,8 +310,8 @@ public final class MeshStore implements ControllerStore {
   }
 
   /**
-   * Has a majority store the claim, and so refuse earlier controllers. Falls back to memory if the
-   * disks fail, because ranks must still be restarted.
+   * Stores the claim on a majority, which then rejects earlier controllers. Falls back to memory if
+   * the disks fail, because ranks must still be restarted.
    */
   private Future<?> fence(StoredMesh claimed) {
     return replication
@@ -332,7 +332,7 @@ public final class MeshStore implements ControllerStore {
             () -> ErrorCode.NOT_FOUND.because("mesh '" + listing.name() + "' has no stored state"));
   }
 
-  // In the background
+  // Background catch-up and repair
 
   private void onMembership(MembershipChange change) {
     if (change.addressesForgotten()) {
@@ -367,13 +367,13 @@ public final class MeshStore implements ControllerStore {
                 repairs.hurry();
               }
               return replica
-                  .saveAll(read.succeeded() && isWhole())
+                  .saveAll(read.succeeded() && isClusterStable())
                   .onSuccess(complete -> onSaved(read.succeeded() && complete, read.result()));
             });
   }
 
   /** Whether every voter is reachable, and none is joining or leaving. */
-  private boolean isWhole() {
+  private boolean isClusterStable() {
     return !quorum.awaitsCatchUp() && quorum.unreachableHosts().isEmpty();
   }
 

@@ -43,7 +43,7 @@ final class RegistryView {
   private final Replica replica;
   private final Function<StoredMesh, Future<?>> replicate;
 
-  /** The meshes with a write to the registry under way, and the write that waits for it. */
+  /** The meshes with a registry write in flight, each with the write queued behind it, if any. */
   private final Map<String, Optional<Runnable>> writing = new HashMap<>();
 
   /** {@code replicate} writes a revision to the disks of a majority. */
@@ -118,13 +118,13 @@ final class RegistryView {
     return done;
   }
 
-  private static boolean isOutdated(Optional<ControllerRecord> shown, StoredMesh mesh) {
-    return mesh.revision().isAfter(shown.map(Revision::of).orElse(Revision.NONE));
+  private static boolean isOutdated(Optional<ControllerRecord> inRegistry, StoredMesh mesh) {
+    return mesh.revision().isAfter(inRegistry.map(Revision::of).orElse(Revision.NONE));
   }
 
-  private static boolean isUnlisted(Optional<MeshRecord> shown, StoredMesh mesh) {
+  private static boolean isUnlisted(Optional<MeshRecord> inRegistry, StoredMesh mesh) {
     MeshRecord stored = mesh.listing().orElseThrow();
-    return shown.filter(listing -> listing.term().compareTo(stored.term()) >= 0).isEmpty();
+    return inRegistry.filter(listing -> listing.term().compareTo(stored.term()) >= 0).isEmpty();
   }
 
   /** Writes the records of one mesh to the registry, if they are missing or outdated there. */
@@ -135,20 +135,20 @@ final class RegistryView {
     return controllers
         .get(name)
         .compose(
-            shown ->
-                newerThan(shown, name)
+            inRegistry ->
+                newerThan(inRegistry, name)
                     .flatMap(StoredMesh::controller)
                     .map(this::publish)
                     .orElseGet(Future::succeededFuture))
         .compose(published -> listings.get(name))
         .compose(
-            shown ->
+            inRegistry ->
                 live(name)
-                    .filter(mesh -> isUnlisted(shown, mesh))
+                    .filter(mesh -> isUnlisted(inRegistry, mesh))
                     .flatMap(StoredMesh::listing)
                     .map(
                         listing ->
-                            shown.isEmpty() ? listings.claim(listing) : listings.put(listing))
+                            inRegistry.isEmpty() ? listings.claim(listing) : listings.put(listing))
                     .orElse(Future.succeededFuture(false)))
         .onSuccess(
             restored -> {
@@ -174,11 +174,13 @@ final class RegistryView {
   Future<Optional<ControllerRecord>> latest(String name) {
     return controllers
         .get(name)
-        .map(shown -> newerThan(shown, name).map(StoredMesh::controller).orElse(shown));
+        .map(
+            inRegistry ->
+                newerThan(inRegistry, name).map(StoredMesh::controller).orElse(inRegistry));
   }
 
-  private Optional<StoredMesh> newerThan(Optional<ControllerRecord> shown, String name) {
-    return replica.get(name).filter(mesh -> isOutdated(shown, mesh));
+  private Optional<StoredMesh> newerThan(Optional<ControllerRecord> inRegistry, String name) {
+    return replica.get(name).filter(mesh -> isOutdated(inRegistry, mesh));
   }
 
   /** Copies the record of one mesh to the replica, if it is newer. */
@@ -186,9 +188,9 @@ final class RegistryView {
     return controllers
         .get(name)
         .compose(
-            shown ->
-                shown.isPresent()
-                    ? onController(shown.get()).<Void>mapEmpty()
+            inRegistry ->
+                inRegistry.isPresent()
+                    ? onController(inRegistry.get()).<Void>mapEmpty()
                     : Future.succeededFuture());
   }
 

@@ -61,7 +61,7 @@ final class Replica {
 
   private final Set<String> tombstones = new LinkedHashSet<>();
 
-  /** The meshes that a write in the background has not brought to the disk yet. */
+  /** The meshes whose background write has not reached the disk yet. */
   private final Set<String> unsaved = new HashSet<>();
 
   /** The meshes whose last write to the disk has failed. */
@@ -94,7 +94,7 @@ final class Replica {
         .onSuccess(found -> damaged.addAll(files.damaged()));
   }
 
-  /** The meshes of which this host may have forgotten a revision that it has confirmed. */
+  /** The meshes with a damaged file, for which this host may have lost an acknowledged revision. */
   List<String> damaged() {
     return List.copyOf(damaged);
   }
@@ -189,8 +189,8 @@ final class Replica {
   }
 
   /**
-   * Whether another controller has written at least as far in the same term. The controller that
-   * lags must give up.
+   * Whether another controller has written the same or a later revision in the same term. The
+   * controller that lags must give up.
    */
   private boolean hasRival(StoredMesh mesh) {
     return get(mesh.name())
@@ -235,7 +235,7 @@ final class Replica {
             .formatted(host, mesh));
   }
 
-  /** Accepts what another replica has, and saves it in the background. */
+  /** Merges a revision from another replica, and saves it in the background. */
   void learn(StoredMesh mesh) {
     if (remember(mesh)) {
       saveOrLog(get(mesh.name()).orElse(mesh));

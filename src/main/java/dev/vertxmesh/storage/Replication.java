@@ -158,7 +158,8 @@ final class Replication {
   }
 
   /**
-   * Asks a majority to grant the claim of {@code mesh}, and learns what they had stored until then.
+   * Asks a majority to grant the claim of {@code mesh}, and merges the revisions that those hosts
+   * have stored.
    */
   Future<?> fence(StoredMesh mesh, Durability durability) {
     String failure = "the earlier controller of mesh '" + mesh.name() + "' was not fenced";
@@ -201,7 +202,7 @@ final class Replication {
     return Round.run(hosts, new Round.Request(failure, READ_TIMEOUT, READ_GRACE, ask))
         .onSuccess(
             roster -> {
-              if (!replica.damaged().isEmpty() && knowAllThatWasConfirmed(answers.keySet())) {
+              if (!replica.damaged().isEmpty() && coverAllConfirmedWrites(answers.keySet())) {
                 replica.onRecovered();
               }
               damaged.clear();
@@ -222,7 +223,7 @@ final class Replication {
   }
 
   /** Whether these hosts form a majority without this one, or are all the other hosts. */
-  private boolean knowAllThatWasConfirmed(Set<String> others) {
+  private boolean coverAllConfirmedWrites(Set<String> others) {
     Quorum quorum = hosts.quorum();
     return quorum.isMajority(others)
         || (quorum.unreachableHosts().isEmpty()
@@ -236,7 +237,10 @@ final class Replication {
         .onSuccess(answer -> older.onAnswer(node, answer.roster()));
   }
 
-  /** Whether a host of an earlier release may take over, from what the registry has. */
+  /**
+   * Whether the cluster has a host of an earlier release, which would take over from the registry's
+   * records.
+   */
   boolean hasOlderHosts() {
     return older.areAmong(hosts.quorum().replicas(), hosts.quorum().roster());
   }

@@ -24,12 +24,12 @@ import java.util.stream.Collectors;
 
 /**
  * One request to all replicas, repeated until a majority has answered it. An answer counts only if
- * its host has stored the same voter list as this one, so two majorities always overlap.
+ * its host has stored the same voter list as the local host, so two majorities always overlap.
  */
 final class Round {
 
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(10);
-  private static final Duration MAX_PAUSE = Duration.ofMillis(500);
+  private static final Duration INITIAL_BACKOFF = Duration.ofMillis(10);
+  private static final Duration MAX_BACKOFF = Duration.ofMillis(500);
   private static final Duration RESEND_AFTER = Duration.ofSeconds(2);
 
   private final Hosts hosts;
@@ -42,7 +42,7 @@ final class Round {
   private final Map<String, Duration> pending = new HashMap<>();
 
   private final Promise<Optional<String>> result = Promise.promise();
-  private Duration pause = FIRST_PAUSE;
+  private Duration pause = INITIAL_BACKOFF;
   private long timer = Scheduler.NO_TIMER;
   private boolean hasFailures;
 
@@ -55,8 +55,9 @@ final class Round {
   /**
    * The request of a round, and its time limits.
    *
-   * @param failure the beginning of the error message
+   * @param failure the prefix of the error message
    * @param grace how long to wait for all hosts before a majority suffices
+   * @param ask sends the request to the given node
    */
   record Request(
       String failure, Duration timeout, Duration grace, Function<String, Future<Answer>> ask) {}
@@ -66,7 +67,8 @@ final class Round {
    *
    * @param roster its {@link Quorum#roster()}; absent from hosts of the third release
    * @param meshes the meshes that are newer than the caller's, if it has asked for them
-   * @param damaged the meshes of which it may have forgotten a confirmed revision
+   * @param damaged the meshes whose file was damaged, so that the replica may have lost a confirmed
+   *     revision
    */
   record Answer(Optional<String> roster, List<StoredMesh> meshes, List<String> damaged) {
 
@@ -84,7 +86,9 @@ final class Round {
     this.startedAt = hosts.scheduler().now();
   }
 
-  /** Returns the roster under which a majority has answered. */
+  /**
+   * Runs a round, and completes with the digest of the roster under which a majority has answered.
+   */
   static Future<Optional<String>> run(Hosts hosts, Request request) {
     Round round = new Round(hosts, request);
     round.tick();
@@ -93,10 +97,10 @@ final class Round {
 
   private void tick() {
     timer = hosts.scheduler().after(pause, this::tick);
-    pause = Collections.min(List.of(pause.plus(pause), MAX_PAUSE));
+    pause = Collections.min(List.of(pause.plus(pause), MAX_BACKOFF));
     Duration now = hosts.scheduler().now();
     List<String> due = replicas();
-    due.removeIf(node -> !isDue(node));
+    due.removeIf(node -> !needsRequest(node));
     due.forEach(node -> pending.put(node, now));
     due.forEach(node -> request.ask().apply(node).onComplete(answer -> onAnswer(node, answer)));
     evaluate();
@@ -110,22 +114,22 @@ final class Round {
     return replicas;
   }
 
-  private boolean isDue(String node) {
+  private boolean needsRequest(String node) {
     return pending.containsKey(node)
         ? !node.equals(hosts.localNode()) && hasPassed(pending.get(node), RESEND_AFTER)
-        : !agrees(node) && refusal(node).isEmpty();
+        : !hasAcknowledged(node) && refusal(node).isEmpty();
   }
 
   private void onAnswer(String node, AsyncResult<Answer> answer) {
     pending.remove(node);
-    if (answer.succeeded() || !agrees(node)) {
+    if (answer.succeeded() || !hasAcknowledged(node)) {
       answers.put(node, answer);
       hasFailures |= answer.failed();
     }
     evaluate();
   }
 
-  private boolean agrees(String node) {
+  private boolean hasAcknowledged(String node) {
     AsyncResult<Answer> answer = answers.get(node);
     if (answer == null || answer.failed()) {
       return false;
@@ -148,15 +152,15 @@ final class Round {
       return;
     }
     List<String> replicas = replicas();
-    boolean isAnswered = answers.keySet().containsAll(replicas);
-    boolean waits = !isAnswered && !hasPassed(startedAt, request.grace());
-    if (waits && !hasFailures) {
+    boolean allAnswered = answers.keySet().containsAll(replicas);
+    boolean inGracePeriod = !allAnswered && !hasPassed(startedAt, request.grace());
+    if (inGracePeriod && !hasFailures) {
       return;
     }
-    Set<String> agreed = new LinkedHashSet<>(answers.keySet());
-    agreed.removeIf(node -> !agrees(node));
-    if (isMajority(agreed)) {
-      if (!waits) {
+    Set<String> acknowledged = new LinkedHashSet<>(answers.keySet());
+    acknowledged.removeIf(node -> !hasAcknowledged(node));
+    if (isMajority(acknowledged)) {
+      if (!inGracePeriod) {
         result.complete(quorum.roster());
       }
       return;
@@ -170,22 +174,23 @@ final class Round {
             : Optional.empty();
     if (outdated.isPresent()) {
       result.fail(outdated.get());
-    } else if (hasPassed(startedAt, request.timeout()) || (isAnswered && isHopeless(replicas))) {
-      result.fail(noMajority(agreed));
+    } else if (hasPassed(startedAt, request.timeout())
+        || (allAnswered && isRetryPointless(replicas))) {
+      result.fail(noMajority(acknowledged));
     }
   }
 
   /**
-   * Whether enough hosts have agreed. Exactly half of the voters suffice only once the others are
-   * unreachable.
+   * Whether enough hosts have acknowledged the request. Exactly half of the voters suffice only
+   * once the others are unreachable.
    */
-  private boolean isMajority(Set<String> agreed) {
-    if (agreed.isEmpty() || !quorum.holds() || !quorum.isMajority(agreed)) {
+  private boolean isMajority(Set<String> acknowledged) {
+    if (acknowledged.isEmpty() || !quorum.holds() || !quorum.isMajority(acknowledged)) {
       return false;
     }
     List<String> missing = new ArrayList<>(quorum.voters());
     int voters = missing.size();
-    missing.removeAll(agreed);
+    missing.removeAll(acknowledged);
     return voters - missing.size() >= required(voters)
         || missing.stream().allMatch(this::hasNoStore);
   }
@@ -204,21 +209,21 @@ final class Round {
         .isPresent();
   }
 
-  private boolean isHopeless(List<String> replicas) {
-    boolean repeats =
+  private boolean isRetryPointless(List<String> replicas) {
+    boolean canRetry =
         quorum.holds() && quorum.roster().isPresent() && !hosts.isStopping().getAsBoolean();
-    return !repeats
-        || replicas.stream().allMatch(node -> agrees(node) || refusal(node).isPresent());
+    return !canRetry
+        || replicas.stream().allMatch(node -> hasAcknowledged(node) || refusal(node).isPresent());
   }
 
-  private RuntimeException noMajority(Set<String> agreed) {
+  private RuntimeException noMajority(Set<String> acknowledged) {
     if (!quorum.holds()) {
       return ErrorCode.noQuorum(request.failure() + ": no quorum, " + quorum.reason());
     }
     boolean refused = answers.keySet().stream().anyMatch(node -> refusal(node).isPresent());
     String causes =
         replicas().stream()
-            .filter(node -> !agrees(node))
+            .filter(node -> !hasAcknowledged(node))
             .map(this::cause)
             .distinct()
             .collect(Collectors.joining("; "));
@@ -227,8 +232,8 @@ final class Round {
             "%s: %s of %s required hosts succeeded; %s"
                 .formatted(
                     request.failure(),
-                    agreed.size(),
-                    Math.max(required(quorum.voters().size()), agreed.size() + 1),
+                    acknowledged.size(),
+                    Math.max(required(quorum.voters().size()), acknowledged.size() + 1),
                     causes.isEmpty() ? quorum.reason() : causes));
   }
 

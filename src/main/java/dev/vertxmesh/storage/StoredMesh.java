@@ -21,8 +21,8 @@ import java.util.stream.Stream;
  * @param listing absent in a tombstone
  * @param controller absent in a tombstone
  * @param claim the term of a successor that has not written yet; earlier terms are refused
- * @param remnants what deleted meshes of this name may have left running, as of this revision;
- *     absent if there are none, so that such a file is the same as in earlier releases
+ * @param remnants the instances that deleted meshes of this name may have left running, as of this
+ *     revision; absent if there are none, so that such a file is the same as in earlier releases
  * @param lineage only in a tombstone: the command history of the last record, if it is known
  */
 record StoredMesh(
@@ -145,8 +145,9 @@ record StoredMesh(
   }
 
   /**
-   * Whether this has a confirmed command that {@code other} has missed, although {@code other} is
-   * at least as recent or has another controller in the same term.
+   * Whether this state wins over {@code other} despite the revision order, because it has a
+   * confirmed command that {@code other} lacks. Applies if {@code other} is at least as recent, or
+   * was written by a rival controller in the same term.
    */
   boolean overrules(StoredMesh other) {
     return persistent
@@ -221,7 +222,9 @@ record StoredMesh(
             .reduce((ours, theirs) -> theirs.takeovers() > ours.takeovers() ? theirs : ours));
   }
 
-  /** Whether this has a later revision than {@code other}, a later claim, or its remnants. */
+  /**
+   * Whether this state has a later revision, a later claim, or remnants that {@code other} lacks.
+   */
   boolean addsTo(StoredMesh other) {
     return revision().isAfter(other.revision())
         || (epoch == other.epoch && takeovers() > other.takeovers())

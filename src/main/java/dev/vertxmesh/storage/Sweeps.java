@@ -53,7 +53,7 @@ final class Sweeps {
     return running;
   }
 
-  /** Runs the task now, or as soon as the present run has completed. */
+  /** Runs the task now, or as soon as the current run has completed. */
   void hurry() {
     pause = FIRST_PAUSE;
     run();
@@ -68,7 +68,7 @@ final class Sweeps {
         count > Members.SMALL_CLUSTER ? SPACING_PER_MEMBER.multipliedBy(count) : Duration.ZERO;
   }
 
-  /** Keeps the pause after the present run short. */
+  /** Limits the delay before the next run. */
   void soon() {
     pause = Collections.min(List.of(pause, SHORT_PAUSE));
   }

@@ -1,6 +1,6 @@
 /**
- * Internal: what a host stores. Each host has a replica of every resident mesh; persistent meshes
- * are also in its state directory. The registry shows what the replicas hold.
+ * Internal: the replicated storage of hosts. Each host has a replica of every resident mesh;
+ * persistent meshes are also in its state directory. The registry mirrors the replicas.
  *
  * <ol>
  *   <li>A write succeeds once a majority of the replicas has it.
