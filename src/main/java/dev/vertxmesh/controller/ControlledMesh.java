@@ -285,7 +285,10 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
     return succession.write().onFailure(failure -> close());
   }
 
-  /** Continues the controller that ran on {@code node}; agents report what has changed since. */
+  /**
+   * Resumes the work of the controller that ran on {@code node}. Agents report the changes since
+   * then.
+   */
   Future<Void> resume(String node) {
     publisher.logPhase(
         "on node " + node, Phase.RUNNING.text(), "takeover " + scope.term().takeovers());

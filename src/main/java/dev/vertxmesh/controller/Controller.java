@@ -354,7 +354,10 @@ final class Controller {
             });
   }
 
-  /** Whether this host after a restart, or the hosts that it cannot reach, will resume the mesh. */
+  /**
+   * Whether the mesh will be resumed later, either by this host after a restart or by currently
+   * unreachable hosts.
+   */
   private boolean isResumedLater() {
     return mesh.phase() == Phase.RUNNING
         && order.resident()

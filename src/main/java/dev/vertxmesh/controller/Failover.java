@@ -105,8 +105,8 @@ final class Failover {
   }
 
   /**
-   * Sweeps if the listed mesh names a node that no longer exists, as a mesh does that was restored
-   * to the registry.
+   * Starts a sweep if the mesh's node no longer exists, as happens when a mesh is restored to the
+   * registry.
    */
   private void onListed(MeshRecord mesh) {
     if (!registry.membership().isPresent(mesh.node())) {

@@ -34,7 +34,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Builds the state of a mesh that users see: what should run, what is running, and why ranks wait.
+ * Builds the state of a mesh that users see: the desired state, the actual state, and why ranks
+ * wait.
  */
 record MeshStatus(
     MeshView mesh,
@@ -137,7 +138,10 @@ record MeshStatus(
                                 Optional.of(one.failure()).filter(why -> one.update() == 0))));
   }
 
-  /** The instances that are to stop, on hosts that are lost or have missed the stop of the mesh. */
+  /**
+   * The instances whose stop is unconfirmed, because their host is lost or has missed the stop of
+   * the mesh.
+   */
   private List<MeshState.Unconfirmed> unconfirmed() {
     Map<String, Ranks> byHost = new TreeMap<>();
     for (Placed placed : mesh.assignments().instances()) {

@@ -28,7 +28,8 @@ public final class OwnedController {
   /**
    * Creates a controller, which calls both handlers on its own context.
    *
-   * @param onGivenUp receives the cause whenever ranks stay down that nobody has asked to stop
+   * @param onGivenUp receives the cause whenever ranks terminate without a stop request and are not
+   *     restarted
    */
   public OwnedController(
       Vertx vertx,

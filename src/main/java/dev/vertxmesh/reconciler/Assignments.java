@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * What the reconciler has decided for the ranks of a mesh. Ranks with equal slots share an entry,
- * so the cost depends on how many different slots there are, not on the number of ranks.
+ * The reconciler's decisions for the ranks of a mesh. Ranks with equal slots share an entry, so the
+ * cost depends on how many different slots there are, not on the number of ranks.
  *
  * @param announced the shape that clients know
  * @param extent the extent of all ranks that have a slot; during scaling, the larger of the two

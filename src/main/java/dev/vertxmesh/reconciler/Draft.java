@@ -209,7 +209,7 @@ final class Draft {
     }
   }
 
-  /** Stops keeping track of {@code leftover} for {@code gone}, which are some of its ranks. */
+  /** Stops tracking {@code leftover} for the ranks in {@code gone}. */
   void forget(Placed leftover, Ranks gone) {
     leftovers.remove(leftover);
     if (!gone.equals(leftover.ranks())) {

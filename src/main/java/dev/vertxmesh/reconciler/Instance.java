@@ -15,7 +15,7 @@ public record Instance(
   /** Stands in for the instance of a rank that was never started. */
   static final Instance NONE = new Instance(Member.NONE, 0, 0, Status.STOPPED, Optional.empty());
 
-  /** The stop of an instance that its proc undeploys without being asked. */
+  /** Marks an instance that its proc undeploys without a stop request. */
   private static final Optional<Stop> UNRELEASED =
       Optional.of(Stop.graceful("it has terminated", 0));
 

@@ -34,7 +34,7 @@ import java.util.function.UnaryOperator;
 final class Observations {
 
   /** The causes of termination that cannot be blamed on the running version. */
-  private static final Set<DetectedBy> CIRCUMSTANCES =
+  private static final Set<DetectedBy> EXTERNAL_CAUSES =
       EnumSet.of(DetectedBy.MEMBER_LEFT, DetectedBy.LEASE, DetectedBy.POLL, DetectedBy.REQUEST);
 
   private final Draft draft;
@@ -156,7 +156,7 @@ final class Observations {
               draft.observed.takeover().upTo(),
               Status.INITIALIZING,
               Optional.empty());
-      suspect(ranks, unknown, report);
+      trackAsLeftover(ranks, unknown, report);
     }
     return Optional.empty();
   }
@@ -240,7 +240,7 @@ final class Observations {
   }
 
   /** Keeps track of an instance that counts as terminated without proof. */
-  private void suspect(Ranks ranks, Instance instance, Report report) {
+  private void trackAsLeftover(Ranks ranks, Instance instance, Report report) {
     if (report.evidence() == Evidence.UNCONFIRMED) {
       draft.retire(ranks, instance, Stop.killed("it did not start in time"));
     } else if (report.evidence() == Evidence.UNRELEASED) {
@@ -248,7 +248,7 @@ final class Observations {
       // know of the termination either.
       draft.leftovers.add(new Placed(ranks, instance.unreleased()));
     } else if (report.evidence() == Evidence.LOST) {
-      // A start that was not acknowledged is not sent again: a poll shows what became of it.
+      // A start that was not acknowledged is not sent again: a poll shows its outcome.
       boolean unsent = kept.covers(instance) && instance.status() == Status.NOT_EXIST;
       draft.leftovers.add(
           new Placed(ranks, unsent ? instance.with(Status.INITIALIZING) : instance));
@@ -263,7 +263,7 @@ final class Observations {
     if (!report.status().isTerminated()) {
       return slot.with(change.with(Optional.of(advance(next, report))));
     }
-    suspect(ranks, next, report);
+    trackAsLeftover(ranks, next, report);
     MeshEvent end = report.end().orElseThrow();
     Slot ended = slot.with(change.with(Optional.of(next.with(report.status()))));
     String cause = describe(ranks, next, end);
@@ -287,7 +287,7 @@ final class Observations {
   }
 
   private static boolean isFault(MeshEvent end) {
-    return !CIRCUMSTANCES.contains(end.cause().learned());
+    return !EXTERNAL_CAUSES.contains(end.cause().learned());
   }
 
   private String describe(Ranks ranks, Instance instance, MeshEvent end) {
@@ -322,7 +322,7 @@ final class Observations {
     if (!report.status().isTerminated()) {
       return slot.with(advance(current, report));
     }
-    suspect(ranks, current, report);
+    trackAsLeftover(ranks, current, report);
     MeshEvent end = report.end().orElseThrow();
     Slot ended = slot.with(current.with(report.status()));
     if (isPostponed(slot, report) && slot.change().isPresent()) {

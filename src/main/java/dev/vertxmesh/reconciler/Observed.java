@@ -9,15 +9,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a controller knows about the cluster.
+ * A controller's observations of the cluster.
  *
- * @param reports what the controller has learned about instances since the last plan
+ * @param reports the instance reports received since the last plan
  * @param lostNodes the nodes that have left the cluster or lost its quorum
  * @param noQuorum why nothing may be started; empty if this side of the cluster has quorum
- * @param takeover what a controller that has taken over cannot know yet
+ * @param takeover the state that is still unverified after a failover
  * @param hosts for procs, where they may run
  * @param drains the hosts that are being drained, by name
- * @param targets unless the mesh starts procs, the member on which each block belongs
+ * @param targets the member on which each block belongs; unused if the mesh starts procs
  * @param check the latest check of the actors on new instances
  * @param jitter a random number from -1 to 1
  * @param followers for a service, the progress of its actor mesh
@@ -103,8 +103,8 @@ public record Observed(
   }
 
   /**
-   * What a controller does not know yet after a failover. Restarts in place are not stored first,
-   * so an earlier controller may have started instances that the assignments lack.
+   * The state that is still unverified after a failover. Restarts in place are not stored first, so
+   * an earlier controller may have started instances that the assignments lack.
    *
    * @param unverified the ranks whose members have not answered this controller yet
    * @param upTo the highest incarnation that a predecessor may have used
@@ -134,7 +134,7 @@ public record Observed(
     }
   }
 
-  /** Something that a version needs, and the names of the hosts that have it. */
+  /** A requirement of a version, and the names of the hosts that meet it. */
   public record Requirement(String what, Set<String> metBy) {}
 
   /**
@@ -144,7 +144,7 @@ public record Observed(
    * @param accepting whether it answers, and is neither stopping nor being drained
    * @param drained whether it was drained, and is only a last resort
    * @param equipped whether it is known to have the class path entries of the mesh
-   * @param readySince since when it takes procs; empty for a host of an earlier release
+   * @param readySince when it began to accept procs; empty for a host of an earlier release
    */
   public record Host(
       Member member,

@@ -96,20 +96,20 @@ public final class Placer {
    * @param planned whether the rank still serves, and so can wait for a good host
    */
   Optional<Member> place(int rank, Slot slot, boolean planned) {
-    Member present = slot.current().member();
+    Member currentHost = slot.current().member();
     boolean leaves = slot.is(Reason.MIGRATE) || slot.is(Reason.REBALANCE);
     int version = Starts.nextVersion(slot);
     boolean suits =
         version == slot.current().version()
-            || draft.observed.hosts().missing(present, version).isEmpty();
+            || draft.observed.hosts().missing(currentHost, version).isEmpty();
     if (!leaves
         && suits
         && !slot.is(Reason.SCALE)
-        && present.exists()
-        && !draft.isLost(present)
-        && !draft.isDraining(present)
-        && refusal(present, false, 0).isEmpty()) {
-      return Optional.of(present);
+        && currentHost.exists()
+        && !draft.isLost(currentHost)
+        && !draft.isDraining(currentHost)
+        && refusal(currentHost, false, 0).isEmpty()) {
+      return Optional.of(currentHost);
     }
     draft.needsHosts = true;
     String home = draft.desired.shape().homeOf(rank);
@@ -128,10 +128,10 @@ public final class Placer {
   }
 
   private Optional<Host> choose(int rank, Slot slot, boolean planned, Usage usage) {
-    Member present = slot.current().member();
+    Member currentHost = slot.current().member();
     String home = draft.desired.shape().homeOf(rank);
     long since =
-        Optional.ofNullable(draft.observed.drains().get(present.host()))
+        Optional.ofNullable(draft.observed.drains().get(currentHost.host()))
             .map(Drain::since)
             .orElse(0L);
     List<Host> others =
@@ -143,7 +143,8 @@ public final class Placer {
             .filter(host -> obstacle(host, slot, usage, planned, since).isEmpty())
             .min(
                 Comparator.comparing((Host host) -> !(slot.is(Reason.SCALE) && isHome(host, home)))
-                    .thenComparing(host -> slot.is(Reason.MIGRATE) && host.member().equals(present))
+                    .thenComparing(
+                        host -> slot.is(Reason.MIGRATE) && host.member().equals(currentHost))
                     .thenComparing(host -> refusal(host.member(), true, since).isPresent())
                     .thenComparing(usage.preference(home)));
     if (best.isEmpty()) {
@@ -218,12 +219,12 @@ public final class Placer {
     Usage usage = usage();
     List<Integer> misplaced = new ArrayList<>();
     for (Assignment one : draft.slots()) {
-      Member present = one.slot().current().member();
+      Member currentHost = one.slot().current().member();
       if (!one.slot().current().isServing()) {
         continue;
       }
       for (int rank : one.ranks().stream().toArray()) {
-        if (shape.spread() || !present.name().equals(shape.homeOf(rank))) {
+        if (shape.spread() || !currentHost.name().equals(shape.homeOf(rank))) {
           draft.needsHosts = true;
           betterHost(rank, one.slot(), usage)
               .ifPresent(
@@ -240,14 +241,14 @@ public final class Placer {
    * release is present, because the rules of that release then apply.
    */
   private Optional<Host> betterHost(int rank, Slot slot, Usage usage) {
-    Member present = slot.current().member();
+    Member currentHost = slot.current().member();
     String home = draft.desired.shape().homeOf(rank);
     Optional<Host> from =
-        hosts().stream().filter(host -> host.member().equals(present)).findFirst();
+        hosts().stream().filter(host -> host.member().equals(currentHost)).findFirst();
     if (from.isEmpty() || hosts().stream().anyMatch(host -> host.readySince().isEmpty())) {
       return Optional.empty();
     }
-    boolean unsuitable = draft.observed.hosts().missing(present, slot.version()).isPresent();
+    boolean unsuitable = draft.observed.hosts().missing(currentHost, slot.version()).isPresent();
     return hosts().stream()
         .filter(host -> host.accepting() && !host.drained() && host.equipped())
         .filter(host -> obstacle(host, slot, usage, true, 0).isEmpty())

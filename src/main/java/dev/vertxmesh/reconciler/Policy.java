@@ -54,7 +54,7 @@ public record Policy(
         false);
   }
 
-  /** What the ranks are. */
+  /** The kind of the ranks. */
   public enum Kind {
     PROCS,
     ACTORS,

@@ -23,7 +23,7 @@ final class Progress {
    * How long a host is avoided after a migration to it has failed. The host probably lacks
    * something that the mesh needs, and each attempt costs a stop.
    */
-  private static final long AVOID_HOST = Duration.ofMinutes(10).toMillis();
+  private static final long HOST_EXCLUSION_MILLIS = Duration.ofMinutes(10).toMillis();
 
   private final Draft draft;
 
@@ -253,7 +253,8 @@ final class Progress {
       }
       case MIGRATE, REBALANCE -> {
         if (draft.hasProcs()) {
-          draft.exclude(failed.member(), Vocabulary.withoutLog(cause), AVOID_HOST, false);
+          draft.exclude(
+              failed.member(), Vocabulary.withoutLog(cause), HOST_EXCLUSION_MILLIS, false);
         } else {
           next = slot.rejected(Optional.of(new Rejection(failed.member().incarnation(), cause)));
         }

@@ -236,7 +236,10 @@ public final class Reconciler {
     if (rollout.isRunning()) {
       int unavailable = draft.ranks(slot -> slot.change().isPresent()).size();
       Ranks idle = draft.ranks(slot -> slot.isIdle() && !slot.is(Reason.UPDATE));
-      replace(onTrial(outdated().intersect(idle).minus(returning())), unavailable, Reason.UPDATE);
+      replace(
+          limitToTrialBudget(outdated().intersect(idle).minus(returning())),
+          unavailable,
+          Reason.UPDATE);
     }
     Ranks wrongVersion = draft.ranks(slot -> slot.change().isEmpty() && servesWrongVersion(slot));
     if (!wrongVersion.isEmpty()) {
@@ -270,16 +273,16 @@ public final class Reconciler {
    * Limits how many of the ranks that are down get a version that may still be rolled back. The
    * ranks beyond the budget restart in the last good version.
    */
-  private Ranks onTrial(Ranks candidates) {
+  private Ranks limitToTrialBudget(Ranks candidates) {
     Rollout rollout = draft.rollout();
     if (!rollout.isGated() || !rollout.terms().reverts()) {
       return candidates;
     }
     Ranks down = candidates.minus(draft.ranks(slot -> slot.current().isServing()));
-    int room = draft.updateBudget() - draft.ranks(slot -> slot.is(Reason.UPDATE)).size();
-    return down.size() <= room
+    int remainingBudget = draft.updateBudget() - draft.ranks(slot -> slot.is(Reason.UPDATE)).size();
+    return down.size() <= remainingBudget
         ? candidates
-        : Ranks.of(down.stream().limit(Math.max(0, room)).toArray());
+        : Ranks.of(down.stream().limit(Math.max(0, remainingBudget)).toArray());
   }
 
   /**
@@ -317,14 +320,19 @@ public final class Reconciler {
     }
   }
 
-  /** All of {@code candidates} that are down already, and as many others as the budget leaves. */
+  /**
+   * Selects all {@code candidates} that are already down, plus as many serving ones as the budget
+   * allows.
+   */
   private Ranks withinBudget(Ranks candidates, int budget) {
     Ranks serving = candidates.intersect(draft.ranks(slot -> slot.current().isServing()));
     Ranks failed = candidates.intersect(draft.ranks(Slot::hasFailed));
-    int room = Math.max(0, budget - failed.size());
-    return serving.size() <= room
+    int remainingBudget = Math.max(0, budget - failed.size());
+    return serving.size() <= remainingBudget
         ? candidates
-        : candidates.minus(serving).union(Ranks.of(serving.stream().limit(room).toArray()));
+        : candidates
+            .minus(serving)
+            .union(Ranks.of(serving.stream().limit(remainingBudget).toArray()));
   }
 
   /** The ranks that the rolling update has yet to start, except failed actors without a proc. */

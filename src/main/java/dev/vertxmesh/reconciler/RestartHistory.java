@@ -28,7 +28,7 @@ public record RestartHistory(
   private static final int GROUPS = 16;
   private static final int MIN_GROUP_SIZE = 4;
 
-  /** Has no divisor in common with {@link #GROUPS}, and keeps neighbouring groups far apart. */
+  /** Coprime to {@link #GROUPS}; gives neighbouring groups very different delays. */
   private static final int STRIDE = 7;
 
   /** The decision about one failure, with a human-readable reason. */
@@ -63,9 +63,9 @@ public record RestartHistory(
   }
 
   /**
-   * Divides ranks into groups by how much longer than {@code delay} they wait: up to twice as long.
-   * A rank stays in its group, so the groups drift apart with each attempt, and their number does
-   * not grow.
+   * Groups ranks by the extra back-off that is added to {@code delay}, which at most doubles it. A
+   * rank stays in its group, so the groups drift apart with each attempt, and their number does not
+   * grow.
    *
    * @param perProc how many ranks each proc runs
    */

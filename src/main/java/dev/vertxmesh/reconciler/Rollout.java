@@ -8,10 +8,12 @@ import java.util.Optional;
  *
  * @param target the version that all ranks should have
  * @param lastGood the last version that reached all ranks
- * @param previous the good version before that one; 0 if there is none
- * @param back whether the target is a version that ran before, and therefore needs no health gate
+ * @param previous the good version before {@code lastGood}; 0 if there is none
+ * @param back whether this is a rollback; its target has run before, and therefore needs no health
+ *     gate
  * @param failure why the update failed; empty if it did not
- * @param upTo ranks that failed in an incarnation up to this one are started again
+ * @param upTo the highest incarnation in use when the update began; the update also restarts failed
+ *     ranks whose incarnation is not above it
  * @param watch the period in which a regression can roll the completed update back; present only if
  *     the terms ask for one
  */
@@ -68,12 +70,14 @@ public record Rollout(
    * The period after an update during which a suspected regression starts a control replica: one
    * replica of the previous version, with which the new version is compared.
    *
-   * @param earlier the version that counted as the previous one before the update
-   * @param controlled whether a control replica should run now
+   * @param until when the period ends
+   * @param earlier the value of {@link Rollout#previous} before the update, which a rollback
+   *     restores
+   * @param controlled whether a regression is suspected and a control replica should therefore run
    */
   public record Watch(long until, int earlier, boolean controlled) {}
 
-  /** A state without a watch. */
+  /** Creates a rollout without a watch period. */
   public Rollout(
       State state,
       int target,
@@ -90,7 +94,7 @@ public record Rollout(
     return state == State.RUNNING;
   }
 
-  /** Begins an update to a new version, in place of one that is running. */
+  /** Begins an update to a new version, superseding any update in progress. */
   public Rollout forward(int version, long incarnation, Terms next) {
     return new Rollout(State.RUNNING, version, lastGood, previous, false, "", incarnation, next);
   }
@@ -114,11 +118,10 @@ public record Rollout(
         State.RUNNING, lastGood, lastGood, previous, true, cause, incarnation, terms);
   }
 
-  /**
-   * Rolls back an update that has completed. {@code earlier} becomes the previous version again.
-   */
-  Rollout undo(int earlier, String cause, long incarnation) {
-    return new Rollout(State.RUNNING, previous, previous, earlier, true, cause, incarnation, terms);
+  /** Rolls back a completed update, and sets {@link #previous} to {@code restoredPrevious}. */
+  Rollout undo(int restoredPrevious, String cause, long incarnation) {
+    return new Rollout(
+        State.RUNNING, previous, previous, restoredPrevious, true, cause, incarnation, terms);
   }
 
   Rollout complete(long now) {
@@ -131,12 +134,12 @@ public record Rollout(
     return new Rollout(State.COMPLETE, target, target, before, back, failure, upTo, terms, next);
   }
 
-  /** Whether the controller has rolled the latest update back by itself. */
+  /** Whether the latest update was rolled back automatically. */
   public boolean isReverted() {
     return state == State.COMPLETE && !failure.isEmpty() && terms.reverts();
   }
 
-  // The watch
+  // The watch period after an update
 
   /**
    * Whether a regression can roll the latest update back. While a control replica runs, the watch
@@ -155,10 +158,7 @@ public record Rollout(
     return hasControl() && version == previous;
   }
 
-  /**
-   * Returns a copy that asks for a control replica, or no longer does. Has no effect without a
-   * watch.
-   */
+  /** Returns a copy with the control replica enabled or disabled. Has no effect without a watch. */
   public Rollout withControl(boolean wanted) {
     Optional<Watch> next = watch.map(one -> new Watch(one.until(), one.earlier(), wanted));
     return new Rollout(state, target, lastGood, previous, back, failure, upTo, terms, next);

@@ -10,7 +10,7 @@ import java.util.List;
  *
  * @param size the number of ranks: that of the extent, or 0 for a mesh that is scaled to zero
  * @param homes for procs, the host on which each block belongs
- * @param spread whether the procs belong on any hosts, evenly
+ * @param spread whether the procs are spread evenly over all hosts
  * @param dimension the dimension that was scaled last; empty if none was
  */
 public record Shape(

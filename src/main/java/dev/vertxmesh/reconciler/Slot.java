@@ -51,7 +51,7 @@ public record Slot(
         version, current, outcome, Optional.empty(), RestartHistory.NONE, 0, 0, Optional.empty());
   }
 
-  /** The status that users see: a rank is initializing from the moment that it is asked for. */
+  /** The status that users see: a rank is initializing as soon as its start is requested. */
   public Status status() {
     boolean first = current.incarnation() == 0 && change.isPresent();
     return first || current.status() == Status.NOT_EXIST ? Status.INITIALIZING : current.status();

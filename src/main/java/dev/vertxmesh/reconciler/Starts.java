@@ -168,7 +168,7 @@ final class Starts {
         : leftover.ranks();
   }
 
-  /** Whether {@code host} has returned or restarted, and is about to report what it has kept. */
+  /** Whether {@code host} has returned or restarted, and is about to report its kept replicas. */
   private boolean mayAnswer(Member host) {
     return !draft.isLost(host)
         || draft.observed.hosts().all().stream()

@@ -9,9 +9,9 @@ import java.util.concurrent.TimeoutException;
 
 /** Timeouts for futures, and the division of a stop's deadline among its stages. */
 public final class Deadlines {
-  private static final int PARTS_FOR_ANSWERS = 4;
-  private static final int PARTS_FOR_AGENTS = 8;
-  private static final Duration TO_EXIT = Duration.ofSeconds(10);
+  private static final int ANSWER_RESERVE_DIVISOR = 4;
+  private static final int AGENT_RESERVE_DIVISOR = 8;
+  private static final Duration JVM_EXIT_TIME = Duration.ofSeconds(10);
 
   private Deadlines() {}
 
@@ -32,12 +32,12 @@ public final class Deadlines {
    * The part of its deadline in which an actor may answer pending asks; the rest is for its stop().
    */
   public static Duration forAnswers(Duration deadline) {
-    return allButOne(PARTS_FOR_ANSWERS, deadline);
+    return minusOnePart(ANSWER_RESERVE_DIVISOR, deadline);
   }
 
   /** The deadline to pass to the next level down. The rest is reserved for forced termination. */
   public static Duration forThoseBelow(Duration deadline) {
-    return allButOne(PARTS_FOR_AGENTS, deadline);
+    return minusOnePart(AGENT_RESERVE_DIVISOR, deadline);
   }
 
   /**
@@ -46,9 +46,9 @@ public final class Deadlines {
    */
   public static Duration toAnswerFor(Duration time) {
     Duration shared =
-        time.multipliedBy(PARTS_FOR_ANSWERS * PARTS_FOR_AGENTS)
-            .dividedBy((PARTS_FOR_ANSWERS - 1) * (PARTS_FOR_AGENTS - 1));
-    return Collections.max(List.of(shared, time.plus(TO_EXIT)));
+        time.multipliedBy(ANSWER_RESERVE_DIVISOR * AGENT_RESERVE_DIVISOR)
+            .dividedBy((ANSWER_RESERVE_DIVISOR - 1) * (AGENT_RESERVE_DIVISOR - 1));
+    return Collections.max(List.of(shared, time.plus(JVM_EXIT_TIME)));
   }
 
   /**
@@ -58,11 +58,12 @@ public final class Deadlines {
    */
   public static Duration forRequests(Duration stopTimeout, Duration deadline) {
     Duration derived =
-        Collections.min(List.of(forAnswers(forThoseBelow(deadline)), deadline.minus(TO_EXIT)));
+        Collections.min(
+            List.of(forAnswers(forThoseBelow(deadline)), deadline.minus(JVM_EXIT_TIME)));
     return Collections.max(List.of(Collections.min(List.of(stopTimeout, deadline)), derived));
   }
 
-  private static Duration allButOne(int parts, Duration deadline) {
+  private static Duration minusOnePart(int parts, Duration deadline) {
     return deadline.minus(deadline.dividedBy(parts));
   }
 }

@@ -6,12 +6,15 @@ import java.util.Optional;
 
 /**
  * A deadline that can be extended, with an action that runs once it has passed. A late extension
- * does not prevent the action, because the other hosts may already have replaced what runs here.
- * Thread-safe.
+ * does not prevent the action, because the other hosts may already have replaced the local
+ * instances. Thread-safe.
  */
 public final class Fence {
 
-  /** How often to {@link #check}. One timer would not do: timers stop while a machine sleeps. */
+  /**
+   * How often to {@link #check}. A single timer is not enough, because timers stop while a machine
+   * is suspended.
+   */
   public static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
   private final Ticker clock;

@@ -32,8 +32,8 @@ public final class HeldLeases {
    *
    * @param holder the address of the controller
    * @param epoch its term
-   * @param length zero for one that never expires
-   * @param lapsesAt by the agent's clock
+   * @param length the duration; zero if the lease never expires
+   * @param lapsesAt the expiry time, on the agent's clock
    * @param excused whether it was extended since its last renewal, because the agent was frozen
    */
   public record Lease(
@@ -73,28 +73,29 @@ public final class HeldLeases {
 
   /** Grants a lease of {@code length} from {@code now}; a length of zero never expires. */
   public Outcome grant(String mesh, String holder, long epoch, Duration length, Duration now) {
-    Lease present = leases.get(mesh);
+    Lease existing = leases.get(mesh);
     if (epoch < obeyed(mesh, now).orElse(epoch)) {
       return Outcome.STALE;
     }
-    boolean renews = present != null && present.epoch() == epoch;
-    if (renews && !hasGrace && present.lapsed(now)) {
+    boolean renews = existing != null && existing.epoch() == epoch;
+    if (renews && !hasGrace && existing.lapsed(now)) {
       return Outcome.LAPSED;
     }
     past.remove(mesh);
-    leases.put(mesh, new Lease(mesh, holder, epoch, length, sentBy(now).plus(length), false));
+    leases.put(mesh, new Lease(mesh, holder, epoch, length, renewalTime(now).plus(length), false));
     return renews ? Outcome.RENEWED : Outcome.GRANTED;
   }
 
   /**
-   * Sets the time by which the agent will call this again unless it is frozen. Without grace, a
-   * renewal that is read later counts from {@code time}, because it may have waited in a socket.
+   * Sets the due time of the agent's next check; a later check means that the agent was frozen.
+   * Without grace, a renewal that is read later counts from {@code time}, because it may have
+   * waited in a socket.
    */
   public void awakeUntil(Duration time) {
     awakeUntil = Optional.of(time);
   }
 
-  private Duration sentBy(Duration now) {
+  private Duration renewalTime(Duration now) {
     return awakeUntil.filter(time -> !hasGrace && time.compareTo(now) < 0).orElse(now);
   }
 
@@ -102,7 +103,8 @@ public final class HeldLeases {
   public void renew(String mesh, Duration now) {
     find(mesh)
         .filter(lease -> !lease.lapsed(now))
-        .ifPresent(lease -> leases.put(mesh, lease.until(sentBy(now).plus(lease.length()), false)));
+        .ifPresent(
+            lease -> leases.put(mesh, lease.until(renewalTime(now).plus(lease.length()), false)));
   }
 
   /** The lowest epoch that is accepted for {@code mesh}; empty if it had no lease recently. */

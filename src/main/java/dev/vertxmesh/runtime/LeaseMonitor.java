@@ -27,8 +27,8 @@ public final class LeaseMonitor {
   private static final Logger LOG = StderrLogging.logger(LeaseMonitor.class);
   private static final Duration NEVER = Duration.ofDays(1);
 
-  /** How long the messages that waited during a freeze take to be read. */
-  private static final Duration BACKLOG = Duration.ofSeconds(1);
+  /** The time allowed for reading the messages that queued up during a freeze. */
+  private static final Duration BACKLOG_READ_TIME = Duration.ofSeconds(1);
 
   private final Scheduler scheduler;
   private final String proc;
@@ -37,7 +37,7 @@ public final class LeaseMonitor {
   private final Consumer<Lease> onLapse;
   private final HeldLeases leases;
   private final PeriodicTask checks;
-  private Duration armed = NEVER;
+  private Duration currentInterval = NEVER;
   private boolean resuming;
 
   /**
@@ -116,7 +116,7 @@ public final class LeaseMonitor {
                     lease.epoch()));
   }
 
-  /** When the lease of {@code mesh} expires; empty if there is none that can. */
+  /** When the lease of {@code mesh} expires; empty if it has no lease, or one without expiry. */
   public Optional<Duration> deadline(String mesh) {
     return leases.find(mesh).filter(lease -> !lease.length().isZero()).map(Lease::lapsesAt);
   }
@@ -131,24 +131,24 @@ public final class LeaseMonitor {
    */
   private void checkSooner(Duration length) {
     Duration wanted = length.isZero() ? NEVER : HeldLeases.interval(length);
-    if (!checks.isRunning() || wanted.compareTo(armed) < 0) {
+    if (!checks.isRunning() || wanted.compareTo(currentInterval) < 0) {
       checks.stop();
       checks.start();
     }
   }
 
   private Duration arm() {
-    armed = leases.checkInterval().orElse(NEVER);
+    currentInterval = leases.checkInterval().orElse(NEVER);
     if (resuming) {
-      return Collections.min(List.of(armed, BACKLOG));
+      return Collections.min(List.of(currentInterval, BACKLOG_READ_TIME));
     }
-    leases.awakeUntil(scheduler.now().plus(armed));
-    return armed;
+    leases.awakeUntil(scheduler.now().plus(currentInterval));
+    return currentInterval;
   }
 
   private void check(Duration due, Duration now) {
     Duration late = now.minus(due);
-    boolean frozen = late.compareTo(limits.lateAtMost(armed).late()) > 0;
+    boolean frozen = late.compareTo(limits.lateAtMost(currentInterval).late()) > 0;
     leases.awakeUntil(due);
     resuming = frozen && !hasGrace;
     if (frozen && hasGrace) {

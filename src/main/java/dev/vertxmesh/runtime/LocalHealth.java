@@ -69,9 +69,9 @@ public final class LocalHealth {
   private static final Duration MIN_REMOVAL_TIME = Duration.ofSeconds(5);
 
   private final Limits limits;
-  private final Duration longestUnnoticed;
-  private Optional<Duration> cutOffUntil = Optional.empty();
-  private Optional<Duration> expected = Optional.empty();
+  private final Duration maxUnnoticedStall;
+  private Optional<Duration> distrustDeparturesUntil = Optional.empty();
+  private Optional<Duration> nextTimerDue = Optional.empty();
   private Optional<Duration> lateUntil = Optional.empty();
   private Optional<Duration> isolatedUntil = Optional.empty();
   private boolean isolated;
@@ -80,7 +80,7 @@ public final class LocalHealth {
 
   public LocalHealth(Limits limits) {
     this.limits = limits;
-    this.longestUnnoticed = Limits.shorter(limits.hold(), MIN_REMOVAL_TIME);
+    this.maxUnnoticedStall = Limits.shorter(limits.hold(), MIN_REMOVAL_TIME);
   }
 
   public Limits limits() {
@@ -88,8 +88,8 @@ public final class LocalHealth {
   }
 
   public Change timer(Duration lateness, Duration now) {
-    if (lateness.compareTo(longestUnnoticed) > 0) {
-      cutOff(now.plus(MAX_MERGE_TIME));
+    if (lateness.compareTo(maxUnnoticedStall) > 0) {
+      distrustDepartures(now.plus(MAX_MERGE_TIME));
     }
     if (lateness.compareTo(limits.late()) > 0) {
       lateUntil = Optional.of(now.plus(limits.hold()));
@@ -101,22 +101,24 @@ public final class LocalHealth {
   }
 
   public void merged(Duration now) {
-    cutOff(now.plus(limits.hold()));
+    distrustDepartures(now.plus(limits.hold()));
   }
 
-  private void cutOff(Duration until) {
-    cutOffUntil =
-        cutOffUntil.filter(later -> later.compareTo(until) > 0).or(() -> Optional.of(until));
+  private void distrustDepartures(Duration until) {
+    distrustDeparturesUntil =
+        distrustDeparturesUntil
+            .filter(later -> later.compareTo(until) > 0)
+            .or(() -> Optional.of(until));
   }
 
   /** Whether departures can be trusted: after a freeze of this node, the others appear to leave. */
   public boolean maySeeDepartures(Duration now) {
-    return !isOverdue(now, longestUnnoticed) && !isBefore(now, cutOffUntil);
+    return !isOverdue(now, maxUnnoticedStall) && !isBefore(now, distrustDeparturesUntil);
   }
 
   /** Records when the next timer is due. If that is long past, this node is or was frozen. */
   public void expect(Duration due) {
-    expected = Optional.of(due);
+    nextTimerDue = Optional.of(due);
   }
 
   /** Records how many of the watched peers were unreachable in a complete check. */
@@ -151,20 +153,22 @@ public final class LocalHealth {
     return isInTime(now) && !isBefore(now, isolatedUntil);
   }
 
-  /** Whether this node is on time, so that a missing reply is not merely waiting unread. */
+  /**
+   * Whether this node has had no recent stall. After a stall, a missing reply may merely be unread.
+   */
   public boolean isInTime(Duration now) {
     return !isOverdue(now, limits.late()) && !isBefore(now, lateUntil);
   }
 
   private boolean isOverdue(Duration now, Duration by) {
-    return expected.filter(due -> now.minus(due).compareTo(by) > 0).isPresent();
+    return nextTimerDue.filter(due -> now.minus(due).compareTo(by) > 0).isPresent();
   }
 
   private static boolean isBefore(Duration now, Optional<Duration> end) {
     return end.filter(time -> now.compareTo(time) < 0).isPresent();
   }
 
-  /** Why it is healthy or degraded: one sentence with the numbers. */
+  /** A human-readable reason why the observer is healthy or degraded. */
   public String reason() {
     return reason;
   }

@@ -14,14 +14,14 @@ import org.slf4j.LoggerFactory;
 public final class LocalHealthMonitor {
 
   private static final Logger LOG = LoggerFactory.getLogger(LocalHealthMonitor.class);
-  private static final int PULSES_PER_LIMIT = 2;
+  private static final int TICKS_PER_LIMIT = 2;
 
   private final Scheduler scheduler;
   private final String observer;
   private final LocalHealth health;
   private final BiConsumer<Change, String> listener;
   private final Duration interval;
-  private Runnable stopBeats = () -> {};
+  private Runnable cancelTimer = () -> {};
   private Duration due = Duration.ZERO;
 
   /**
@@ -37,30 +37,30 @@ public final class LocalHealthMonitor {
     this.observer = observer;
     this.health = new LocalHealth(limits);
     this.listener = listener;
-    this.interval = limits.late().dividedBy(PULSES_PER_LIMIT);
+    this.interval = limits.late().dividedBy(TICKS_PER_LIMIT);
   }
 
   public void start() {
     due = scheduler.now().plus(interval);
     health.expect(due);
-    stopBeats = scheduler.every(interval, this::beat);
+    cancelTimer = scheduler.every(interval, this::onTick);
   }
 
   public void stop() {
-    stopBeats.run();
+    cancelTimer.run();
   }
 
-  private void beat() {
+  private void onTick() {
     Duration now = scheduler.now();
     Duration late = now.minus(due);
     due = now.plus(interval);
     health.expect(due);
-    tell(health.timer(late, now));
+    notifyListener(health.timer(late, now));
   }
 
   /** Records how many of the watched peers were unreachable in a complete check. */
   public void sight(int lost, int watched) {
-    tell(health.sight(lost, watched, scheduler.now()));
+    notifyListener(health.sight(lost, watched, scheduler.now()));
   }
 
   public boolean mayJudge() {
@@ -76,7 +76,9 @@ public final class LocalHealthMonitor {
     return health.maySeeDepartures(scheduler.now());
   }
 
-  /** Whether this node is on time, so that a missing reply is not merely waiting unread. */
+  /**
+   * Whether this node has had no recent stall. After a stall, a missing reply may merely be unread.
+   */
   public boolean isInTime() {
     return health.isInTime(scheduler.now());
   }
@@ -85,14 +87,14 @@ public final class LocalHealthMonitor {
     return health.limits();
   }
 
-  private void tell(Change change) {
+  private void notifyListener(Change change) {
     if (change != Change.NOTHING) {
       log(LOG, observer, health, change);
       listener.accept(change, health.reason());
     }
   }
 
-  /** Logs the change of an observer, with the numbers. */
+  /** Logs that an observer has become degraded or has recovered, with the reason. */
   public static void log(Logger log, String observer, LocalHealth health, Change change) {
     switch (change) {
       case NOTHING -> {}

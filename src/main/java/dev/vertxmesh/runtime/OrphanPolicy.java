@@ -14,12 +14,12 @@ final class OrphanPolicy {
   static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
   static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
 
-  private static final Duration SHORTEST_PAUSE = Duration.ofMillis(100);
+  private static final Duration MIN_PAUSE = Duration.ofMillis(100);
   private static final int PROBES_PER_LEASE = 12;
 
   /**
-   * What the agents report about the ranks. If their answers differ, the constant that is declared
-   * later wins.
+   * The state of the ranks according to their agents. If their answers differ, the constant that is
+   * declared later wins.
    */
   enum Agents {
     STOPPED,
@@ -35,7 +35,7 @@ final class OrphanPolicy {
     UNDECIDED
   }
 
-  private Duration silence = Duration.ZERO;
+  private Duration unansweredFor = Duration.ZERO;
   private Duration probedAt;
 
   OrphanPolicy(Duration now) {
@@ -51,9 +51,9 @@ final class OrphanPolicy {
     // A round has three probes. Any time beyond their timeouts does not count, because this node
     // was then stalled itself.
     Duration round = pause(lease).plus(PROBE_TIMEOUT.multipliedBy(3));
-    silence = silence.plus(Collections.min(List.of(now.minus(probedAt), round)));
+    unansweredFor = unansweredFor.plus(Collections.min(List.of(now.minus(probedAt), round)));
     probedAt = now;
-    if (agents == Agents.STOPPED && silence.compareTo(lease.dividedBy(3)) >= 0) {
+    if (agents == Agents.STOPPED && unansweredFor.compareTo(lease.dividedBy(3)) >= 0) {
       return Verdict.ORPHAN;
     }
     if (!timeLeft(lease).isZero()) {
@@ -66,7 +66,7 @@ final class OrphanPolicy {
 
   /** Returns the time until every agent has noticed the expiry of its lease. */
   Duration timeLeft(Duration lease) {
-    Duration left = lease.plus(HeldLeases.interval(lease)).minus(silence);
+    Duration left = lease.plus(HeldLeases.interval(lease)).minus(unansweredFor);
     return left.isNegative() ? Duration.ZERO : left;
   }
 
@@ -76,7 +76,7 @@ final class OrphanPolicy {
    */
   Duration pause(Duration lease) {
     Duration usual = lease.dividedBy(PROBES_PER_LEASE);
-    Duration pause = Collections.min(List.of(silence, usual, LONGEST_PAUSE, timeLeft(lease)));
-    return Collections.max(List.of(pause, SHORTEST_PAUSE));
+    Duration pause = Collections.min(List.of(unansweredFor, usual, LONGEST_PAUSE, timeLeft(lease)));
+    return Collections.max(List.of(pause, MIN_PAUSE));
   }
 }

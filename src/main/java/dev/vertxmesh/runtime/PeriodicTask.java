@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/** Work that is repeated by a one-shot timer: rounds never overlap. */
+/** A task that is repeated by a one-shot timer, so that its runs never overlap. */
 public final class PeriodicTask {
 
   private final Scheduler scheduler;

@@ -39,7 +39,7 @@ public final class RegistrationKeeper {
   /**
    * The registration of one agent.
    *
-   * @param entries corrects the entries in the registry, and gives how many were missing or wrong
+   * @param entries corrects the entries in the registry, and returns how many were missing or wrong
    * @param watch calls a handler at each change of the membership
    */
   public RegistrationKeeper(

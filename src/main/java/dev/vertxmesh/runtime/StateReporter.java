@@ -33,7 +33,7 @@ public final class StateReporter {
   private final int maxMisses;
   private final BiFunction<String, Ranks, StateReport> states;
   private final Map<String, Map<String, Stream>> streams = new HashMap<>();
-  private final List<Promise<Void>> awaitingQuiet = new ArrayList<>();
+  private final List<Promise<Void>> idleWaiters = new ArrayList<>();
   private int inFlight;
 
   /** One receiver of one mesh, and the changes that it has not received. */
@@ -70,19 +70,20 @@ public final class StateReporter {
    * probes two others, so that receivers that are gone are removed.
    */
   public void open(String mesh, String receiver) {
-    Map<String, Stream> present = streams.computeIfAbsent(mesh, first -> new LinkedHashMap<>());
-    if (!present.containsKey(receiver)) {
-      List<Stream> leastRecentlyProbed = present.values().stream().limit(PROBES_PER_OPEN).toList();
-      present.put(receiver, new Stream(mesh, receiver));
+    Map<String, Stream> meshStreams = streams.computeIfAbsent(mesh, first -> new LinkedHashMap<>());
+    if (!meshStreams.containsKey(receiver)) {
+      List<Stream> leastRecentlyProbed =
+          meshStreams.values().stream().limit(PROBES_PER_OPEN).toList();
+      meshStreams.put(receiver, new Stream(mesh, receiver));
       leastRecentlyProbed.forEach(this::probe);
     }
   }
 
   /** Probes a receiver with an empty report, and moves it to the end of the probe order. */
   private void probe(Stream stream) {
-    Map<String, Stream> present = streams.get(stream.mesh);
-    present.remove(stream.receiver);
-    present.put(stream.receiver, stream);
+    Map<String, Stream> meshStreams = streams.get(stream.mesh);
+    meshStreams.remove(stream.receiver);
+    meshStreams.put(stream.receiver, stream);
     if (!stream.busy) {
       send(stream, Ranks.none(), encodeReport(stream.mesh, Ranks.none()));
     }
@@ -117,8 +118,8 @@ public final class StateReporter {
   /** Completes when every receiver has received everything, or does not answer. */
   public Future<Void> quiet() {
     Promise<Void> quiet = Promise.promise();
-    awaitingQuiet.add(quiet);
-    answerIfQuiet();
+    idleWaiters.add(quiet);
+    completeIfIdle();
     return quiet.future();
   }
 
@@ -155,7 +156,7 @@ public final class StateReporter {
               if (stream.misses < maxMisses) {
                 send(stream, new HashMap<>());
               }
-              answerIfQuiet();
+              completeIfIdle();
             });
   }
 
@@ -185,10 +186,10 @@ public final class StateReporter {
     return streams.getOrDefault(stream.mesh, Map.of()).get(stream.receiver) == stream;
   }
 
-  private void answerIfQuiet() {
+  private void completeIfIdle() {
     if (inFlight == 0) {
-      List<Promise<Void>> answered = List.copyOf(awaitingQuiet);
-      awaitingQuiet.clear();
+      List<Promise<Void>> answered = List.copyOf(idleWaiters);
+      idleWaiters.clear();
       answered.forEach(Promise::tryComplete);
     }
   }

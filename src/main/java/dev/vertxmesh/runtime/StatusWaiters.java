@@ -29,12 +29,12 @@ public final class StatusWaiters {
   /** Completes with the mesh's states once they satisfy the request, or fails at its timeout. */
   public Future<StateReport> await(WaitStatus question) {
     StateReport now = present.apply(question.mesh());
-    if (isOver(now, question.status())) {
+    if (isSatisfied(now, question.status())) {
       return Future.succeededFuture(now);
     }
     PendingStatus waiter = new PendingStatus(question.status(), Promise.promise());
     waiters.computeIfAbsent(question.mesh(), first -> new ArrayList<>()).add(waiter);
-    long timer = scheduler.after(question.timeout(), () -> giveUp(question, waiter));
+    long timer = scheduler.after(question.timeout(), () -> onTimeout(question, waiter));
     return waiter.answer().future().onComplete(done -> scheduler.cancel(timer));
   }
 
@@ -43,13 +43,13 @@ public final class StatusWaiters {
     if (waiters.containsKey(mesh)) {
       StateReport now = present.apply(mesh);
       List<PendingStatus> over =
-          waiters.get(mesh).stream().filter(waiter -> isOver(now, waiter.least())).toList();
+          waiters.get(mesh).stream().filter(waiter -> isSatisfied(now, waiter.least())).toList();
       over.forEach(waiter -> remove(mesh, waiter));
       over.forEach(waiter -> waiter.answer().tryComplete(now));
     }
   }
 
-  private void giveUp(WaitStatus question, PendingStatus waiter) {
+  private void onTimeout(WaitStatus question, PendingStatus waiter) {
     remove(question.mesh(), waiter);
     String message =
         "mesh '%s' did not reach %s here within %s ms"
@@ -66,12 +66,13 @@ public final class StatusWaiters {
         });
   }
 
-  private static boolean isOver(StateReport now, Status least) {
-    boolean someGone = now.states().stream().anyMatch(rank -> rank.state().status().isTerminated());
-    boolean allThere =
+  private static boolean isSatisfied(StateReport now, Status least) {
+    boolean anyTerminated =
+        now.states().stream().anyMatch(rank -> rank.state().status().isTerminated());
+    boolean allReached =
         now.states().stream()
             .map(rank -> rank.state().status())
             .allMatch(status -> status.reaches(least) || status.isTerminated());
-    return !now.known() || allThere || (someGone && !least.isTerminating());
+    return !now.known() || allReached || (anyTerminated && !least.isTerminating());
   }
 }

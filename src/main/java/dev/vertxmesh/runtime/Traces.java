@@ -19,18 +19,18 @@ public final class Traces {
 
   private static final int PARTS = 4;
 
-  private static volatile boolean reported;
+  private static volatile boolean enabled;
 
   private Traces() {}
 
   /** Enables tracing in this JVM. Requires OpenTelemetry on the class path. */
   public static void begin() {
-    reported = true;
+    enabled = true;
   }
 
   /** The trace of the message that this thread handles, if it has one. */
   public static Optional<String> current() {
-    return reported ? Reporter.current() : Optional.empty();
+    return enabled ? Reporter.current() : Optional.empty();
   }
 
   /**
@@ -38,7 +38,7 @@ public final class Traces {
    */
   public static void restarted(
       String mesh, String ranks, Duration downtime, Optional<String> trace) {
-    if (reported) {
+    if (enabled) {
       Reporter.restarted(mesh, ranks, downtime, trace);
     }
   }

@@ -29,7 +29,7 @@ public final class EventLog {
   private static final int MAX_DETAILED_EVENTS = 300;
 
   /** The kinds of event that are kept in the history of a rank. */
-  private static final Set<Kind> KEPT =
+  private static final Set<Kind> RETAINED_KINDS =
       EnumSet.of(
           Kind.FAILED,
           Kind.STOPPED,
@@ -86,7 +86,7 @@ public final class EventLog {
     } else if (event.isBack()) {
       history.forget(failure.ranks());
     }
-    if (KEPT.contains(event.kind())) {
+    if (RETAINED_KINDS.contains(event.kind())) {
       remember(happened, now);
       forget(now);
     }
@@ -174,7 +174,7 @@ public final class EventLog {
   /** A page of events, oldest first, with the cursor of the preceding page: 0 if there is none. */
   record Page(List<MeshEvent> events, long earlier) {}
 
-  /** The last {@code maxEvents} events before the entry of that number. */
+  /** Returns the last {@code maxEvents} events whose entry number is below {@code before}. */
   Page page(long before, int maxEvents, Duration now) {
     forget(now);
     List<Map.Entry<MeshEvent, Entry>> earlier =

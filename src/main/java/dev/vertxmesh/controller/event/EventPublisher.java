@@ -47,7 +47,7 @@ public final class EventPublisher {
   private final Duration timeout;
   private final String topic;
   private final Consumer<EncodedMessage> topicPublisher;
-  private final String hubHere;
+  private final String localHubAddress;
   private boolean quiet = true;
   private Ranks stalled = Ranks.none();
   private Future<?> lastReplies = Future.succeededFuture();
@@ -66,7 +66,7 @@ public final class EventPublisher {
                 scope.settings().get(MeshSettings.EVIDENCE_RETENTION)));
     this.timeout = scope.settings().get(MeshSettings.NOTICE_TIMEOUT);
     this.topic = Addresses.events(scope.mesh());
-    this.hubHere = Addresses.hub(scope.registry().membership().localNode());
+    this.localHubAddress = Addresses.hub(scope.registry().membership().localNode());
     this.topicPublisher = scope.client().topic(topic, Action.NOTICE);
   }
 
@@ -260,7 +260,8 @@ public final class EventPublisher {
   }
 
   private Future<?> send(Subscriber hub, Notice notice, EncodedMessage encoded) {
-    Optional<LocalHub> here = hub.address().equals(hubHere) ? scope.node().hub() : Optional.empty();
+    Optional<LocalHub> here =
+        hub.address().equals(localHubAddress) ? scope.node().hub() : Optional.empty();
     if (here.isEmpty()) {
       return track(hub, scope.client().tell(hub.address(), Action.NOTICE, encoded, timeout));
     }

@@ -36,7 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.slf4j.event.Level;
 
-/** Turns what happens to ranks into events for the subscribers and the owner, and log lines. */
+/** Turns state changes of ranks into events for the subscribers and the owner, and log lines. */
 public final class RankEvents {
 
   private static final int MAX_INCIDENTS = 20;
@@ -86,7 +86,7 @@ public final class RankEvents {
     return unreachable;
   }
 
-  /** The ranks that were asked to stop, did not, and were killed or given up. */
+  /** The ranks that did not stop on request, and were killed or abandoned. */
   public Ranks forced() {
     return forced;
   }
@@ -271,7 +271,7 @@ public final class RankEvents {
     }
   }
 
-  /** Publishes what an agent reports about ranks that keep running. */
+  /** Publishes an agent's warning about ranks that keep running. */
   public void warn(MeshEvent event, Ranks reported) {
     Ranks ranks = reported.intersect(alive());
     if (mesh.isUp() && mesh.phase() != Phase.ENDED && !ranks.isEmpty()) {

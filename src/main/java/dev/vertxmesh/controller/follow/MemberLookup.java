@@ -19,7 +19,7 @@ import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Finds the members that a specification names in the registry, or says what is missing. */
+/** Finds the members that a specification names in the registry, or reports the missing ones. */
 public final class MemberLookup {
 
   private static final String START_MORE = "start more hosts";

@@ -36,8 +36,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Runs in the controller of an actor mesh, and reports how far the actors have migrated to the proc
- * mesh or the host that is replacing their procs.
+ * Reports the migration progress of an actor mesh to whoever is replacing its procs: the proc mesh
+ * or a host. Runs in the controller of the actor mesh.
  */
 public final class ProcFollower {
 

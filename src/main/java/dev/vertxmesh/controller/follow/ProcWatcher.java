@@ -59,7 +59,7 @@ public final class ProcWatcher {
   private final PlanLoop loop;
   private final ControllerContext scope;
   private final MemberLookup lookup;
-  private final String below;
+  private final String procMeshName;
   private final Set<Member> exiting = new HashSet<>();
 
   /** By proc rank, the procs that a host of an earlier release has announced and not listed yet. */
@@ -102,7 +102,7 @@ public final class ProcWatcher {
     this.loop = loop;
     this.scope = mesh.scope();
     this.lookup = new MemberLookup(scope);
-    this.below = scope.spec().on().orElseThrow();
+    this.procMeshName = scope.spec().on().orElseThrow();
     this.epoch = epoch;
     this.procs = known.stream().map(ProcWatcher::alone).toList();
     this.targets = known;
@@ -122,10 +122,10 @@ public final class ProcWatcher {
   }
 
   private String titleOfProcs() {
-    return scope.vocabulary().choose("mesh '" + below + "' of its procs", scope.title());
+    return scope.vocabulary().choose("mesh '" + procMeshName + "' of its procs", scope.title());
   }
 
-  // What is known
+  // Queries
 
   public long epoch() {
     return epoch;
@@ -153,7 +153,7 @@ public final class ProcWatcher {
     return service.flatMap(ProcListing.Service::startTimeout);
   }
 
-  /** Whether the procs have said that their service has stopped. */
+  /** Whether the proc listing reports that the service has stopped. */
   public boolean hasServiceStopped() {
     return service.filter(ProcListing.Service::stopped).isPresent();
   }
@@ -213,17 +213,17 @@ public final class ProcWatcher {
   void apply(ProcListing listing) {
     if (listing.epoch() > epoch) {
       service = listing.service().map(any -> new ProcListing.Service(true, Optional.empty()));
-      orphan(spawnedAgain(below));
+      orphan(spawnedAgain(procMeshName));
     } else if (listing.isAfter(takeovers, sequence)) {
       unlisted = false;
       takeovers = listing.takeovers();
       sequence = listing.sequence();
       service = listing.service();
-      take(listing.procs(), listing.terminated());
+      replaceProcs(listing.procs(), listing.terminated());
     }
   }
 
-  private void take(List<ProcListing.Proc> all, boolean terminated) {
+  private void replaceProcs(List<ProcListing.Proc> all, boolean terminated) {
     int blocks = scope.spec().slice().map(Region::ranks).orElse(Math.max(all.size(), procs.size()));
     List<ProcListing.Proc> next = new ArrayList<>();
     for (int block = 0; block < blocks; block++) {
@@ -332,7 +332,7 @@ public final class ProcWatcher {
       return findExternal().map(false);
     }
     return (unlisted ? askForState().map(false) : askForListing(maxWait))
-        .recover(failure -> onSilence(failure).map(false))
+        .recover(failure -> onNoReply(failure).map(false))
         .onFailure(failure -> LOG.debug("{}: cannot read its procs", scope.mesh(), failure));
   }
 
@@ -363,10 +363,15 @@ public final class ProcWatcher {
   }
 
   private Future<Boolean> askForListing(Duration maxWait) {
-    ProcListing.Query query = new ProcListing.Query(below, takeovers, sequence, maxWait);
+    ProcListing.Query query = new ProcListing.Query(procMeshName, takeovers, sequence, maxWait);
     return scope
         .client()
-        .ask(Addresses.controller(below), Action.LIST_PROCS, query, ProcListing.class, TIMEOUT)
+        .ask(
+            Addresses.controller(procMeshName),
+            Action.LIST_PROCS,
+            query,
+            ProcListing.class,
+            TIMEOUT)
         .map(
             listing -> {
               requireNotEarlier(listing.epoch());
@@ -386,15 +391,15 @@ public final class ProcWatcher {
    */
   private void requireNotEarlier(long answering) {
     if (answering < epoch) {
-      throw ErrorCode.STALE_EPOCH.because("an earlier mesh '" + below + "' has answered");
+      throw ErrorCode.STALE_EPOCH.because("an earlier mesh '" + procMeshName + "' has answered");
     }
   }
 
-  private Future<?> onSilence(Throwable failure) {
+  private Future<?> onNoReply(Throwable failure) {
     return scope
         .registry()
         .meshes()
-        .get(below)
+        .get(procMeshName)
         .compose(found -> found.isEmpty() ? isGone() : isAbandoned(found.get(), failure))
         .onSuccess(
             gone -> {
@@ -407,7 +412,7 @@ public final class ProcWatcher {
   private Future<Boolean> isAbandoned(MeshRecord record, Throwable failure) {
     missingSince = Optional.empty();
     if (record.epoch() > epoch) {
-      orphan(spawnedAgain(below));
+      orphan(spawnedAgain(procMeshName));
       return Future.succeededFuture(false);
     }
     return Future.succeededFuture(
@@ -426,21 +431,21 @@ public final class ProcWatcher {
         missingSince.filter(any -> mesh.noQuorum().isEmpty()).or(() -> Optional.of(scope.now()));
     return scope.now().minus(missingSince.get()).compareTo(MISSING_GRACE) < 0
         ? Future.succeededFuture(false)
-        : scope.registry().controllers().find(below).map(Optional::isEmpty);
+        : scope.registry().controllers().find(procMeshName).map(Optional::isEmpty);
   }
 
   // Controllers that have no listing: those of earlier releases, and of procs that are only watched
 
   private Future<?> askForState() {
-    MeshQuery query = new MeshQuery(below);
+    MeshQuery query = new MeshQuery(procMeshName);
     return scope
         .client()
-        .ask(Addresses.controller(below), Action.GET_STATE, query, MeshState.class, TIMEOUT)
+        .ask(Addresses.controller(procMeshName), Action.GET_STATE, query, MeshState.class, TIMEOUT)
         .compose(
             state -> {
               requireNotEarlier(state.epoch());
               if (state.epoch() > epoch) {
-                orphan(spawnedAgain(below));
+                orphan(spawnedAgain(procMeshName));
                 return Future.succeededFuture();
               }
               return fromRegistry(
@@ -463,7 +468,7 @@ public final class ProcWatcher {
                   rank ->
                       UnlistedProcs.target(
                           rank, ids.get(rank), states.apply(rank), members, listed());
-              take(
+              replaceProcs(
                   IntStream.range(0, ids.size()).mapToObj(target).map(ProcWatcher::alone).toList(),
                   terminated);
             });

@@ -54,7 +54,7 @@ public final class ServiceActors {
   private static final Duration TIMEOUT = LONG_POLL_WAIT.multipliedBy(2);
 
   /** The refusals that are worth a retry. */
-  private static final Set<ErrorCode> TEMPORARY =
+  private static final Set<ErrorCode> RETRYABLE =
       Set.of(ErrorCode.UNAVAILABLE, ErrorCode.CONFLICT, ErrorCode.STALE_EPOCH, ErrorCode.NOT_FOUND);
 
   private final MeshView mesh;
@@ -76,7 +76,7 @@ public final class ServiceActors {
   private long sequence;
   private long timer = Scheduler.NO_TIMER;
   private boolean comparing;
-  private boolean older;
+  private boolean hasOlderController;
   private boolean closed;
 
   private record Wanted(long generation, boolean exists, int replicas, Ranks stopped) {}
@@ -99,7 +99,7 @@ public final class ServiceActors {
    * of an earlier release.
    */
   public boolean leads(MeshRecord actors) {
-    return actors.name().equals(name) && !older;
+    return actors.name().equals(name) && !hasOlderController;
   }
 
   public void onPlan() {
@@ -173,8 +173,8 @@ public final class ServiceActors {
   }
 
   /**
-   * Waits for the actor of a stopped or removed rank to stop, and returns the stop of its proc with
-   * the time that is left.
+   * Waits for the actor of a stopped or removed rank to stop, and returns the stop step of its proc
+   * with the remaining deadline.
    */
   public Future<Placed> release(Placed placed) {
     Instance proc = placed.instance();
@@ -247,19 +247,20 @@ public final class ServiceActors {
   }
 
   private void onCompared(Wanted goal, boolean reached, Optional<Throwable> failure) {
-    Optional<Throwable> lasting =
-        failure.filter(one -> ErrorCode.of(one).filter(c -> !TEMPORARY.contains(c)).isPresent());
-    if (!reached && lasting.isEmpty()) {
+    Optional<Throwable> permanentFailure =
+        failure.filter(one -> ErrorCode.of(one).filter(c -> !RETRYABLE.contains(c)).isPresent());
+    if (!reached && permanentFailure.isEmpty()) {
       failure.ifPresent(one -> LOG.debug("{}: cannot update its actor mesh yet", name, one));
       timer = scope.after(RETRY, this::compare);
       return;
     }
     comparing = false;
     Followers next =
-        new Followers(goal.generation(), goal.replicas(), lasting.map(ServiceActors::explain));
+        new Followers(
+            goal.generation(), goal.replicas(), permanentFailure.map(ServiceActors::explain));
     boolean changed = !next.equals(followers);
     followers = next;
-    lasting.ifPresentOrElse(followed::tryFail, followed::tryComplete);
+    permanentFailure.ifPresentOrElse(followed::tryFail, followed::tryComplete);
     if (changed) {
       loop.run();
     }
@@ -300,8 +301,11 @@ public final class ServiceActors {
         .client()
         .ask(Addresses.controller(name), Action.FOLLOW_SERVICE, request, Followed.class, TIMEOUT)
         .map(Followed::reached)
-        .andThen(answer -> older = answer.failed() && Releases.isTooNew(answer.cause()))
-        .recover(failure -> older ? Future.succeededFuture(true) : Future.failedFuture(failure));
+        .andThen(
+            answer -> hasOlderController = answer.failed() && Releases.isTooNew(answer.cause()))
+        .recover(
+            failure ->
+                hasOlderController ? Future.succeededFuture(true) : Future.failedFuture(failure));
   }
 
   /**
@@ -334,7 +338,7 @@ public final class ServiceActors {
     return spawning;
   }
 
-  // The address of the service's name
+  // The alias endpoint under the service's name
 
   /**
    * Asks the controller of the stopped actor mesh to give up its address, which it would otherwise

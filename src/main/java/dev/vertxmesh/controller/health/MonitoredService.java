@@ -28,7 +28,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.event.Level;
 
-/** What the monitors see of a service, and what they can ask of its controller. */
+/** The monitors' view of a service, and the controller operations that they can call. */
 record MonitoredService(MeshView mesh, PlanLoop loop, EventPublisher publisher, RankEvents events) {
 
   /** A smaller service needs the full trial of each replica to collect enough evidence. */
@@ -42,7 +42,7 @@ record MonitoredService(MeshView mesh, PlanLoop loop, EventPublisher publisher, 
   record Replica(
       int rank, String proc, String host, long incarnation, int version, boolean onTrial) {}
 
-  /** The time of the mesh, in milliseconds. */
+  /** The current time on the mesh's clock, in milliseconds. */
   long now() {
     return mesh.now();
   }

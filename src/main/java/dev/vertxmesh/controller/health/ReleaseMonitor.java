@@ -47,12 +47,12 @@ final class ReleaseMonitor implements Sampler.Monitor {
   private static final int MAX_SAMPLED = 4;
 
   /**
-   * How long a control replica runs at least, because it starts with a cold JVM. The comparison is
+   * The minimum run time of a control replica, which allows for its cold JVM. The comparison is
    * over earlier if the control performs better.
    */
   private static final long CONTROL_MILLIS = 15_000;
 
-  private static final long BETWEEN_CONTROLS = 30_000;
+  private static final long CONTROL_COOLDOWN_MILLIS = 30_000;
 
   /**
    * How long a replica on trial may leave requests unanswered. A replica has no lease, so nothing
@@ -65,7 +65,7 @@ final class ReleaseMonitor implements Sampler.Monitor {
   private Release release;
   private boolean closed;
 
-  /** What is known about one update. */
+  /** The monitoring state of one update. */
   private static final class Release {
     private final long update;
     private final Accepted accepted;
@@ -111,7 +111,7 @@ final class ReleaseMonitor implements Sampler.Monitor {
       release.controlled = rollout.hasControl();
       release.trial = new Trial(release.accepted, Optional.of(0L));
       release.regression = Optional.empty();
-      release.noControlBefore = service.now() + BETWEEN_CONTROLS;
+      release.noControlBefore = service.now() + CONTROL_COOLDOWN_MILLIS;
     }
     return release;
   }
@@ -126,7 +126,7 @@ final class ReleaseMonitor implements Sampler.Monitor {
     return service.rollout().isWatched(service.now()) && service.allowsControl();
   }
 
-  /** Whether replicas of the old version serve, with which those on trial are compared. */
+  /** Whether the replicas on trial can be compared with serving replicas of the old version. */
   boolean compares() {
     int target = service.rollout().target();
     return isUpdating()
@@ -185,14 +185,14 @@ final class ReleaseMonitor implements Sampler.Monitor {
     return new Check(check.at(), check.settled(), faults, check.proven());
   }
 
-  private boolean isTrying() {
+  private boolean isTrialRunning() {
     return isUpdating() || service.rollout().hasControl();
   }
 
   @Override
   public Optional<Duration> pause() {
     return isUpdating() || isWatching()
-        ? Optional.of(isTrying() ? Sampler.TICK : WATCH_INTERVAL)
+        ? Optional.of(isTrialRunning() ? Sampler.TICK : WATCH_INTERVAL)
         : Optional.empty();
   }
 
@@ -201,7 +201,7 @@ final class ReleaseMonitor implements Sampler.Monitor {
     if (pause().isEmpty()) {
       return Future.succeededFuture();
     }
-    return isTrying() ? compare(release()) : watch(release());
+    return isTrialRunning() ? compare(release()) : watch(release());
   }
 
   // The trial

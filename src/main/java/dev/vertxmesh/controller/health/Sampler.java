@@ -26,14 +26,14 @@ import java.util.stream.Stream;
 
 /**
  * Polls the replicas of a service for all of its monitors, with one timer. The monitors read in
- * rounds that fall on whole quarters of a second, and a replica is asked once in a round.
+ * rounds that are aligned to 250 ms ticks, and each replica is queried once per round.
  */
 final class Sampler {
 
   static final Duration TICK = Duration.ofMillis(250);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
-  private static final Duration EXAMINATION = Duration.ofSeconds(15);
+  private static final Duration EXAMINE_TIMEOUT = Duration.ofSeconds(15);
 
   /** After a longer gap between two requests, the replica is gone or this node was stalled. */
   private static final Duration MAX_GAP = Duration.ofSeconds(10);
@@ -53,7 +53,7 @@ final class Sampler {
 
   private record Request(long sentAt, boolean evidence, Future<ProcState> answer) {}
 
-  /** When the first and the latest of an unbroken series of requests failed without an answer. */
+  /** The times of the first and the latest failure in a run of consecutive unanswered requests. */
   private record Unanswered(long first, long latest) {}
 
   private final MeshView mesh;
@@ -223,7 +223,7 @@ final class Sampler {
             Action.EXAMINE_PROC,
             new ExamineProc(withdraw),
             Examination.class,
-            EXAMINATION)
+            EXAMINE_TIMEOUT)
         .map(
             found ->
                 Stream.of("Threads:", found.threads(), "Heap by class:", found.histogram())

@@ -66,7 +66,7 @@ public final class ServiceHealth {
     return release.compares();
   }
 
-  /** How much longer a regression would start a control replica. */
+  /** The remaining watch period, during which a regression starts a control replica. */
   public Optional<Duration> watchLeft() {
     return mesh.rollout()
         .watch()

@@ -33,7 +33,7 @@ final class TrafficHistory {
   private final Deque<Minute> minutes = new ArrayDeque<>();
   private final Deque<Step> steps = new ArrayDeque<>();
 
-  // The step that is not complete yet.
+  // The latency buckets of the current, incomplete step.
   private final Map<Long, Long> buckets = new HashMap<>();
   private Served served = Served.NOTHING;
   private Optional<Long> stepBegan = Optional.empty();
@@ -53,7 +53,10 @@ final class TrafficHistory {
 
   private record Step(long ended, Point point) {}
 
-  /** Adds a sample of the replicas that have answered, taken at {@code now} and {@code time}. */
+  /**
+   * Adds a sample of the replicas that have answered, taken at monotonic time {@code now} and
+   * wall-clock {@code time}.
+   */
   void record(Map<String, Traffic> byProc, long now, Instant time) {
     replicas.values().removeIf(last -> now - last.time() > ABSENCE_MS);
     minutes.removeIf(minute -> now - minute.opened() > EVIDENCE_MS);

@@ -23,7 +23,7 @@ final class TrafficMonitor implements Sampler.Monitor {
   private static final Duration REPLICA_TIMEOUT = Duration.ofSeconds(1);
 
   /** The maximum age of an answer that is reused. An older one would distort the rates. */
-  private static final Duration SAME_ROUND = Duration.ofMillis(50);
+  private static final Duration MAX_REUSE_AGE = Duration.ofMillis(50);
 
   private final ControllerContext scope;
   private final Sampler sampler;
@@ -63,7 +63,7 @@ final class TrafficMonitor implements Sampler.Monitor {
     List<Future<ProcState>> answers =
         procs.stream()
             .filter(proc -> proc.mesh().equals(scope.mesh()))
-            .map(proc -> sampler.describe(proc.id(), question, SAME_ROUND))
+            .map(proc -> sampler.describe(proc.id(), question, MAX_REUSE_AGE))
             .toList();
     return scope
         .scheduler()

@@ -186,10 +186,10 @@ public final class BeforeUpdateRunner {
     return ask(run.host(), query(run, Optional.empty()))
         .compose(
             state -> onState(waiting, run, state),
-            silence ->
+            requestFailure ->
                 overdue && mesh.mayJudge()
                     ? fail(waiting, run, why)
-                    : Future.failedFuture(silence));
+                    : Future.failedFuture(requestFailure));
   }
 
   private Future<Void> onState(Deployment waiting, BeforeUpdate run, RunState state) {

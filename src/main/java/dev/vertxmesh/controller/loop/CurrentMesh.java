@@ -156,7 +156,9 @@ public final class CurrentMesh implements MeshView {
     phase = Phase.ENDED;
   }
 
-  /** Refers a request to the successor, if there is one. Clients repeat it there. */
+  /**
+   * Throws a redirect if the mesh was handed over. Clients then retry the request at the successor.
+   */
   public void requireNotHandedOver() {
     if (handedOver) {
       throw referral();
@@ -182,7 +184,10 @@ public final class CurrentMesh implements MeshView {
 
   // Saving
 
-  /** The instances that may run, with those that a predecessor may have restarted in place. */
+  /**
+   * The instances that may be running, including those that a predecessor may have restarted in
+   * place.
+   */
   List<Placed> possibleInstances() {
     List<Placed> all = new ArrayList<>(assignments.instances());
     for (Assignments.Assignment one : assignments.slots()) {
@@ -203,7 +208,7 @@ public final class CurrentMesh implements MeshView {
         : save(new Stop("its spawn was interrupted", policy().stopDeadline(), false, false), false);
   }
 
-  /** The state with which every successor stops the mesh. */
+  /** Returns a terminating state, which makes any successor stop the mesh. */
   SavedMesh.Plan save(Stop stop, boolean byOwner) {
     return save(new Intent(desired.terminate(stop, byOwner), versions));
   }

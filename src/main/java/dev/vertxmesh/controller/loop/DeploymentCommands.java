@@ -37,7 +37,7 @@ import java.util.function.UnaryOperator;
 public record DeploymentCommands(
     MeshView mesh, PlanLoop loop, MeshCommands commands, MemberObserver observer) {
 
-  private static final Duration MAX_SCALING = Duration.ofHours(2);
+  private static final Duration DEFAULT_SCALE_TIMEOUT = Duration.ofHours(2);
 
   public Future<ServiceState> onQuery(ServiceQuery query) {
     return loop.await(any -> state(query.deployment()).settled(), query.patience())
@@ -80,7 +80,7 @@ public record DeploymentCommands(
     return Json.readNews(ApplyService.class, waiting.beforeUpdate().orElseThrow().request());
   }
 
-  /** The edit that follows a before-update that has succeeded. */
+  /** Returns the edit to apply after a successful before-update. */
   Future<UnaryOperator<Intent>> proceed(Deployment waiting) {
     if (waiting.isFirst()) {
       return Future.succeededFuture(intent -> intent.with(intent.desired().startFirstDeployment()));
@@ -164,7 +164,7 @@ public record DeploymentCommands(
       throw ErrorCode.BAD_REQUEST.because(
           "a service scales by replicas, not by " + request.dimension().get());
     }
-    Duration deadline = Optional.ofNullable(request.deadline()).orElse(MAX_SCALING);
+    Duration deadline = Optional.ofNullable(request.deadline()).orElse(DEFAULT_SCALE_TIMEOUT);
     return scale(request.size(), mesh.scope().now().plus(deadline));
   }
 
@@ -274,8 +274,8 @@ public record DeploymentCommands(
         || !all.get(all.size() - 1).equals(deployment)) {
       return true;
     }
-    boolean returning = deployment.stage() == Deployment.Stage.FAILED && isOwn(deployment);
-    return !(returning && isUpdating() && !isBlocked())
+    boolean rollingBack = deployment.stage() == Deployment.Stage.FAILED && isOwn(deployment);
+    return !(rollingBack && isUpdating() && !isBlocked())
         && (mesh.phase() != Phase.RUNNING
             || observer.followers().generation() == mesh.desired().generation())
         && mesh.desired().shape().ranks().containsAll(mesh.alive())

@@ -54,7 +54,7 @@ public record MeshCommands(
     EventPublisher publisher,
     Succession succession) {
 
-  private static final Duration MAX_SCALING = Duration.ofMinutes(10);
+  private static final Duration DEFAULT_SCALE_TIMEOUT = Duration.ofMinutes(10);
   private static final Duration DEFAULT_WATCH = OptionTable.WATCH.byDefault().orElseThrow();
 
   private ControllerContext scope() {
@@ -149,11 +149,14 @@ public record MeshCommands(
   public Future<?> restart(RestartRanks request) {
     requireStartable("restart them");
     Ranks ranks = orAll(request.ranks());
-    int turns = scope().isService() ? ranks.size() : 1;
+    int sequentialRestarts = scope().isService() ? ranks.size() : 1;
     Optional<Duration> given = Optional.ofNullable(request.deadline());
     Duration deadline =
         given.orElseGet(
-            () -> mesh.stopDeadline().plus(members.steps().startLimit()).multipliedBy(turns));
+            () ->
+                mesh.stopDeadline()
+                    .plus(members.steps().startLimit())
+                    .multipliedBy(sequentialRestarts));
     long stopDeadline = given.map(Deadlines::forAnswers).map(Duration::toMillis).orElse(0L);
     publisher.logLater(Level.INFO, ranks.named() + ": restart: " + request.reason());
     return edit(desired ->
@@ -418,14 +421,14 @@ public record MeshCommands(
   /** Completes with whether the mesh has reached that size by the deadline. */
   Future<Boolean> resize(ScaleMesh request) {
     requireStartable("start more");
-    Shape present = mesh.desired().shape();
-    Shape resized = resized(present, request.dimension(), request.size());
-    Duration deadline = Optional.ofNullable(request.deadline()).orElse(MAX_SCALING);
+    Shape currentShape = mesh.desired().shape();
+    Shape resized = resized(currentShape, request.dimension(), request.size());
+    Duration deadline = Optional.ofNullable(request.deadline()).orElse(DEFAULT_SCALE_TIMEOUT);
     Future<Void> stored =
-        resized.size() == present.size()
+        resized.size() == currentShape.size()
             ? Future.succeededFuture()
-            : shapeFor(present, request.dimension(), request.size())
-                .compose(next -> edit(desired -> scale(desired, present, next)));
+            : shapeFor(currentShape, request.dimension(), request.size())
+                .compose(next -> edit(desired -> scale(desired, currentShape, next)));
     Ranks added = resized.ranks().minus(mesh.assignments().announced().ranks());
     return stored
         .compose(done -> loop.await(failures -> hasScaled(resized, added, failures), deadline))
@@ -437,20 +440,20 @@ public record MeshCommands(
   }
 
   /** Checks that the mesh can have that size, and places the ranks that it gains. */
-  Future<Shape> shapeFor(Shape present, Optional<String> label, int size) {
-    Shape resized = resized(present, label, size);
-    return resized.size() == present.size()
-        ? Future.succeededFuture(present)
-        : members.shape().homesFor(present, resized).map(resized::with);
+  Future<Shape> shapeFor(Shape currentShape, Optional<String> label, int size) {
+    Shape resized = resized(currentShape, label, size);
+    return resized.size() == currentShape.size()
+        ? Future.succeededFuture(currentShape)
+        : members.shape().homesFor(currentShape, resized).map(resized::with);
   }
 
-  private Shape resized(Shape present, Optional<String> label, int size) {
+  private Shape resized(Shape currentShape, Optional<String> label, int size) {
     String dimension =
         label
-            .or(() -> Optional.of(present.dimension()).filter(last -> !last.isEmpty()))
-            .orElseGet(present.extent()::largest);
+            .or(() -> Optional.of(currentShape.dimension()).filter(last -> !last.isEmpty()))
+            .orElseGet(currentShape.extent()::largest);
     boolean zero = size == 0 && dimension.equals("replicas");
-    Extent extent = present.extent().resized(dimension, zero ? 1 : size);
+    Extent extent = currentShape.extent().resized(dimension, zero ? 1 : size);
     new MemberLookup(scope()).requireAllowed(extent);
     List<String> labels = extent.labels();
     boolean inner =
@@ -458,9 +461,9 @@ public record MeshCommands(
     return new Shape(
         extent,
         zero ? 0 : extent.ranks(),
-        inner ? extent.ranks() : present.blockSize(),
-        present.homes(),
-        present.spread(),
+        inner ? extent.ranks() : currentShape.blockSize(),
+        currentShape.homes(),
+        currentShape.spread(),
         dimension);
   }
 

@@ -35,7 +35,7 @@ public final class MeshRegistration {
 
   private final Records<MeshRecord> meshes;
 
-  /** What the entry contains once the writes under way are done. */
+  /** The entry's content once the writes in flight have completed. */
   private MeshRecord written;
 
   /** The record that was queued last. */
@@ -84,12 +84,12 @@ public final class MeshRegistration {
     return written;
   }
 
-  /** What the entry contains once the queued writes are done. */
+  /** The entry's content once all queued writes have completed. */
   MeshRecord latest() {
     return latest;
   }
 
-  /** Takes the name, also from a mesh that has terminated; fails if a running mesh has it. */
+  /** Claims the name, even from a mesh that has terminated; fails if a running mesh has it. */
   public static Future<MeshRegistration> claim(
       ControllerContext scope, Shape shape, List<String> members) {
     MeshRecord first = record(scope, Phase.STARTING, shape, members, scope.spec(), Instant.now());
@@ -256,7 +256,7 @@ public final class MeshRegistration {
   }
 
   /** Serializes writes, because the registry may reorder concurrent calls. */
-  private Future<Void> enqueue(Supplier<Future<Boolean>> write, String otherwise) {
+  private Future<Void> enqueue(Supplier<Future<Boolean>> write, String failureMessage) {
     lastWrite =
         lastWrite.compose(
             done ->
@@ -264,7 +264,7 @@ public final class MeshRegistration {
                     ? Future.succeededFuture()
                     : write
                         .get()
-                        .onFailure(failure -> onNotWritten(otherwise, failure))
+                        .onFailure(failure -> onNotWritten(failureMessage, failure))
                         .otherwise(false)
                         .mapEmpty());
     return lastWrite;
@@ -280,11 +280,11 @@ public final class MeshRegistration {
     }
   }
 
-  private void onNotWritten(String otherwise, Throwable failure) {
+  private void onNotWritten(String failureMessage, Throwable failure) {
     if (isRegistryGone()) {
-      LOG.debug("{}: {}", scope.mesh(), otherwise, failure);
+      LOG.debug("{}: {}", scope.mesh(), failureMessage, failure);
     } else {
-      LOG.warn("{}: {}: {}", scope.mesh(), otherwise, failure.getMessage());
+      LOG.warn("{}: {}: {}", scope.mesh(), failureMessage, failure.getMessage());
     }
   }
 

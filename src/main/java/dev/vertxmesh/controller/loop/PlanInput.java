@@ -82,7 +82,7 @@ public final class PlanInput implements PlanLoop {
     }
   }
 
-  /** Removes and returns what has been observed since the last plan. */
+  /** Removes and returns the reports received since the last plan. */
   List<Report> takeReports() {
     List<Report> observed = new ArrayList<>(reports);
     reports.clear();

@@ -82,7 +82,7 @@ public final class PlanRunner {
     mesh.takeover = new Takeover(unverified, mesh.reserved);
     mesh.assignments = mesh.assignments.after(mesh.reserved + skipped);
     mesh.reserved = mesh.assignments.incarnation() + CurrentMesh.BLOCK;
-    // A start that may have been carried out is not sent again: a poll shows what became of it.
+    // A start that may have been carried out is not sent again: a poll shows its outcome.
     loop.observe(
         mesh.assignments.instances().stream()
             .filter(
@@ -183,7 +183,7 @@ public final class PlanRunner {
     }
   }
 
-  /** Answers the waiting callers with the state as it is. */
+  /** Stops the runner, and completes the waiting callers based on the current state. */
   public void close() {
     scope.scheduler().cancel(timer);
     steps.close();

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * Notifies the actors of a new extent before senders learn of it. It compares the extent with the
- * registry, so a successor completes what a lost controller had begun.
+ * registry, so a successor completes a notification that a lost controller had begun.
  */
 public final class ResizeNotifier {
 

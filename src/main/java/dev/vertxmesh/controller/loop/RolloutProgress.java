@@ -33,7 +33,7 @@ public record RolloutProgress(MeshView mesh) {
       return "%s: %s of %s %s have %s%s"
           .formatted(
               rollout.failure().isEmpty() ? "rolling" : "rolling back",
-              having(rollout.target()).minus(updating).size(),
+              ranksWithVersion(rollout.target()).minus(updating).size(),
               wanted.size(),
               vocabulary().choose("ranks", "replicas"),
               name(rollout.target()),
@@ -43,17 +43,17 @@ public record RolloutProgress(MeshView mesh) {
     Collections.reverse(latestFirst);
     return latestFirst.stream()
         .map(Versions.Version::number)
-        .filter(version -> !having(version).isEmpty())
+        .filter(version -> !ranksWithVersion(version).isEmpty())
         .map(
             version ->
-                vocabulary().named(having(version))
-                    + (having(version).size() == 1 ? " has " : " have ")
+                vocabulary().named(ranksWithVersion(version))
+                    + (ranksWithVersion(version).size() == 1 ? " has " : " have ")
                     + name(version))
         .collect(
             Collectors.joining(", ", vocabulary().choose("half rolled: ", "partly updated: "), ""));
   }
 
-  private Ranks having(int version) {
+  private Ranks ranksWithVersion(int version) {
     return mesh.ranks(slot -> !slot.isResting() && slot.version() == version);
   }
 

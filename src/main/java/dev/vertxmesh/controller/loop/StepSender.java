@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 public final class StepSender {
 
   private static final Logger LOG = LoggerFactory.getLogger(StepSender.class);
-  private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
   private final MeshView mesh;
   private final PlanLoop loop;
@@ -99,7 +99,7 @@ public final class StepSender {
     }
     if (stored && !closed) {
       wanted.forEach(this::send);
-      limitStarts();
+      updateStartTimeouts();
     }
   }
 
@@ -173,7 +173,7 @@ public final class StepSender {
   private void onNotStarted(Step step, Placed sent, Throwable failure) {
     Placed placed = new Placed(sent.ranks().intersect(step.wanted), sent.instance());
     if (placed.ranks().isEmpty() || closed) {
-      // A spawn fails with the first refusal, and names the others too.
+      // A spawn fails at the first refusal, but its error lists the later refusals too.
       if (!mesh.isUp() && ErrorCode.of(failure).orElse(ErrorCode.CONFLICT) != ErrorCode.CONFLICT) {
         barrier.refused(sent, failure);
       }
@@ -233,7 +233,7 @@ public final class StepSender {
     scope.scheduler().cancel(step.retryTimer);
     step.retryTimer =
         scope.after(
-            PAUSE,
+            RETRY_DELAY,
             () -> {
               step.sent = Ranks.none();
               loop.run();
@@ -243,7 +243,7 @@ public final class StepSender {
   // Start timeouts of actors
 
   /** Times out actor starts. Hosts time out procs, and the startup barrier times out a spawn. */
-  private void limitStarts() {
+  private void updateStartTimeouts() {
     if (scope.kind() != Policy.Kind.ACTORS || mesh.phase() != Phase.RUNNING) {
       return;
     }

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class Succession {
 
   private static final Logger LOG = LoggerFactory.getLogger(Succession.class);
-  private static final Duration TOGETHER = Duration.ofMillis(100);
+  private static final Duration BATCH_DELAY = Duration.ofMillis(100);
   private static final Duration FIRST_RETRY = Duration.ofMillis(500);
   private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(8);
   private static final String UNCHANGED = ". Nothing has changed";
@@ -49,7 +49,7 @@ public final class Succession {
   private final ControllerContext scope;
   private long timer = Scheduler.NO_TIMER;
   private long retryTimer = Scheduler.NO_TIMER;
-  private Duration retry = FIRST_RETRY;
+  private Duration retryDelay = FIRST_RETRY;
   private Promise<Void> known = Promise.promise();
   private boolean closed;
   private boolean failing;
@@ -58,13 +58,13 @@ public final class Succession {
   /** The next write, while it waits for the one before it. */
   private Optional<Future<Void>> queued = Optional.empty();
 
-  /** The highest revision that a write may have left somewhere. */
+  /** The highest revision that any host may have received. */
   private long revision;
 
   private Lineage lineage = Lineage.upTo(0);
 
   /** Whether some hosts may have a change that was refused. */
-  private boolean unsettled;
+  private boolean withdrawalPending;
 
   /** Whether a majority has stored that the mesh terminates, so that it cannot return. */
   private boolean stopStored;
@@ -101,7 +101,7 @@ public final class Succession {
         : saved.toRecord(scope.term());
   }
 
-  private boolean isStored() {
+  private boolean needsStoring() {
     return scope.resident() && (mesh.isUp() || spawning) && !closed && !ended;
   }
 
@@ -126,7 +126,7 @@ public final class Succession {
 
   /** Records a change that a successor needs, and completes once it is stored. */
   public Future<?> changed() {
-    if (!isStored() || !mesh.isUp()) {
+    if (!needsStoring() || !mesh.isUp()) {
       return lastWrite;
     }
     if (timer == Scheduler.NO_TIMER) {
@@ -134,7 +134,7 @@ public final class Succession {
       known = next;
       timer =
           scope.after(
-              TOGETHER,
+              BATCH_DELAY,
               () -> {
                 timer = Scheduler.NO_TIMER;
                 enqueue(() -> withQuorum(() -> put(mesh.save(), Durability.MEMORY)))
@@ -147,7 +147,7 @@ public final class Succession {
 
   /** Queues a write of the state that is current when the write begins. */
   public Future<Void> write() {
-    if (!isStored()) {
+    if (!needsStoring()) {
       return Future.succeededFuture();
     }
     if (queued.isPresent()) {
@@ -181,7 +181,7 @@ public final class Succession {
                   .onSuccess(
                       written -> {
                         mesh.diskFailure = Optional.of(ReplyFailures.describe(failure));
-                        settleLater();
+                        scheduleRetry();
                       });
             });
   }
@@ -194,7 +194,7 @@ public final class Succession {
     return enqueue(
         () -> {
           mesh.requireNotHandedOver();
-          return (isStored() ? propose(state.get()) : Future.<Void>succeededFuture())
+          return (needsStoring() ? propose(state.get()) : Future.<Void>succeededFuture())
               .map(
                   written -> {
                     apply.run();
@@ -228,14 +228,14 @@ public final class Succession {
     if (isFinal(failure)) {
       return Future.failedFuture(failure);
     }
-    unsettled = true;
+    withdrawalPending = true;
     return putWithFallback(mesh::save)
         .transform(
             done -> {
-              settleLater();
+              scheduleRetry();
               return notStored(
                   failure,
-                  unsettled
+                  withdrawalPending
                       ? ". The change is being withdrawn; if the controller fails over first, it"
                           + " can still take effect: check with `mesh describe`"
                       : UNCHANGED);
@@ -264,25 +264,25 @@ public final class Succession {
 
   /** Whether the state on the disks may differ from this controller's. */
   private boolean isUnconfirmed() {
-    return unsettled || mesh.diskFailure.isPresent();
+    return withdrawalPending || mesh.diskFailure.isPresent();
   }
 
-  private void settleLater() {
+  private void scheduleRetry() {
     if (closed || retryTimer != Scheduler.NO_TIMER || !(isUnconfirmed() || ended)) {
       return;
     }
     retryTimer =
         scope.after(
-            retry,
+            retryDelay,
             () -> {
               retryTimer = Scheduler.NO_TIMER;
               if (ended) {
                 enqueue(this::delete);
               } else if (isUnconfirmed()) {
-                write().onComplete(done -> settleLater());
+                write().onComplete(done -> scheduleRetry());
               }
             });
-    retry = Collections.min(List.of(retry.multipliedBy(2), MAX_RETRY_DELAY));
+    retryDelay = Collections.min(List.of(retryDelay.multipliedBy(2), MAX_RETRY_DELAY));
   }
 
   private Future<Void> withQuorum(Supplier<Future<Void>> write) {
@@ -308,7 +308,7 @@ public final class Succession {
     if (scope.quorum().isForeign()) {
       return scope.quorum().require();
     }
-    boolean isOfSpawn = !mesh.isUp();
+    boolean isSpawnRecord = !mesh.isUp();
     return scope
         .registry()
         .controllers()
@@ -325,22 +325,22 @@ public final class Succession {
         .onSuccess(
             confirmed -> {
               if (durability == Durability.DISK) {
-                onDurable(plan, isOfSpawn);
+                onDurable(plan, isSpawnRecord);
               }
             });
   }
 
-  private void onDurable(SavedMesh.Plan plan, boolean isOfSpawn) {
-    if (unsettled) {
+  private void onDurable(SavedMesh.Plan plan, boolean isSpawnRecord) {
+    if (withdrawalPending) {
       LOG.info("mesh {}: the refused change is permanently withdrawn", scope.mesh());
     }
     lineage = lineage.confirm();
-    unsettled = false;
+    withdrawalPending = false;
     failing = false;
-    retry = FIRST_RETRY;
+    retryDelay = FIRST_RETRY;
     // A spawn's record is marked as terminating only in case the spawn does not complete, so it is
     // not a stored stop.
-    stopStored |= plan.desired().terminating() && !isOfSpawn;
+    stopStored |= plan.desired().terminating() && !isSpawnRecord;
     mesh.durable = Optional.of(plan.desired());
     mesh.diskFailure = Optional.empty();
   }
@@ -365,7 +365,7 @@ public final class Succession {
   Future<Void> stop(Stop stop, boolean byOwner) {
     Promise<Void> stopped = Promise.promise();
     Runnable apply = () -> lifecycle.stop(stop, byOwner).onComplete(stopped);
-    if (stopStored || !isStored() || !mesh.isUp()) {
+    if (stopStored || !needsStoring() || !mesh.isUp()) {
       apply.run();
       return stopped.future().compose(over -> awaitStopStored());
     }
@@ -387,7 +387,8 @@ public final class Succession {
     Future<?> written = stopStored ? Future.succeededFuture() : lastWrite;
     return written.map(
         done -> {
-          // The hand-over writes the state as it was, so the successor has to get the stop too.
+          // A handover stores the state without the stop, so the stop request must be redirected to
+          // the successor.
           mesh.requireNotHandedOver();
           if (!stopStored && scope.resident() && mesh.isUp()) {
             throw ErrorCode.UNAVAILABLE.because(
@@ -415,7 +416,7 @@ public final class Succession {
 
   /** Deletes the state of a terminated mesh, so that no host takes it over. */
   public Future<?> remove() {
-    if (isStored()) {
+    if (needsStoring()) {
       ended = true;
       cancelChanged();
       enqueue(this::delete);
@@ -443,7 +444,7 @@ public final class Succession {
             failure -> {
               warn(failure);
               if (!isFinal(failure)) {
-                settleLater();
+                scheduleRetry();
               }
             })
         .mapEmpty();

@@ -70,7 +70,7 @@ final class ActorObserver implements MemberObserver {
   private final ProcWatcher procs;
   private final ProcFollower follower;
   private final HealthGate gate;
-  private final String below;
+  private final String procMeshName;
   private final Set<Member> streamed = new HashSet<>();
   private Check check = Check.NONE;
   private boolean checking;
@@ -89,7 +89,7 @@ final class ActorObserver implements MemberObserver {
     this.procs = procs;
     this.follower = follower;
     this.gate = gate;
-    this.below = scope.spec().on().orElseThrow();
+    this.procMeshName = scope.spec().on().orElseThrow();
   }
 
   @Override
@@ -148,7 +148,7 @@ final class ActorObserver implements MemberObserver {
   }
 
   private Future<Void> stream(String host) {
-    StreamStates request = new StreamStates(below, scope.address());
+    StreamStates request = new StreamStates(procMeshName, scope.address());
     Duration limit = procs.startTimeout().orElseGet(() -> scope.settings().get(scope.startLimit()));
     return scope
         .client()
@@ -196,7 +196,8 @@ final class ActorObserver implements MemberObserver {
     hosts.remove("");
     List<PollRequest> polls = new ArrayList<>();
     hosts.forEach(
-        (host, ranks) -> polls.add(PollRequest.ofHost(host, below, ranks, scope.stateTimeout())));
+        (host, ranks) ->
+            polls.add(PollRequest.ofHost(host, procMeshName, ranks, scope.stateTimeout())));
     Duration timeout = scope.withinLease(scope.settings().get(MeshSettings.ACTOR_STATE_MAX_IDLE));
     members.forEach(
         (proc, ranks) ->
@@ -221,7 +222,7 @@ final class ActorObserver implements MemberObserver {
 
   @Override
   public void read(StateReport report, Optional<ReportReader.Poll> poll) {
-    if (report.mesh().equals(below)) {
+    if (report.mesh().equals(procMeshName)) {
       readHost(report, poll);
     } else {
       reader.read(report, poll);
@@ -268,7 +269,7 @@ final class ActorObserver implements MemberObserver {
   /** The state of {@code proc} that its host's report gives, or implies by omitting it. */
   private Optional<ResourceState> stateOf(Member proc, StateReport report, boolean polled) {
     if (report.known() && !report.isOf(procs.epoch())) {
-      return Optional.of(vanished(proc, ProcWatcher.spawnedAgain(below)));
+      return Optional.of(vanished(proc, ProcWatcher.spawnedAgain(procMeshName)));
     }
     List<ResourceState> states =
         report.all().stream()

@@ -41,16 +41,16 @@ record ActorShape(MeshView mesh, ProcWatcher procs) implements MemberShape {
       return Future.succeededFuture(List.of());
     }
     ControllerContext scope = mesh.scope();
-    String below = scope.spec().on().orElseThrow();
+    String procMeshName = scope.spec().on().orElseThrow();
     return new MemberLookup(scope)
-        .meshBelow(below, MeshKind.PROCS)
+        .meshBelow(procMeshName, MeshKind.PROCS)
         .compose(
             procMesh -> {
               int all = procMesh.perMember() == 0 ? 0 : procMesh.members().size();
               if (blocks > scope.spec().slice().map(Region::ranks).orElse(all)) {
                 throw ErrorCode.UNAVAILABLE.because(
                     "it needs %s more procs than the %s that it has, and mesh '%s' has %s: scale that first"
-                        .formatted(blocks - before, before, below, all));
+                        .formatted(blocks - before, before, procMeshName, all));
               }
               return procs.extend(procMesh);
             })

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class HostSurvey {
 
   private static final Logger LOG = LoggerFactory.getLogger(HostSurvey.class);
-  private static final Duration FRESH = Duration.ofMillis(1_500);
+  private static final Duration MAX_AGE = Duration.ofMillis(1_500);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final ControllerContext scope;
@@ -44,8 +44,8 @@ public final class HostSurvey {
   private long invalidations;
 
   /**
-   * The classes of the actors on these procs. The next field records which hosts have reported that
-   * they have or lack them.
+   * The actor classes that these procs need. {@link #hasClasses} records, per host, whether it has
+   * them.
    */
   private List<String> classes = List.of();
 
@@ -62,7 +62,7 @@ public final class HostSurvey {
   }
 
   boolean isFresh() {
-    return takenAt.filter(time -> scope.now().minus(time).compareTo(FRESH) < 0).isPresent();
+    return takenAt.filter(time -> scope.now().minus(time).compareTo(MAX_AGE) < 0).isPresent();
   }
 
   Hosts hosts(Versions versions) {
@@ -127,7 +127,7 @@ public final class HostSurvey {
 
   /** Uses these hosts without querying them, because there is no choice to make. */
   void assume(List<HostRecord> records) {
-    hosts = records.stream().map(record -> unasked(record, true)).toList();
+    hosts = records.stream().map(record -> withUnknownState(record, true)).toList();
   }
 
   /** Marks the cached states, and any query in flight, as outdated. */
@@ -141,8 +141,8 @@ public final class HostSurvey {
   }
 
   /**
-   * Asks the hosts, and returns those that have the Java of {@code spec}; {@code clock} gives the
-   * time of the mesh.
+   * Queries the hosts, and returns those that meet the requirements of {@code spec}. {@code clock}
+   * is the mesh's clock.
    */
   Future<List<Host>> refresh(SpawnMesh spec, LongSupplier clock) {
     long before = invalidations;
@@ -190,7 +190,7 @@ public final class HostSurvey {
         .ask(record.address(), Action.DESCRIBE_HOST, query, HostState.class, TIMEOUT)
         .onSuccess(state -> state.hasClasses().ifPresent(has -> found.put(record.name(), has)))
         .map(state -> described(record, state, spec, clock.getAsLong()))
-        .otherwise(failure -> unasked(record, ErrorCode.of(failure).isPresent()));
+        .otherwise(failure -> withUnknownState(record, ErrorCode.of(failure).isPresent()));
   }
 
   private static Host described(HostRecord record, HostState state, SpawnMesh spec, long now) {
@@ -212,7 +212,7 @@ public final class HostSurvey {
         state.readyFor().map(time -> now - time.toMillis()));
   }
 
-  private static Host unasked(HostRecord record, boolean accepting) {
+  private static Host withUnknownState(HostRecord record, boolean accepting) {
     return new Host(
         Member.host(record.name(), record.node()),
         0,

@@ -31,7 +31,7 @@ public interface MemberObserver {
     return Hosts.UNKNOWN;
   }
 
-  /** Where the blocks of ranks belong, unless they are procs that the mesh starts. */
+  /** The target member of each block of ranks; empty for a mesh that starts procs. */
   default List<Target> targets() {
     return List.of();
   }
@@ -55,7 +55,7 @@ public interface MemberObserver {
     return false;
   }
 
-  /** Asks for the reports that the mesh needs beside those of its members. */
+  /** Subscribes to any reports that the mesh needs in addition to those of its members. */
   default Future<?> prepare() {
     return Future.succeededFuture();
   }

@@ -16,13 +16,13 @@ public interface MemberSteps {
   /** The timeout of one attempt, after which an unanswered request is sent again. */
   Duration ATTEMPT = Duration.ofSeconds(5);
 
-  /** Splits ranks into those that one request can start. */
+  /** Splits the ranks into groups, each of which one request can start. */
   List<Ranks> startedTogether(Ranks ranks);
 
-  /** Asks a member to start an instance; completes with what its answer shows. */
+  /** Asks a member to start an instance; completes with the reports derived from its reply. */
   Future<List<Report>> start(Placed placed);
 
-  /** Asks a member to stop an instance; completes with what its answer shows. */
+  /** Asks a member to stop an instance; completes with the reports derived from its reply. */
   Future<List<Report>> stop(Placed placed);
 
   /** Whether a successor may send this start again, although it may have been carried out. */
@@ -31,7 +31,7 @@ public interface MemberSteps {
   /** Classifies a failure which proves that {@code member} has not started an instance. */
   Evidence refusal(Member member, Throwable failure);
 
-  /** How long a start may make no progress. */
+  /** The timeout for a start that makes no progress. */
   Duration startLimit();
 
   /** Why the mesh cannot kill or start its ranks; empty if it can. */

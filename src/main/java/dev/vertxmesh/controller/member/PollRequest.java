@@ -14,8 +14,7 @@ import java.util.Optional;
  * The request to one agent in a polling round.
  *
  * @param agent its display name, such as "proc NAME" or "host NAME"
- * @param states whether its answer has the states of ranks; otherwise only the fact that it answers
- *     counts
+ * @param states whether its answer has the states of ranks; otherwise the poll only checks liveness
  * @param decides whether the ranks are unreachable if it does not answer; false for the host of a
  *     proc, because the proc is polled too
  * @param keep for the procs of a service, whether they are start-first, and so keep running without

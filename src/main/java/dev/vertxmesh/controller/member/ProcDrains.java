@@ -15,7 +15,7 @@ import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
 
-/** Moves the procs of a mesh away from a host that asks for it. */
+/** Moves the procs of a mesh away from a host that is being drained. */
 record ProcDrains(MeshView mesh, PlanLoop loop, HostSurvey survey) {
 
   /** Replies once the procs have left the host. Fails if some could have migrated, but did not. */
@@ -34,7 +34,7 @@ record ProcDrains(MeshView mesh, PlanLoop loop, HostSurvey survey) {
     return loop.await(
             failures ->
                 remaining(request.host()).minus(blocked(false)).isEmpty()
-                    && !mayFindAgain(request.host()),
+                    && !mayReinstate(request.host()),
             timeout)
         .map(
             over -> {
@@ -59,7 +59,7 @@ record ProcDrains(MeshView mesh, PlanLoop loop, HostSurvey survey) {
    * Whether procs on this host may still be reinstated. After a merge, they count as failed until
    * the host has answered a poll.
    */
-  private boolean mayFindAgain(String host) {
+  private boolean mayReinstate(String host) {
     return mesh.assignments().leftovers().stream()
         .map(Placed::instance)
         .anyMatch(

@@ -98,7 +98,10 @@ public final class RankFinder {
     }
   }
 
-  /** The result of a search, if the state of some of its ranks is certain. */
+  /**
+   * Returns the search result once any requested rank is known to be running or permanently
+   * terminated.
+   */
   private Optional<FoundRanks> resultOf(Search search) {
     List<Running> running = new ArrayList<>();
     Ranks asked = search.query.ranks();

@@ -33,7 +33,7 @@ import java.util.Optional;
  */
 final class ReplicaReviewer {
 
-  private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private final MeshView mesh;
@@ -51,7 +51,7 @@ final class ReplicaReviewer {
 
   void onPlan() {
     if (timer == Scheduler.NO_TIMER && !returned().isEmpty()) {
-      timer = scope.after(PAUSE, this::checkReturned);
+      timer = scope.after(CHECK_INTERVAL, this::checkReturned);
     }
   }
 

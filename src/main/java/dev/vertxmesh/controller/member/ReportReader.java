@@ -28,8 +28,8 @@ import java.util.stream.Stream;
 public record ReportReader(MeshView mesh, PlanLoop loop, RankEvents events) {
 
   /**
-   * What was known when a poll was sent. An instance that had been accepted by then and is missing
-   * from the answer is gone.
+   * A snapshot of the controller's state when a poll was sent. An instance that had been accepted
+   * by then and is missing from the answer is gone.
    */
   public record Poll(Assignments assignments, long terminations) {}
 

@@ -25,14 +25,14 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Finds the members of a new mesh, or fails with a sentence that says what is missing. */
+/** Finds the members of a new mesh, or fails with a message that names the missing ones. */
 public final class ShapeFinder {
 
   /**
    * Where a new mesh will run.
    *
    * @param listing its members, as the registry lists them
-   * @param survey what the hosts have answered, which the first plan uses
+   * @param survey the host states, which the first plan uses
    */
   public record Found(
       Shape shape, List<String> listing, SavedMesh.Members members, HostSurvey survey) {}

@@ -143,7 +143,7 @@ public record ControllerContext(
     return withinLease(settings.get(MeshSettings.PROC_STATE_MAX_IDLE));
   }
 
-  /** Does {@code task} after {@code delay}, unless the timer that is returned is cancelled. */
+  /** Runs {@code task} after {@code delay}, and returns the timer id. */
   public long after(Duration delay, Runnable task) {
     return scheduler().after(delay, task);
   }

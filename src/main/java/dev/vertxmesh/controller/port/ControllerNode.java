@@ -15,8 +15,8 @@ import io.vertx.core.Handler;
 import java.util.Optional;
 
 /**
- * Everything that a controller uses of the node it runs on. The simulation runs the same
- * controllers on a node of its own.
+ * A controller's dependencies on its node. The simulation runs the same controllers on a node of
+ * its own.
  */
 public interface ControllerNode {
 

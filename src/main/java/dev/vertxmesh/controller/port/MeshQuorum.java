@@ -52,7 +52,9 @@ public final class MeshQuorum {
         : Future.failedFuture(ErrorCode.noQuorum("no quorum, " + reason()));
   }
 
-  /** Fails unless a majority confirms this node: what a minority has written is lost in a merge. */
+  /**
+   * Fails unless a majority confirms this node, because a minority's writes are lost in a merge.
+   */
   public Future<Void> confirm() {
     return quorum
         .confirm()

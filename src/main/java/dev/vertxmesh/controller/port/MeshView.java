@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /**
  * A read-only view of a mesh for the parts of its controller. The returned values are immutable.
- * Each call gives the present state, so a callback never acts on an outdated one.
+ * Each call returns the current state, so a callback never acts on an outdated one.
  */
 public interface MeshView {
 
@@ -36,12 +36,14 @@ public interface MeshView {
   boolean isUp();
 
   /**
-   * Whether all ranks of a resident mesh are down, and some were given up. To its users it has
-   * terminated, but it stays, so that a restart or an update can revive it.
+   * Whether all ranks of a resident mesh are down, and some were given up. The mesh is reported as
+   * terminated, but its controller keeps running, so that a restart or an update can revive it.
    */
   boolean isExhausted();
 
-  /** The time of the mesh, in milliseconds. It continues across a failover. */
+  /**
+   * The current time on the mesh's clock, in milliseconds. The clock continues across a failover.
+   */
   long now();
 
   Policy policy();
@@ -57,19 +59,25 @@ public interface MeshView {
   /** The ranks whose members have not answered since the takeover. */
   Ranks unverified();
 
-  /** Rises whenever an instance terminates: a report from before then may be outdated. */
+  /**
+   * A counter that increases whenever a termination is observed. A report requested before an
+   * increase may be outdated.
+   */
   long terminations();
 
   /** Whether the latest plan may be acted on. */
   boolean isStored();
 
-  /** Whether {@code fact} holds for the state that a restart of all hosts would find. */
+  /** Whether {@code fact} holds for the durable state, which survives a restart of all hosts. */
   boolean isDurable(Predicate<Desired> fact);
 
-  /** Why the latest state is only in the memory of the hosts. */
+  /** The disk error that keeps the latest state in memory only, if any. */
   Optional<String> diskFailure();
 
-  /** Whether the latest update has failed, and a restart of all hosts would continue it. */
+  /**
+   * Whether the latest update has failed but the failure is not durable yet, so that a restart of
+   * all hosts would resume the update.
+   */
   default boolean hasUnstoredFailure() {
     long update = rollout().terms().id();
     return !rollout().failure().isEmpty()
@@ -94,7 +102,10 @@ public interface MeshView {
   /** Whether the node of {@code member} has left the cluster or lost its quorum. */
   boolean isLost(Member member);
 
-  /** Whether this node has not been stalled, so that a missing reply counts as a failure. */
+  /**
+   * Whether missing replies count as failures; false for a while after a local stall, or after
+   * losing contact with most peers.
+   */
   boolean mayJudge();
 
   /**
@@ -142,7 +153,7 @@ public interface MeshView {
     return phase() == Phase.ENDED ? Ranks.none() : ranks(Slot::isPending);
   }
 
-  /** The members that run instances, may do so, or are among the {@code targets}. */
+  /** The members that are or may be running instances, plus the members of {@code targets}. */
   default Stream<Member> members(List<Target> targets) {
     return Stream.of(
             assignments().slots().stream().map(one -> one.slot().current().member()),
@@ -153,7 +164,7 @@ public interface MeshView {
         .distinct();
   }
 
-  /** Names instances in an event. */
+  /** Returns the event subject for the given instance. */
   default Subject subjectOf(Placed placed) {
     int rank = placed.ranks().first();
     Extent extent = assignments().extent();

@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
 /** The input of the reconciler: observations, changes of the desired state, and waiting callers. */
 public interface PlanLoop {
 
-  /** What a command changes. */
+  /** The state that a command can change. */
   record Intent(Desired desired, Versions versions) {
 
     public Intent with(Desired next) {
@@ -32,12 +32,17 @@ public interface PlanLoop {
     boolean holds(List<Plan.Failure> failures);
   }
 
-  /** Makes a plan. Never re-entered: what a plan triggers is part of the next one. */
+  /**
+   * Runs the reconciler. It is not re-entrant: a call during a run causes another run afterwards.
+   */
   void run();
 
   void observe(List<Report> observed);
 
-  /** Observes the complete list of instances on {@code member}, which may be empty. */
+  /**
+   * Applies the complete, possibly empty, list of instances on the matching members, and marks
+   * their ranks as verified.
+   */
   void verify(Predicate<Member> member, List<Report> observed);
 
   /**

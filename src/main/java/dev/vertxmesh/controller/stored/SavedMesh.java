@@ -57,10 +57,10 @@ public record SavedMesh(State state, List<Subscriber> subscribers, SavedLog even
   }
 
   /**
-   * What the ranks run on.
+   * The hosts or procs on which the ranks run.
    *
    * @param hosts the only hosts that procs may use; empty for all
-   * @param targets where the blocks of ranks belong, unless they are procs that are started
+   * @param targets the target member of each block of ranks; empty for a mesh that starts procs
    * @param procEpoch for an actor mesh, the epoch of its proc mesh
    */
   public record Members(List<String> hosts, List<Target> targets, long procEpoch) {}

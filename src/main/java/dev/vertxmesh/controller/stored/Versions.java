@@ -86,7 +86,7 @@ public record Versions(List<Version> all) {
     return all.get(all.size() - 1).number();
   }
 
-  /** The specification that would spawn the mesh as it should be now. */
+  /** The specification of the desired version and shape. */
   public SpawnMesh spec(Desired desired) {
     return spec(desired.rollout().target(), desired.shape());
   }

@@ -1,2 +1,2 @@
-/** Internal: what a controller stores for its successor, as values and as JSON. */
+/** Internal: the state that a controller stores for its successor, as values and as JSON. */
 package dev.vertxmesh.controller.stored;

@@ -50,7 +50,7 @@ public final class LostNodes {
    * The longest that this node needs after a freeze to learn whether another controller has taken
    * over.
    */
-  private static final Duration AWAKE = Duration.ofSeconds(10);
+  private static final Duration FREEZE_RECOVERY_TIME = Duration.ofSeconds(10);
 
   /** Allows for one side noticing a partition later than the other, and for its ranks to stop. */
   private static final Duration MARGIN = Duration.ofSeconds(15);
@@ -59,7 +59,7 @@ public final class LostNodes {
    * How long start-first instances on a lost host are tracked. They may keep serving, and are
    * stopped if their host returns within this time.
    */
-  private static final Duration START_FIRST_MEMORY = Duration.ofHours(1);
+  private static final Duration START_FIRST_RETENTION = Duration.ofHours(1);
 
   /** How long the standalone replicas of a host that is reloading stay assigned to it. */
   private static final Duration RELOAD_LIMIT = Duration.ofMinutes(2);
@@ -95,10 +95,13 @@ public final class LostNodes {
   }
 
   private Duration memory() {
-    return mesh.policy().startFirst() ? START_FIRST_MEMORY : waitAfter(scope.lease());
+    return mesh.policy().startFirst() ? START_FIRST_RETENTION : waitAfter(scope.lease());
   }
 
-  /** When instances with this lease have stopped, counted from the last possible renewal. */
+  /**
+   * Returns the time after the last possible renewal by which instances with this lease have
+   * stopped.
+   */
   public static Duration waitAfter(Duration lease) {
     return lease.plus(Collections.max(List.of(lease.dividedBy(2), MARGIN)));
   }
@@ -143,7 +146,8 @@ public final class LostNodes {
   /** Records that this node has just been frozen for the given time. */
   void frozen(Duration late) {
     Duration wait = memory();
-    Duration earliest = scope.now().minus(wait).plus(Collections.min(List.of(AWAKE, wait)));
+    Duration earliest =
+        scope.now().minus(wait).plus(Collections.min(List.of(FREEZE_RECOVERY_TIME, wait)));
     since.replaceAll((node, time) -> Collections.max(List.of(time.plus(late), earliest)));
   }
 
@@ -174,7 +178,7 @@ public final class LostNodes {
         continue;
       }
       Placed rest = withoutAdopted(leftover, reports);
-      if (!rest.ranks().isEmpty() && isOver(rest.instance())) {
+      if (!rest.ranks().isEmpty() && hasTerminated(rest.instance())) {
         reports.add(Reports.vanished(rest, mesh.subjectOf(rest), "its host was lost"));
         addLaunchedAgain(rest, reports);
       } else {
@@ -228,7 +232,7 @@ public final class LostNodes {
     boolean external = member.host().isEmpty();
     Subject subject = external ? Reports.proc(member.name()) : Reports.host(member.host());
     String message = external ? "its JVM left the cluster" : "it left the cluster unexpectedly";
-    Evidence evidence = isOver(placed.instance()) ? Evidence.REPORTED : Evidence.LOST;
+    Evidence evidence = hasTerminated(placed.instance()) ? Evidence.REPORTED : Evidence.LOST;
     reports.add(
         Reports.failed(placed, subject, Cause.of(DetectedBy.MEMBER_LEFT, message), evidence));
     addLaunchedAgain(placed, reports);
@@ -247,7 +251,7 @@ public final class LostNodes {
                     Reports.of(one, Status.INITIALIZING, Optional.empty(), Evidence.CURRENT)));
   }
 
-  private boolean isOver(Instance instance) {
+  private boolean hasTerminated(Instance instance) {
     Member member = instance.member();
     String node = member.node();
     boolean kept = mesh.serviceRules().isKept(instance);
@@ -259,7 +263,7 @@ public final class LostNodes {
     if (observer.isGone(member) || (quorum.isDead(node) && !mayOutlive) || (kept && answered)) {
       return true;
     }
-    Duration wait = kept ? START_FIRST_MEMORY : memory();
+    Duration wait = kept ? START_FIRST_RETENTION : memory();
     Duration lost = scope.now().minus(since.get(node));
     if (!quorum.fencesItself(node)) {
       return !scope.lease().isZero() && lost.compareTo(wait) >= 0;

@@ -25,7 +25,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.event.Level;
 
-/** Watches the agents and the nodes of one mesh, and passes on what it finds. */
+/**
+ * Watches the agents and the nodes of one mesh, and forwards the observations to the controller.
+ */
 public final class MeshWatch implements Poller.Listener, NodeMonitor.Listener {
 
   private final MeshView mesh;
@@ -64,7 +66,7 @@ public final class MeshWatch implements Poller.Listener, NodeMonitor.Listener {
     return lost;
   }
 
-  /** Returns what is left of the agents' leases, and of the keepalive of an owned mesh. */
+  /** Returns the time remaining on the agents' leases, and on the keepalive of an owned mesh. */
   public Optional<LeaseStatus> lease() {
     List<LeaseStatus.Left> left = poller.leasesLeft();
     Optional<Duration> expiresIn = keepalive.expiresIn();

@@ -87,7 +87,7 @@ final class NodeMonitor {
       suspects.add(node);
     }
 
-    /** The nodes to ask now whether they still run; none until this node is healthy again. */
+    /** The suspect nodes to probe now; none until this node is healthy again. */
     public Set<String> toAsk(boolean trusted) {
       return trusted ? new LinkedHashSet<>(suspects) : Set.of();
     }

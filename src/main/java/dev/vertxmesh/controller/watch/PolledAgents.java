@@ -122,7 +122,9 @@ final class PolledAgents {
     Optional.ofNullable(agents.get(name)).ifPresent(agent -> agent.notBefore = Optional.empty());
   }
 
-  /** Whether it has missed a poll, or leaves one unanswered for longer than {@code timeout}. */
+  /**
+   * Whether the agent has missed a poll, or has had one pending for longer than {@code timeout}.
+   */
   boolean isSilent(String name, Duration timeout, Duration now) {
     Agent agent = agents.get(name);
     return agent != null

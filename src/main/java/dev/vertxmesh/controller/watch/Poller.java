@@ -40,7 +40,7 @@ public final class Poller {
   private final PolledAgents agents;
   private final PeriodicTask rounds;
 
-  /** Rises when the answers to earlier polls no longer count. */
+  /** Incremented to invalidate the replies to earlier polls. */
   private long generation;
 
   private long stalls;
@@ -92,7 +92,7 @@ public final class Poller {
   public void resume() {
     Duration now = scope.now();
     start();
-    requests.get().forEach(this::streamAgain);
+    requests.get().forEach(this::resubscribe);
     round(now, now);
   }
 
@@ -137,7 +137,7 @@ public final class Poller {
         Duration now = scope.now();
         agents.retry(request.agent());
         agents.ask(request.agent(), now);
-        streamAgain(request);
+        resubscribe(request);
         ask(request, now);
       }
     }
@@ -182,7 +182,7 @@ public final class Poller {
   }
 
   private void ask(PollRequest request, Duration askedAt) {
-    long askedIn = generation;
+    long pollGeneration = generation;
     Consumer<StateReport> reader = listener.reader(request);
     GetStates message =
         new GetStates(
@@ -196,11 +196,11 @@ public final class Poller {
         .onSuccess(
             report -> {
               answered(request, askedAt);
-              if (request.states() && askedIn == generation) {
+              if (request.states() && pollGeneration == generation) {
                 reader.accept(report);
               }
             })
-        .onFailure(failure -> failed(request, failure, askedIn, askedAt));
+        .onFailure(failure -> failed(request, failure, pollGeneration, askedAt));
   }
 
   /**
@@ -218,12 +218,12 @@ public final class Poller {
     }
     if (agents.answered(request.agent())) {
       listener.onReachable(request);
-      streamAgain(request);
+      resubscribe(request);
     }
   }
 
   /** Subscribes to the agent's reports again, because it may have dropped this controller. */
-  private void streamAgain(PollRequest request) {
+  private void resubscribe(PollRequest request) {
     StreamStates stream = new StreamStates(request.mesh(), scope.address());
     scope
         .client()
@@ -237,7 +237,8 @@ public final class Poller {
                     failure));
   }
 
-  private void failed(PollRequest request, Throwable failure, long askedIn, Duration askedAt) {
+  private void failed(
+      PollRequest request, Throwable failure, long pollGeneration, Duration askedAt) {
     scope.meters().unanswered();
     if (ErrorCode.STALE_EPOCH.matches(failure)) {
       listener.onSuperseded(request.agent() + " has accepted a newer controller");
@@ -249,7 +250,7 @@ public final class Poller {
     }
     boolean gone = ReplyFailures.isNobodyThere(failure);
     Duration now = scope.now();
-    if (agents.missed(request.agent(), askedAt, gone, now) && askedIn == generation) {
+    if (agents.missed(request.agent(), askedAt, gone, now) && pollGeneration == generation) {
       listener.onUnreachable(request, failure);
     } else {
       LOG.debug(
