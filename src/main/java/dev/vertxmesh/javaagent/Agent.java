@@ -65,17 +65,17 @@ public final class Agent {
   private static final Duration STARTING_POLL = Duration.ofMillis(50);
   private static final Duration RUNNING_POLL = Duration.ofMillis(250);
   private static final Duration HEALTH_INTERVAL = Duration.ofSeconds(1);
-  private static final Duration WITHDRAWAL_LIMIT = Duration.ofMinutes(1);
+  private static final Duration WITHDRAWAL_TIMEOUT = Duration.ofMinutes(1);
   private static final int MAX_FRAMES = 32;
-  private static final Duration FLUSH_LIMIT = Duration.ofSeconds(1);
-  private static final Duration FENCE_FLUSH_LIMIT = Duration.ofMillis(100);
+  private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration FENCE_FLUSH_TIMEOUT = Duration.ofMillis(100);
 
   /** The last of the JDK's own shutdown hooks, which runs after those of the application. */
   private static final int LAST_SHUTDOWN_SLOT = 9;
 
   private final AgentOptions options;
   private final ExceptionReporter exceptions =
-      new ExceptionReporter(cause -> send(fitting(cause, Thrown::new)));
+      new ExceptionReporter(cause -> send(messageWithinLimit(cause, Thrown::new)));
   private final Replica replica;
   private final Readiness readiness;
   private final LoopWatch loops;
@@ -88,11 +88,11 @@ public final class Agent {
   private final HostConnection host;
   private final long started = System.nanoTime();
 
-  /** READY or the failure of the start, which is repeated for a host that adopts the replica. */
+  /** The READY or start failure message. It is resent to a host that adopts the replica. */
   private volatile Optional<ControlMessage> startOutcome = Optional.empty();
 
   private volatile Optional<String> stopReason = Optional.empty();
-  private volatile Optional<String> lastWords = Optional.empty();
+  private volatile Optional<String> finalMessage = Optional.empty();
   private volatile boolean withdrawn;
 
   private Agent(AgentOptions options, Path temporary) {
@@ -214,8 +214,9 @@ public final class Agent {
     send(new Blocked(cause(DetectedBy.PING, message, Optional.of(blocked))));
   }
 
-  private static Cause cause(DetectedBy learned, String message, Optional<ExceptionInfo> thrown) {
-    return new Cause(learned, message, thrown, Optional.empty(), List.of(), Optional.empty());
+  private static Cause cause(
+      DetectedBy detectedBy, String message, Optional<ExceptionInfo> thrown) {
+    return new Cause(detectedBy, message, thrown, Optional.empty(), List.of(), Optional.empty());
   }
 
   private Observation observe() {
@@ -241,11 +242,11 @@ public final class Agent {
         listeners.stream().filter(Listener::hasFixedPort).map(Listener::port).toList();
     List<Integer> missing =
         options.expectedPorts().stream().filter(port -> !fixed.contains(port)).toList();
-    boolean moved =
+    boolean portsChanged =
         listeners.stream().map(Listener::port).distinct().count() >= options.expectedPorts().size()
             && !replica.main().isAlive()
             && !replica.isDeploying();
-    boolean waits = !moved && System.nanoTime() - started < options.portPatience().toNanos();
+    boolean waits = !portsChanged && System.nanoTime() - started < options.portPatience().toNanos();
     return waits && missing.size() > listeners.size() - fixed.size() ? missing : List.of();
   }
 
@@ -256,14 +257,14 @@ public final class Agent {
         replica.onReady();
         reportStart(new ControlMessage(Verb.READY, ""));
       }
-    } catch (IOException taken) {
-      reportStartFailure(taken);
+    } catch (IOException bindFailure) {
+      reportStartFailure(bindFailure);
     }
   }
 
   private void reportStartFailure(Throwable failure) {
     if (startReported.compareAndSet(false, true)) {
-      reportStart(fitting(Cause.thrown(DetectedBy.START, failure), StartFailed::new));
+      reportStart(messageWithinLimit(Cause.thrown(DetectedBy.START, failure), StartFailed::new));
     }
   }
 
@@ -276,15 +277,15 @@ public final class Agent {
    * Builds a message with {@code cause}. The exception's own causes are omitted if the message
    * would be too long for one line of the control socket.
    */
-  private static ControlMessage fitting(Cause cause, Function<Cause, Note> note) {
+  private static ControlMessage messageWithinLimit(Cause cause, Function<Cause, Note> note) {
     try {
       return note.apply(cause).message();
     } catch (IllegalArgumentException tooLong) {
-      Optional<ExceptionInfo> alone =
+      Optional<ExceptionInfo> withoutCauses =
           cause
               .thrown()
               .map(all -> new ExceptionInfo(all.type(), all.message(), all.stack(), List.of()));
-      return note.apply(cause(cause.learned(), cause.message(), alone)).message();
+      return note.apply(cause(cause.learned(), cause.message(), withoutCauses)).message();
     }
   }
 
@@ -339,7 +340,7 @@ public final class Agent {
           }
           answer(new Examined(request.question(), threads, histogram));
           if (request.withdraw()) {
-            Drain.run(replica, WITHDRAWAL_LIMIT, stopping::get);
+            Drain.run(replica, WITHDRAWAL_TIMEOUT, stopping::get);
           }
         });
   }
@@ -371,7 +372,7 @@ public final class Agent {
                 send(new Interrupted(interrupted));
               }
             } finally {
-              sendFinalMessage(reason, FLUSH_LIMIT);
+              sendFinalMessage(reason, FLUSH_TIMEOUT);
               terminate();
             }
           });
@@ -389,13 +390,13 @@ public final class Agent {
       Object term = signal.getConstructor(String.class).newInstance("TERM");
       signal.getMethod("raise", signal).invoke(null, term);
     } catch (ReflectiveOperationException unhandled) {
-      // With -Xrs the JVM has no handler, and SIGTERM would end it at once, too.
+      // With -Xrs the JVM has no signal handler, so SIGTERM would also terminate it immediately.
       ProcessGroup.endOwn();
     }
   }
 
   private void onAbandoned(String reason) {
-    lastWords = Optional.of(reason);
+    finalMessage = Optional.of(reason);
     try {
       stop(options.closeGrace().dividedBy(2), reason);
       Daemons.pause(options.closeGrace());
@@ -406,15 +407,15 @@ public final class Agent {
 
   private void onLeaseExpired() {
     try {
-      sendFinalMessage("its lease has expired", FENCE_FLUSH_LIMIT);
+      sendFinalMessage("its lease has expired", FENCE_FLUSH_TIMEOUT);
     } finally {
       ProcessGroup.endOwn();
     }
   }
 
-  private void sendFinalMessage(String words, Duration limit) {
-    lastWords = Optional.of(words);
-    host.send(Verb.LAST_WORDS, words);
+  private void sendFinalMessage(String finalText, Duration limit) {
+    finalMessage = Optional.of(finalText);
+    host.send(Verb.LAST_WORDS, finalText);
     host.flush(limit);
   }
 
@@ -432,7 +433,7 @@ public final class Agent {
       replica.startFailure().ifPresent(this::reportStartFailure);
     }
     exceptions.poll(true);
-    host.flush(FLUSH_LIMIT);
+    host.flush(FLUSH_TIMEOUT);
   }
 
   /**
@@ -442,7 +443,7 @@ public final class Agent {
   private void reportExit(int status) {
     try {
       if (host.hasOutlivedParent()) {
-        ExitReport.of(System.getenv()).write(new Exited(status, stopReason, lastWords));
+        ExitReport.of(System.getenv()).write(new Exited(status, stopReason, finalMessage));
       }
     } catch (IOException | RuntimeException | LinkageError | OutOfMemoryError failure) {
       // The exit must go ahead. The host then infers how it happened.
@@ -457,7 +458,9 @@ public final class Agent {
     host.send(message.verb(), message.text());
   }
 
-  /** Runs {@code round} for ever; it returns the pause before the next one. */
+  /**
+   * Runs {@code round} repeatedly on a daemon thread. Each run returns the delay before the next.
+   */
   private void repeat(String name, Supplier<Duration> round) {
     Daemons.start(
         name,

@@ -19,8 +19,8 @@ public final class Drain {
     /**
      * Advances the drain, and returns whether all connections are closed.
      *
-     * @param lingerPolls after this many calls without traffic a connection is idle
-     * @param left the time until the drain is given up
+     * @param lingerPolls the number of polls without traffic after which a connection is idle
+     * @param left the time until the drain times out
      */
     boolean poll(int lingerPolls, Duration left);
 
@@ -30,9 +30,10 @@ public final class Drain {
   private Drain() {}
 
   /**
-   * Blocks for at most {@code timeout}, and returns how many requests are still open then.
+   * Drains the replica, blocking for at most {@code timeout}. Returns the number of requests still
+   * open.
    *
-   * @param superseded whether a later drain waits to take over
+   * @param superseded whether a later drain is waiting to take over
    */
   static synchronized int run(Replica replica, Duration timeout, BooleanSupplier superseded) {
     long start = System.nanoTime();

@@ -18,14 +18,14 @@ import java.util.function.Consumer;
  */
 final class ExceptionReporter {
 
-  private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
-  private static final int MAX_WAITING = 1000;
-  private static final int MAX_PLACES = 20;
+  private static final long REPORT_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final int MAX_QUEUED = 1000;
+  private static final int MAX_LOCATIONS = 20;
 
-  private final BlockingQueue<Throwable> waiting = new LinkedBlockingQueue<>(MAX_WAITING);
+  private final BlockingQueue<Throwable> waiting = new LinkedBlockingQueue<>(MAX_QUEUED);
   private final Consumer<Cause> report;
   private final Map<ExceptionInfo, Place> places = new LinkedHashMap<>();
-  private long pauseEnd = System.nanoTime();
+  private long nextReportAt = System.nanoTime();
 
   private record Place(Cause first, int count) {}
 
@@ -41,25 +41,29 @@ final class ExceptionReporter {
     waiting.offer(exception);
   }
 
-  /** Reports what is due, or with {@code atOnce} everything. Calls the exceptions' own methods. */
+  /**
+   * Reports the pending exceptions if the report interval has passed or {@code atOnce} is set.
+   * Calls methods of the exceptions, which may be application code.
+   */
   synchronized void poll(boolean atOnce) {
     List<Throwable> exceptions = new ArrayList<>();
     waiting.drainTo(exceptions);
     for (Throwable exception : exceptions) {
       Cause cause = Cause.thrown(DetectedBy.ESCAPE, exception);
       ExceptionInfo thrown = cause.thrown().orElseThrow();
-      ExceptionInfo place = new ExceptionInfo(thrown.type(), "", thrown.stack(), List.of());
-      if (places.size() < MAX_PLACES || places.containsKey(place)) {
-        places.merge(place, new Place(cause, 1), (old, one) -> new Place(old.first, old.count + 1));
+      ExceptionInfo location = new ExceptionInfo(thrown.type(), "", thrown.stack(), List.of());
+      if (places.size() < MAX_LOCATIONS || places.containsKey(location)) {
+        places.merge(
+            location, new Place(cause, 1), (old, one) -> new Place(old.first, old.count + 1));
       }
     }
-    if (!places.isEmpty() && (atOnce || System.nanoTime() - pauseEnd >= 0)) {
-      for (Place place : places.values()) {
-        String times = place.count == 1 ? "" : " (" + place.count + " times)";
-        report.accept(place.first.says(place.first.message() + times));
+    if (!places.isEmpty() && (atOnce || System.nanoTime() - nextReportAt >= 0)) {
+      for (Place location : places.values()) {
+        String times = location.count == 1 ? "" : " (" + location.count + " times)";
+        report.accept(location.first.says(location.first.message() + times));
       }
       places.clear();
-      pauseEnd = System.nanoTime() + PAUSE_NANOS;
+      nextReportAt = System.nanoTime() + REPORT_INTERVAL_NANOS;
     }
   }
 }

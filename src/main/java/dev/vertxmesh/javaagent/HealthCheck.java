@@ -27,7 +27,7 @@ final class HealthCheck {
   private static final int NOT_FOUND = 404;
 
   /**
-   * The number of rounds in which a new port may still be identified as that of a plain TCP server.
+   * How many rounds to delay the first probe of a new port that may belong to a plain TCP server.
    */
   private static final int IDENTIFYING_ROUNDS = 5;
 
@@ -36,8 +36,8 @@ final class HealthCheck {
   private final Map<Listener, Server> servers = new HashMap<>();
   private volatile Optional<String> failure;
 
-  /** The sockets that the latest round has taken into account. */
-  private volatile List<Listener> considered = List.of();
+  /** The listeners covered by the latest round. */
+  private volatile List<Listener> checkedListeners = List.of();
 
   HealthCheck(Replica replica, ProbeUrl url) {
     this.replica = replica;
@@ -45,31 +45,31 @@ final class HealthCheck {
     this.failure = failed("no response yet");
   }
 
-  /** Why the latest round failed; from any thread. */
+  /** Returns the failure of the latest round, if any. Thread-safe. */
   Optional<String> failure() {
     return failure;
   }
 
   /** Like {@link #failure}, but also fails while one of these listeners has not been probed. */
   Optional<String> failureOf(List<Listener> listeners) {
-    boolean complete = considered.containsAll(listeners);
+    boolean complete = checkedListeners.containsAll(listeners);
     return failure.or(() -> complete ? Optional.empty() : failed("no response yet"));
   }
 
   /**
-   * Probes once, and blocks. A port that gave no HTTP response is retried only if there is no
-   * other. A port that has passed before must keep answering, regardless of the others.
+   * Probes once, and blocks. A port that gave no HTTP response is retried only while no other port
+   * serves the path. A port that has passed before must keep answering, regardless of the others.
    *
-   * @param counts asked afterwards whether the verdict is still wanted
+   * @param stillWanted checked after the probe; if false, the result is discarded
    */
-  void probe(BooleanSupplier counts) {
+  void probe(BooleanSupplier stillWanted) {
     List<Listener> all = new ArrayList<>(replica.ports().listeners());
     List<Integer> tcpPorts = replica.tcpPorts();
     List<Listener> listeners = replica.httpListeners(url);
     servers.keySet().retainAll(listeners);
-    boolean pathFound = servers.values().stream().anyMatch(server -> server.knowsPath);
+    boolean pathFound = servers.values().stream().anyMatch(server -> server.servesPath);
     List<Integer> statuses = new ArrayList<>();
-    boolean silent = false;
+    boolean stoppedAnswering = false;
     String problem = "the application has " + url.missingServer() + " yet";
     for (Listener listener : listeners) {
       Server server = servers.computeIfAbsent(listener, Server::new);
@@ -77,23 +77,26 @@ final class HealthCheck {
       if (server.prober.hasAnswered() || (server.tried ? !pathFound : identified)) {
         try {
           int status = server.status();
-          server.knowsPath = status != NOT_FOUND;
+          server.servesPath = status != NOT_FOUND;
           server.passed |= status / 100 == 2;
           statuses.add(status);
         } catch (IOException unanswered) {
-          problem = silent ? problem : "port " + listener.port() + ": " + unanswered.getMessage();
-          silent |= server.passed;
+          problem =
+              stoppedAnswering
+                  ? problem
+                  : "port " + listener.port() + ": " + unanswered.getMessage();
+          stoppedAnswering |= server.passed;
         }
       } else if (!server.tried) {
         all.remove(listener);
       }
     }
-    if (counts.getAsBoolean()) {
+    if (stillWanted.getAsBoolean()) {
       failure =
-          silent || statuses.isEmpty()
+          stoppedAnswering || statuses.isEmpty()
               ? failed(problem)
               : HealthVerdict.failure(statuses).flatMap(this::failed);
-      considered = all;
+      checkedListeners = all;
     }
   }
 
@@ -105,7 +108,7 @@ final class HealthCheck {
     private final Prober prober;
     private long rounds;
     private boolean tried;
-    private boolean knowsPath;
+    private boolean servesPath;
     private boolean passed;
 
     Server(Listener listener) {

@@ -1,6 +1,8 @@
 package dev.vertxmesh.javaagent;
 
-/** The methods that the agent observes. A version of a library that lacks one runs without it. */
+/**
+ * The methods that the agent observes. A hook is skipped if the library version lacks its method.
+ */
 public enum Hook {
   THREAD_EXCEPTION("java/lang/Thread", "dispatchUncaughtException", ""),
   HANDLER_ADDED("io/netty/channel/DefaultChannelPipeline", "callHandlerAdded0", ""),
@@ -65,7 +67,7 @@ public enum Hook {
      */
     void on(Hook hook, Object self, Object first, Object second, int number);
 
-    /** Returns what is called in place of the handler of a message. */
+    /** Returns the wrapper to call instead of a message handler. */
     default Object wrap(Hook hook, Object handler) {
       return handler;
     }
@@ -74,7 +76,7 @@ public enum Hook {
   final String owner;
 
   /** The suffix of {@link #owner} that is unaffected by relocation. */
-  private final String ownerEnd;
+  private final String ownerSuffix;
 
   private final boolean observesExit;
   private final String method;
@@ -82,7 +84,7 @@ public enum Hook {
 
   Hook(String owner, String method, String descriptorEnd) {
     this.owner = owner;
-    this.ownerEnd = movablePart(owner);
+    this.ownerSuffix = withoutRootPackage(owner);
     this.observesExit = descriptorEnd.equals("/ServletResponse;)V");
     this.method = method;
     this.descriptorEnd = descriptorEnd;
@@ -92,7 +94,7 @@ public enum Hook {
    * Returns a class name without its Netty or Jetty root package. Libraries relocate Netty, and
    * Jetty has a package for each version of the Servlet API.
    */
-  private static String movablePart(String owner) {
+  private static String withoutRootPackage(String owner) {
     for (String root : new String[] {"io/netty", "org/eclipse/jetty"}) {
       if (owner.startsWith(root)) {
         return owner.substring(root.length());
@@ -102,7 +104,7 @@ public enum Hook {
   }
 
   boolean isIn(String type) {
-    return owner.startsWith("io/vertx/") ? owner.equals(type) : type.endsWith(ownerEnd);
+    return owner.startsWith("io/vertx/") ? owner.equals(type) : type.endsWith(ownerSuffix);
   }
 
   /**
@@ -110,7 +112,7 @@ public enum Hook {
    * uses; null if this hook does not concern Netty.
    */
   String nettyRoot(String type) {
-    String before = type.substring(0, type.length() - ownerEnd.length());
+    String before = type.substring(0, type.length() - ownerSuffix.length());
     if (this == GRPC_RESPONSE) {
       return before + Relocation.NETTY;
     }
@@ -131,7 +133,7 @@ public enum Hook {
     return this == SPRING_THREW ? 3 : 0;
   }
 
-  /** Whether the hook gets what the method returns, and not its arguments. */
+  /** Whether the hook receives the method's return value instead of its arguments. */
   boolean observesResult() {
     return this == DEPLOYMENT || this == TCP_SERVER_CREATED;
   }

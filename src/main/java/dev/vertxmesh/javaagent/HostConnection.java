@@ -109,7 +109,7 @@ final class HostConnection {
       socket =
           ControlSocket.fromEnvironment(
               System.getenv(), options.beat(), onMessage, this::awaitHost);
-    } catch (IOException | RuntimeException nobody) {
+    } catch (IOException | RuntimeException noHost) {
       return false;
     }
     if (outlivedParent) {
@@ -146,7 +146,8 @@ final class HostConnection {
       try {
         LogRotation.rotate(Path.of(descriptor).toRealPath(), options.logLimit(), length -> {});
       } catch (IOException | RuntimeException | OutOfMemoryError failure) {
-        // The application owns the logs, and there is no host to tell. The next round tries again.
+        // The application owns the logs, and there is no host to notify. The next round tries
+        // again.
       }
     }
   }

@@ -179,16 +179,16 @@ final class Instrumenter implements Hooks.Classes {
         && domain.getCodeSource().getLocation() != null;
   }
 
-  /** Returns the class file with its hooks inserted. May modify {@code readable}. */
-  private static byte[] instrument(String type, byte[] readable) {
+  /** Returns the class file with its hooks inserted. May modify {@code classFile}. */
+  private static byte[] instrument(String type, byte[] classFile) {
     // ASM refuses the classes of a JDK that is newer than itself, although it could copy them.
-    byte version = readable[VERSION];
+    byte version = classFile[VERSION];
     if (version < Opcodes.V1_6) {
       // A class older than Java 6, such as those of Servlet API 2, cannot hold stack map frames.
-      return readable;
+      return classFile;
     }
-    readable[VERSION] = (byte) Math.min(version, Opcodes.V17);
-    ClassReader reader = new ClassReader(readable);
+    classFile[VERSION] = (byte) Math.min(version, Opcodes.V17);
+    ClassReader reader = new ClassReader(classFile);
     ClassWriter writer = new ClassWriter(reader, 0);
     reader.accept(
         new ClassVisitor(Opcodes.ASM9, writer) {
@@ -196,7 +196,7 @@ final class Instrumenter implements Hooks.Classes {
           public MethodVisitor visitMethod(
               int access, String name, String descriptor, String signature, String[] exceptions) {
             MethodVisitor next = super.visitMethod(access, name, descriptor, signature, exceptions);
-            boolean plain = (access & (Opcodes.ACC_STATIC | Opcodes.ACC_BRIDGE)) == 0;
+            boolean isInstanceMethod = (access & (Opcodes.ACC_STATIC | Opcodes.ACC_BRIDGE)) == 0;
             if (SERVER_SOCKETS.contains(type)
                 || (type.equals(DATAGRAMS) && name.startsWith("bind"))) {
               return new NativeCalls(next, type.equals(DATAGRAMS));
@@ -215,7 +215,7 @@ final class Instrumenter implements Hooks.Classes {
             if (type.equals(SHUTDOWN) && name.equals("halt")) {
               return new Halt(next);
             }
-            return plain ? observing(next, type, name, descriptor) : next;
+            return isInstanceMethod ? observing(next, type, name, descriptor) : next;
           }
         },
         0);
@@ -249,7 +249,7 @@ final class Instrumenter implements Hooks.Classes {
 
   private static class Caller extends MethodVisitor {
 
-    /** The most slots that the arguments of a hook take. */
+    /** The maximum number of stack slots for the arguments of a hook. */
     private static final int EXTRA_STACK = 7;
 
     Caller(MethodVisitor next) {
@@ -366,7 +366,7 @@ final class Instrumenter implements Hooks.Classes {
     }
   }
 
-  /** Passes on the status with which the JVM exits. */
+  /** Reports the JVM's exit status to the hooks. */
   private static final class Halt extends Caller {
 
     Halt(MethodVisitor next) {
@@ -381,7 +381,7 @@ final class Instrumenter implements Hooks.Classes {
     }
   }
 
-  /** Passes on what a socket has read and written, and lets a hook take over a write. */
+  /** Reports socket reads and writes to the hooks, and lets a hook take over a write. */
   private static final class SocketTraffic extends Caller {
     private static final String BUFFERS = "Ljava/io/FileDescriptor;JIZ)";
 
@@ -439,7 +439,7 @@ final class Instrumenter implements Hooks.Classes {
     }
   }
 
-  /** Passes on how many bytes of a file went to the descriptor that is the last argument. */
+  /** Reports the number of file bytes sent to the target descriptor, the method's last argument. */
   private static final class FileTransfer extends Caller {
     private final int target;
 

@@ -57,7 +57,7 @@ public final class JavaAgent {
 
   private static final LocalDateTime ENTRY_TIME = LocalDateTime.of(2000, 1, 1, 0, 0);
 
-  /** The jars by their part, once they are built. */
+  /** The jars by role ("manifest", "boot" or "classes"); empty until they are built. */
   private static Map<String, Jar> jars = Map.of();
 
   /**
@@ -108,7 +108,7 @@ public final class JavaAgent {
     return OPTION.matcher(option).matches();
   }
 
-  /** The jar that such an option adds to the boot class path. */
+  /** Returns the jar that the agent's JVM option adds to the boot class path. */
   public static synchronized Path bootJar(String option) {
     return Path.of(OPTION.matcher(option).replaceFirst("$1"), jars.get("boot").name());
   }
@@ -130,12 +130,14 @@ public final class JavaAgent {
         "classes", Jar.of("classes", classes));
   }
 
-  /** The class files of {@code roots} and of all that they mention, by their names in a jar. */
+  /**
+   * Returns the class files of {@code roots} and their transitive references, by jar entry name.
+   */
   private static Map<String, byte[]> closure(List<String> roots) throws IOException {
     Map<String, byte[]> files = new TreeMap<>();
-    Deque<String> open = new ArrayDeque<>(roots);
-    while (!open.isEmpty()) {
-      String name = open.remove();
+    Deque<String> pending = new ArrayDeque<>(roots);
+    while (!pending.isEmpty()) {
+      String name = pending.remove();
       if (files.containsKey(name + ".class")) {
         continue;
       }
@@ -143,7 +145,7 @@ public final class JavaAgent {
         if (file != null) {
           byte[] bytes = file.readAllBytes();
           files.put(name + ".class", bytes);
-          open.addAll(mentioned(new String(bytes, StandardCharsets.ISO_8859_1)));
+          pending.addAll(referencedClasses(new String(bytes, StandardCharsets.ISO_8859_1)));
         } else if (roots.contains(name)) {
           throw new IOException("Cannot install the Java agent: the class path lacks " + name);
         }
@@ -156,7 +158,7 @@ public final class JavaAgent {
    * Finds the class names in a class file by plain text search. A regular expression takes several
    * times as long in a JVM that has just started.
    */
-  private static Set<String> mentioned(String code) {
+  private static Set<String> referencedClasses(String code) {
     Set<String> names = new HashSet<>();
     for (String prefix : PREFIXES) {
       for (int at = code.indexOf(prefix); at >= 0; at = code.indexOf(prefix, at + 1)) {
@@ -195,11 +197,11 @@ public final class JavaAgent {
     byte[] content = jars.get(part).content().array();
     Path jar = directory.resolve(jars.get(part).name());
     if (!Files.isRegularFile(jar) || !Arrays.equals(Files.readAllBytes(jar), content)) {
-      Path draft = Files.createTempFile(directory, "mesh-agent-", ".tmp");
+      Path temporaryFile = Files.createTempFile(directory, "mesh-agent-", ".tmp");
       try {
-        Files.move(Files.write(draft, content), jar, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(Files.write(temporaryFile, content), jar, StandardCopyOption.ATOMIC_MOVE);
       } finally {
-        Files.deleteIfExists(draft);
+        Files.deleteIfExists(temporaryFile);
       }
     }
     return jar;

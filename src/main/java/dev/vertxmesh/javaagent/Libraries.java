@@ -74,7 +74,7 @@ final class Libraries extends ClassValue<Receiver> implements Hooks.Observer {
           linkers
               .computeIfAbsent(loader, first -> new ConcurrentHashMap<>())
               .computeIfAbsent(netty ? root : Relocation.NETTY, name -> link(loader, name));
-      // Netty 4.0 and Vert.x 3 lack these classes, and get only what every JVM gets.
+      // Netty 4.0 and Vert.x 3 lack these classes, so only the JDK hooks apply to them.
       linker.loadClass(
           netty ? root + "util.AsciiString" : "io.vertx.core.spi.VertxServiceProvider");
       return linker.receiver(netty ? NETTY + "NettyHooks" : VERTX + "VertxHooks", replica);
@@ -108,7 +108,7 @@ final class Libraries extends ClassValue<Receiver> implements Hooks.Observer {
     replica.warn("The agent cannot observe " + owner.getName() + ": " + failure);
   }
 
-  /** Loads the agent's classes for libraries so that they see those of one application loader. */
+  /** Loads the agent's library-specific classes, linked against one application class loader. */
   private static final class Linker extends ClassLoader {
     private static final ClassLoader AGENT = Linker.class.getClassLoader();
 

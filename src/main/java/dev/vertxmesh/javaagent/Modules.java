@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Connects the application's named modules with the agent. What they can access of each other does
- * not change.
+ * Grants access between the application's named modules and the agent. Access among the
+ * application's modules is unchanged.
  */
 final class Modules {
 
@@ -51,7 +51,7 @@ final class Modules {
     }
   }
 
-  /** The named modules of a loader, without the JDK's tools, which the system loader has too. */
+  /** Returns the named modules of a loader, excluding the JDK tool modules of the system loader. */
   private List<Module> of(ClassLoader loader) {
     List<Object> all = new ArrayList<>(List.of(ModuleLayer.boot()));
     all.addAll(((Stream<?>) Reflection.call(layers, null, loader)).toList());

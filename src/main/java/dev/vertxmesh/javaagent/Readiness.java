@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Infers when an application is ready. Time advances only by what the caller passes in each round,
+ * Infers when an application is ready. Time advances only by the elapsed time given for each round,
  * so a stall of the whole JVM does not count.
  */
 final class Readiness {
@@ -16,7 +16,7 @@ final class Readiness {
    * How long a port must stay open to count. A port that is open for a shorter time may only have
    * been tested for availability.
    */
-  private static final Duration LISTENING = Duration.ofMillis(50);
+  private static final Duration MIN_LISTENING_TIME = Duration.ofMillis(50);
 
   /**
    * How long a listening replica waits for starting verticles. A server whose verticle never
@@ -24,8 +24,8 @@ final class Readiness {
    */
   private static final Duration DEPLOYMENT_WAIT = Duration.ofSeconds(10);
 
-  private static final Duration STAYED_UP = Duration.ofSeconds(3);
-  private static final Duration QUIET = Duration.ofSeconds(2);
+  private static final Duration MIN_UPTIME = Duration.ofSeconds(3);
+  private static final Duration MIN_QUIET_TIME = Duration.ofSeconds(2);
 
   /** A main thread in one of these methods is starting the application, however long it waits. */
   private static final Set<String> STARTING_FRAMES =
@@ -41,15 +41,15 @@ final class Readiness {
   }
 
   /**
-   * What one round has seen.
+   * The state of the application in one round.
    *
-   * @param listens whether a port is open that the application chose by its number
-   * @param listensAnywhere whether any port is open
-   * @param active whether it loaded a class, or a step of its start ended
+   * @param listens whether a fixed port is open
+   * @param listensAnywhere whether any port is open, fixed or ephemeral
+   * @param active whether it loaded a class or finished a startup step since the previous round
    * @param deploying whether a verticle is starting
    * @param initializing whether a framework is starting it
    * @param failed whether a bind, a deployment or the main thread has failed
-   * @param unhealthy why the health path, if there is one, does not pass
+   * @param unhealthy the failure of the health check, if any
    * @param missingPorts the ports of its predecessor that it may still open
    */
   record Observation(
@@ -66,7 +66,7 @@ final class Readiness {
   private final boolean hasHealthPath;
   private Duration up = Duration.ZERO;
   private Duration quiet = Duration.ZERO;
-  private Duration listening = Duration.ZERO;
+  private Duration listeningTime = Duration.ZERO;
   private volatile String waitingFor = "the application is starting";
 
   Readiness(boolean expectsPort, boolean hasHealthPath) {
@@ -80,18 +80,18 @@ final class Readiness {
             frame -> STARTING_FRAMES.contains(frame.getClassName() + '.' + frame.getMethodName()));
   }
 
-  /** Why the latest verdict was to wait; from any thread. */
+  /** Returns the latest reason why the application is not ready. Thread-safe. */
   String waitingFor() {
     return waitingFor;
   }
 
-  Verdict judge(Duration passed, Observation seen) {
+  Verdict judge(Duration elapsed, Observation seen) {
     boolean serves = seen.listens() || (hasHealthPath && seen.listensAnywhere());
-    up = up.plus(passed);
-    quiet = seen.active() || seen.initializing() ? Duration.ZERO : quiet.plus(passed);
-    listening = serves ? listening.plus(passed) : Duration.ZERO;
-    boolean settled = quiet.compareTo(QUIET) >= 0;
-    if (seen.deploying() && listening.compareTo(DEPLOYMENT_WAIT) < 0) {
+    up = up.plus(elapsed);
+    quiet = seen.active() || seen.initializing() ? Duration.ZERO : quiet.plus(elapsed);
+    listeningTime = serves ? listeningTime.plus(elapsed) : Duration.ZERO;
+    boolean settled = quiet.compareTo(MIN_QUIET_TIME) >= 0;
+    if (seen.deploying() && listeningTime.compareTo(DEPLOYMENT_WAIT) < 0) {
       return waiting(
           seen.unhealthy().filter(any -> serves).orElse("a verticle has not completed its start"));
     }
@@ -104,8 +104,10 @@ final class Readiness {
             "the application does not listen on port " + seen.missingPorts().get(0) + " yet");
       }
       // After a failure the servers that did start may be about to close.
-      boolean lasts = !seen.failed() || settled || listening.compareTo(DEPLOYMENT_WAIT) >= 0;
-      return lasts && listening.compareTo(LISTENING) > 0 ? Verdict.READY : Verdict.WAITING;
+      boolean stable = !seen.failed() || settled || listeningTime.compareTo(DEPLOYMENT_WAIT) >= 0;
+      return stable && listeningTime.compareTo(MIN_LISTENING_TIME) > 0
+          ? Verdict.READY
+          : Verdict.WAITING;
     }
     if (seen.failed()) {
       return settled ? Verdict.FAILED : Verdict.WAITING;
@@ -113,7 +115,7 @@ final class Readiness {
     if (hasHealthPath || (expectsPort && !seen.listensAnywhere())) {
       return waiting("the application listens on no port yet");
     }
-    return settled && up.compareTo(STAYED_UP) >= 0
+    return settled && up.compareTo(MIN_UPTIME) >= 0
         ? Verdict.READY
         : waiting("the application is starting");
   }

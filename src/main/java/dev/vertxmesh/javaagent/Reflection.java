@@ -53,7 +53,10 @@ public final class Reflection {
     return value;
   }
 
-  /** The first value of that name in the classes of {@code owner}; null if there is none. */
+  /**
+   * Returns the value of the first accessible, non-null field of that name in the class hierarchy
+   * of {@code owner}, or null.
+   */
   public static Object field(Object owner, String name) {
     Class<?> type = owner == null ? null : owner.getClass();
     try {

@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 
-/** What the hooks have observed of the application. Safe from any thread, and never blocks. */
+/** The application's state, as observed by the hooks. Thread-safe and non-blocking. */
 public final class Replica {
 
   private static final int MAX_WARNINGS = 10;
@@ -101,15 +101,15 @@ public final class Replica {
     }
   }
 
-  /** The ports of those servers, with 0 for any that does not listen. */
+  /** The ports of the plain TCP servers, with 0 for a server that is not listening. */
   List<Integer> tcpPorts() {
     tcpServers.removeIf(port -> port.getAsInt() < 0);
     return tcpServers.stream().map(IntSupplier::getAsInt).toList();
   }
 
   /**
-   * The listeners that may serve {@code url}. Beside a fixed port, one that the kernel chose is for
-   * the application's internal use.
+   * The listeners that may serve {@code url}. If there is a fixed port, ephemeral ports are assumed
+   * to be internal and are omitted.
    */
   List<Listener> httpListeners(ProbeUrl url) {
     List<Integer> tcpPorts = tcpPorts();
@@ -126,7 +126,7 @@ public final class Replica {
     return participants;
   }
 
-  /** Notes for the operator what the agent cannot do. */
+  /** Records a warning for the operator about a limitation of the agent. */
   public void warn(String warning) {
     if (warnings.size() < MAX_WARNINGS) {
       warnings.add(warning.substring(0, Math.min(warning.length(), MAX_WARNING_LENGTH)));
@@ -177,7 +177,7 @@ public final class Replica {
     deployments.incrementAndGet();
   }
 
-  /** A deployment has ended; {@code failure} is null if it succeeded. */
+  /** Notes that a deployment has completed; {@code failure} is null if it succeeded. */
   public void onDeployed(Throwable failure) {
     if (failure != null) {
       onFailure(failure);
@@ -207,9 +207,7 @@ public final class Replica {
     startActivity.set(true);
   }
 
-  /**
-   * Whether the application has loaded a class, or a step of its start ended, since the last call.
-   */
+  /** Whether the application has loaded a class or finished a startup step since the last call. */
   boolean pollStartActivity() {
     return startActivity.getAndSet(false);
   }

@@ -52,8 +52,8 @@ final class ServletApi {
   private final Class<?> listener;
 
   private ServletApi(Class<?> request) throws ClassNotFoundException {
-    Class<?> response = beside(request, "http.HttpServletResponse");
-    listener = beside(request, "AsyncListener");
+    Class<?> response = loadApiClass(request, "http.HttpServletResponse");
+    listener = loadApiClass(request, "AsyncListener");
     method = find(request, "getMethod");
     uri = find(request, "getRequestURI");
     contextPath = find(request, "getContextPath");
@@ -72,7 +72,8 @@ final class ServletApi {
     setHeader = find(response, "setHeader", String.class, String.class);
   }
 
-  private static Class<?> beside(Class<?> request, String name) throws ClassNotFoundException {
+  private static Class<?> loadApiClass(Class<?> request, String name)
+      throws ClassNotFoundException {
     return Class.forName(request.getName().replace(REQUEST, name), false, request.getClassLoader());
   }
 

@@ -102,7 +102,7 @@ public final class Hooks {
     observer = newObserver;
   }
 
-  /** Sets what receives the exit status of the JVM; it never throws. */
+  /** Sets the observer of the JVM's exit status. The observer must not throw. */
   public static void observeHalt(IntConsumer newObserver) {
     haltObserver = newObserver;
   }
@@ -111,7 +111,7 @@ public final class Hooks {
     haltObserver.accept(status);
   }
 
-  /** Passes on reads and writes from now on; a server on Netty never needs that. */
+  /** Starts reporting socket reads and writes. Netty servers do not need this. */
   public static void followTraffic() {
     followsTraffic = true;
   }

@@ -99,8 +99,8 @@ final class Connection extends ChannelDuplexHandler {
 
   void onHandlerAdded(ChannelHandlerContext added) {
     switch (CODECS.get(added.handler().getClass())) {
-      case HTTP1 -> leaveForHttp1().addAfter(added.name(), HANDLER_NAME, this);
-      case BEHIND_HTTP1 -> leaveForHttp1().addBefore(added.name(), HANDLER_NAME, this);
+      case HTTP1 -> switchToHttp1().addAfter(added.name(), HANDLER_NAME, this);
+      case BEHIND_HTTP1 -> switchToHttp1().addBefore(added.name(), HANDLER_NAME, this);
       case HTTP2 -> switchTo(new Http2(added, replica.recorder(), server.shedding));
       case WEB_SOCKET -> switchTo(new WebSocket(channel));
       case NONE -> {}
@@ -108,7 +108,7 @@ final class Connection extends ChannelDuplexHandler {
   }
 
   /** Switches to HTTP/1, and returns the pipeline with this handler removed. */
-  private ChannelPipeline leaveForHttp1() {
+  private ChannelPipeline switchToHttp1() {
     if (!(protocol instanceof Http1)) {
       protocol = new Http1(replica.recorder(), server.shedding);
     }
@@ -161,13 +161,13 @@ final class Connection extends ChannelDuplexHandler {
    * Whether a drain applies to this connection. Plain TCP on an ephemeral port is exempt, because
    * it may carry a cluster's internal traffic.
    */
-  private boolean isDrained() {
+  private boolean needsDrain() {
     return server.fixedPort || !(protocol instanceof Tcp);
   }
 
-  /** Lets the event loop take the next step of the drain; returns whether none is needed. */
+  /** Schedules the next drain step on the event loop. Returns true if nothing is left to drain. */
   boolean poll(int lingerPolls, Duration left) {
-    if (isDrained() && channel.isRegistered() && !sweepQueued) {
+    if (needsDrain() && channel.isRegistered() && !sweepQueued) {
       sweepQueued = true;
       try {
         channel.eventLoop().execute(() -> sweep(lingerPolls, left));
@@ -175,7 +175,7 @@ final class Connection extends ChannelDuplexHandler {
         return true;
       }
     }
-    return !isDrained() || !channel.isOpen();
+    return !needsDrain() || !channel.isOpen();
   }
 
   private void sweep(int lingerPolls, Duration left) {
@@ -194,7 +194,7 @@ final class Connection extends ChannelDuplexHandler {
   /** Counts the open requests. A response counts as open until the kernel has all of it. */
   int openRequests() {
     ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
-    return unsent == null || !isDrained()
+    return unsent == null || !needsDrain()
         ? 0
         : Math.max(protocol.openRequests(), unsent.totalPendingWriteBytes() > 0 ? 1 : 0);
   }

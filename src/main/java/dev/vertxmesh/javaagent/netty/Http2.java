@@ -33,8 +33,8 @@ final class Http2 extends Http2ConnectionAdapter implements Protocol {
   private final Recorder recorder;
   private final KeptAlive keptAlive;
   private final IntObjectMap<Call> open = new IntObjectHashMap<>();
-  private Http2Headers unopened;
-  private boolean announced;
+  private Http2Headers pendingHeaders;
+  private boolean goAwayAnnounced;
   private boolean requested;
   private boolean grpc;
 
@@ -52,7 +52,7 @@ final class Http2 extends Http2ConnectionAdapter implements Protocol {
       requested = true;
       grpc = grpc || GrpcStatus.isExpected(headers.get(HttpHeaderNames.CONTENT_TYPE));
       // The stream does not exist yet, and is never created if Netty refuses it.
-      unopened = headers;
+      pendingHeaders = headers;
     } else if (!inbound && open.containsKey(stream)) {
       onResponse(stream, headers);
     }
@@ -81,16 +81,18 @@ final class Http2 extends Http2ConnectionAdapter implements Protocol {
 
   @Override
   public void onStreamAdded(Http2Stream stream) {
-    if (unopened != null && connection.remote().isValidStreamId(stream.id())) {
+    if (pendingHeaders != null && connection.remote().isValidStreamId(stream.id())) {
       open.put(
           stream.id(),
           recorder.request(
-              unopened.method().toString(), String.valueOf(unopened.path()), keptAlive));
+              pendingHeaders.method().toString(),
+              String.valueOf(pendingHeaders.path()),
+              keptAlive));
       if (keptAlive.isShed()) {
         codec.executor().execute(() -> GoAway.shed(codec.pipeline(), grpc));
       }
     }
-    unopened = null;
+    pendingHeaders = null;
   }
 
   @Override
@@ -126,8 +128,8 @@ final class Http2 extends Http2ConnectionAdapter implements Protocol {
 
   @Override
   public boolean drain(boolean idle, boolean lingered, Duration left) {
-    if (!announced) {
-      announced = true;
+    if (!goAwayAnnounced) {
+      goAwayAnnounced = true;
       GoAway.announce(codec.pipeline(), grpc ? Duration.ZERO : left.dividedBy(2), () -> {});
     }
     return idle;

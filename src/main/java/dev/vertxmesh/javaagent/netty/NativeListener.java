@@ -67,7 +67,7 @@ final class NativeListener extends Listener {
   private void onBound(Ports ports, InetSocketAddress wanted, ChannelPromise promise) {
     try {
       if (isHeld()) {
-        // Servers ask the channel for their port.
+        // Servers read their port from the channel, so it must report the requested address.
         Field cached = AbstractChannel.class.getDeclaredField("localAddress");
         cached.setAccessible(true);
         cached.set(channel, wanted);
@@ -103,7 +103,7 @@ final class NativeListener extends Listener {
     return onEventLoop(
         () -> {
           channel.config().setAutoRead(false);
-          channel.deregister().addListener(forgotten -> {});
+          channel.deregister().addListener(deregistered -> {});
           return super.withdraw();
         });
   }

@@ -40,10 +40,10 @@ interface Protocol {
   int openRequests();
 
   /**
-   * Called in each round of a drain: tells the client to leave, if the protocol can.
+   * Called in each round of a drain. Asks the client to disconnect, if the protocol supports that.
    *
-   * @param idle whether nothing was open, read or written for the time of the linger
-   * @param lingered whether the drain of this connection has lasted that long
+   * @param idle whether there was no open request and no traffic for the linger period
+   * @param lingered whether this connection has been draining for longer than the linger period
    * @return whether to close the connection now
    */
   boolean drain(boolean idle, boolean lingered, Duration left);

@@ -48,9 +48,9 @@ public final class Conversation {
   private KeptAlive keptAlive;
   private Unread unread;
   private int firstByte = -1;
-  private int inServlets;
+  private int openServletRequests;
   private boolean shed;
-  private boolean toldToClose;
+  private boolean closeRequested;
   private boolean unanswered;
   private boolean active;
 
@@ -132,7 +132,7 @@ public final class Conversation {
       giveUp();
     } else if (event == Event.HEAD && inbound) {
       requests.beginBody(true);
-      stays |= toldToClose;
+      stays |= closeRequested;
       Call call = requests.probe ? null : record(requests.method, requests.target);
       open.add(new Exchange(call, requests.method, !open.isEmpty()));
     } else if (event == Event.HEAD) {
@@ -216,11 +216,11 @@ public final class Conversation {
   }
 
   synchronized void onLastResponse() {
-    toldToClose = Hooks.isDraining();
+    closeRequested = Hooks.isDraining();
     shed = false;
   }
 
-  /** Whether the connection is drained or shed. */
+  /** Whether the connection should close, because of a drain or connection shedding. */
   public synchronized boolean shouldClose() {
     shed = shed || (keptAlive != null && keptAlive.isShed());
     return shed || Hooks.isDraining();
@@ -228,7 +228,7 @@ public final class Conversation {
 
   // Servlets
 
-  /** Whether its requests are recorded from its bytes. */
+  /** Whether the connection is parsed as plain HTTP/1. */
   public synchronized boolean isPlain() {
     return mode == Mode.HTTP1;
   }
@@ -244,7 +244,7 @@ public final class Conversation {
    * @return null for a health probe
    */
   public synchronized Call onServletRequest(String method, String target, boolean isProbe) {
-    inServlets++;
+    openServletRequests++;
     unread = null;
     if (mode == Mode.CLOSED) {
       return null;
@@ -254,13 +254,13 @@ public final class Conversation {
   }
 
   public synchronized void onServletEnd() {
-    inServlets--;
+    openServletRequests--;
   }
 
   // Draining
 
   synchronized int openRequests() {
-    return open.size() + inServlets;
+    return open.size() + openServletRequests;
   }
 
   /** See {@link Conversations#poll}. */
@@ -272,8 +272,9 @@ public final class Conversation {
     boolean quiet = quietPolls > lingerPolls;
     return switch (mode) {
       case HTTP1 ->
-          open.isEmpty() && (stays || (keptAlive == null && !fixedPort) || (quiet && endIfIdle()));
-      case SERVLETS -> inServlets == 0 && (stays || quiet);
+          open.isEmpty()
+              && (stays || (keptAlive == null && !fixedPort) || (quiet && closeIfIdle()));
+      case SERVLETS -> openServletRequests == 0 && (stays || quiet);
       case UNKNOWN -> !fixedPort || stays || (quiet && !unanswered);
       case CLOSED -> true;
     };
@@ -283,7 +284,7 @@ public final class Conversation {
    * Returns whether the connection is idle, and then closes it if it was kept alive. Its client
    * must reconnect now, because the server may refuse requests while it shuts down.
    */
-  private boolean endIfIdle() {
+  private boolean closeIfIdle() {
     try {
       if (requests.isInHead() || Natives.available(socket) > 0) {
         return false;
@@ -292,7 +293,7 @@ public final class Conversation {
         Natives.shutDown(socket);
       }
     } catch (IOException reset) {
-      // The client has left already.
+      // The client has already disconnected.
     }
     return true;
   }

@@ -12,7 +12,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The connections of the servers that are not built on Netty. Safe from any thread. */
+/**
+ * Tracks the accepted connections of servers that are not built on Netty, to record and drain their
+ * requests. Thread-safe.
+ */
 public final class Conversations {
 
   private final Map<FileDescriptor, Conversation> open = new ConcurrentHashMap<>();
@@ -37,7 +40,7 @@ public final class Conversations {
     byPeerPort.merge(
         peer.getPort(),
         List.of(conversation),
-        (others, one) -> Stream.concat(others.stream(), one.stream()).toList());
+        (others, entry) -> Stream.concat(others.stream(), entry.stream()).toList());
   }
 
   void remove(FileDescriptor socket) {
@@ -46,7 +49,7 @@ public final class Conversations {
       byPeerPort.computeIfPresent(
           closed.peer.getPort(),
           (port, all) ->
-              all.size() == 1 ? null : all.stream().filter(one -> one != closed).toList());
+              all.size() == 1 ? null : all.stream().filter(entry -> entry != closed).toList());
       try {
         closed.onClose();
       } catch (RuntimeException | LinkageError failure) {
@@ -55,14 +58,16 @@ public final class Conversations {
     }
   }
 
-  /** The connection of a client; null if there is none, or if several could be meant. */
+  /**
+   * Finds a connection by the client's port and address. Returns null unless exactly one matches.
+   */
   public Conversation of(int peerPort, Supplier<String> peerAddress) {
     List<Conversation> found = byPeerPort.getOrDefault(peerPort, List.of());
     if (found.size() > 1) {
       String address = peerAddress.get();
       found =
           found.stream()
-              .filter(one -> one.peer.getAddress().getHostAddress().equals(address))
+              .filter(entry -> entry.peer.getAddress().getHostAddress().equals(address))
               .toList();
     }
     return found.size() == 1 ? found.get(0) : null;
@@ -100,16 +105,17 @@ public final class Conversations {
       return 0;
     }
     try {
-      LastResponse last = conversation.unfinished;
-      if (last == null && conversation.isLastResponseDue()) {
-        last = LastResponse.of(new Memory(address, length, vectored));
+      LastResponse finalResponse = conversation.unfinished;
+      if (finalResponse == null && conversation.isLastResponseDue()) {
+        finalResponse = LastResponse.of(new Memory(address, length, vectored));
       }
-      if (last == null) {
+      if (finalResponse == null) {
         return 0;
       }
-      // The hooks do not know the copy of the descriptor, and let its writes pass.
-      long written = last.write(Natives.copy(socket), new Memory(address, length, vectored));
-      conversation.unfinished = last.isUnfinished() ? last : null;
+      // The copied descriptor is not tracked, so this write is not intercepted again.
+      long written =
+          finalResponse.write(Natives.copy(socket), new Memory(address, length, vectored));
+      conversation.unfinished = finalResponse.isUnfinished() ? finalResponse : null;
       if (written > 0) {
         conversation.onLastResponse();
         onTraffic(socket, false, written, address, length, vectored);
@@ -127,16 +133,17 @@ public final class Conversations {
   }
 
   /**
-   * Whether the open requests are answered, and the clients have left or are idle. A client that
-   * keeps sending requests is left to the application's own shutdown. For one thread only.
+   * Advances the drain, and returns whether all requests are answered and all clients are
+   * disconnected or idle. A client that keeps sending requests is left to the application's own
+   * shutdown. Must be called from a single thread.
    *
-   * @param lingerPolls after this many calls without traffic a connection is idle
+   * @param lingerPolls the number of polls without traffic after which a connection is idle
    */
   public boolean poll(int lingerPolls) {
-    boolean lingered = ++polls > lingerPolls + 1;
+    boolean lingerElapsed = ++polls > lingerPolls + 1;
     boolean drained = true;
     for (Conversation conversation : open.values()) {
-      drained &= conversation.poll(lingerPolls, lingered);
+      drained &= conversation.poll(lingerPolls, lingerElapsed);
     }
     return drained;
   }

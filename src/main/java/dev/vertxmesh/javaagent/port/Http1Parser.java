@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
  */
 final class Http1Parser {
 
-  /** What a byte has completed. */
+  /** The result of consuming input. */
   enum Event {
     NONE,
     /** The head of a message is complete. The caller must then call {@link #beginBody}. */
@@ -54,7 +54,7 @@ final class Http1Parser {
   private boolean chunked;
   private long skippable;
 
-  // The latest head
+  // Fields of the most recently parsed message head
   String method;
   String target;
   int status;
@@ -75,7 +75,7 @@ final class Http1Parser {
     return part == Part.HEADERS || (part == Part.START_LINE && length > 0);
   }
 
-  /** How many bytes of a body follow, which go to {@link #skip} instead of {@link #next}. */
+  /** The number of body bytes that follow. Pass them to {@link #skip} instead of {@link #next}. */
   long skippable() {
     return skippable;
   }
@@ -168,11 +168,11 @@ final class Http1Parser {
     upgradesToHttp2 = false;
     if (!requests) {
       status = (int) number(STATUS_AT, 10);
-      return has(0, VERSION) && status >= 100 ? Event.NONE : Event.NOT_HTTP;
+      return matchesAt(0, VERSION) && status >= 100 ? Event.NONE : Event.NOT_HTTP;
     }
-    int first = space(0);
-    int second = space(first + 1);
-    if (!has(second + 1, VERSION) && !(length == limit && has(first + 1, "/"))) {
+    int first = indexOfSpace(0);
+    int second = indexOfSpace(first + 1);
+    if (!matchesAt(second + 1, VERSION) && !(length == limit && matchesAt(first + 1, "/"))) {
       return Event.NOT_HTTP;
     }
     method = new String(line, 0, first, StandardCharsets.ISO_8859_1);
@@ -184,13 +184,14 @@ final class Http1Parser {
     while (length > 0 && line[length - 1] == ' ') {
       length--;
     }
-    if (has(0, CONTENT_LENGTH)) {
+    if (matchesAt(0, CONTENT_LENGTH)) {
       contentLength = number(CONTENT_LENGTH.length(), 10);
       return contentLength < 0 ? Event.NOT_HTTP : Event.NONE;
     }
-    chunked |= has(0, "transfer-encoding:") && has(length - "chunked".length(), "chunked");
-    probe |= has(0, PROBE);
-    upgradesToHttp2 |= has(0, "upgrade: h2c");
+    chunked |=
+        matchesAt(0, "transfer-encoding:") && matchesAt(length - "chunked".length(), "chunked");
+    probe |= matchesAt(0, PROBE);
+    upgradesToHttp2 |= matchesAt(0, "upgrade: h2c");
     return Event.NONE;
   }
 
@@ -201,7 +202,7 @@ final class Http1Parser {
     return size < 0 ? Event.NOT_HTTP : Event.NONE;
   }
 
-  private int space(int from) {
+  private int indexOfSpace(int from) {
     int at = from;
     while (at < length && line[at] != ' ') {
       at++;
@@ -209,7 +210,7 @@ final class Http1Parser {
     return at;
   }
 
-  private boolean has(int from, String lowerCase) {
+  private boolean matchesAt(int from, String lowerCase) {
     boolean equal = from + lowerCase.length() <= length;
     for (int at = 0; equal && at < lowerCase.length(); at++) {
       equal = (line[from + at] | ' ') == lowerCase.charAt(at);

@@ -13,8 +13,8 @@ import java.util.List;
 public final class JdkSockets implements Hooks.Sockets {
 
   /**
-   * Management and clustering libraries, whose ports identify one JVM and are found by trial. Their
-   * sockets are left alone.
+   * Management and clustering libraries. Their ports identify a single JVM, and they search for a
+   * free one, so their sockets are not managed.
    */
   private static final List<String> PEERS =
       List.of("sun.rmi.", "com.hazelcast.", "org.jgroups.", "org.apache.ignite.");

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  */
 final class LastResponse {
 
-  /** The JDK's result of a write to a socket that has no room. */
+  /** The value that the JDK returns for a write when the send buffer is full. */
   private static final int UNAVAILABLE = -2;
 
   private static final int COPIED_BYTES = 2048;
@@ -57,7 +57,7 @@ final class LastResponse {
         + beginning.substring(end);
   }
 
-  /** Whether the server's next write must come here too. */
+  /** Whether the response is partly written, so the server's next write must be intercepted too. */
   boolean isUnfinished() {
     return replacement.position() > 0 && replaced > 0;
   }

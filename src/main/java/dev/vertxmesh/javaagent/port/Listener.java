@@ -18,12 +18,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One listening socket of the application, which notices nothing of what happens here.
+ * One listening socket of the application, managed transparently.
  *
- * <p>A socket that is <i>held</i> listens on a private loopback port, where only this JVM finds it.
- * To <i>open</i> it, the same socket is bound again, to the port that the application asked for, so
- * every selector that waits for it keeps working. When it is <i>withdrawn</i>, it leaves that port
- * but stays open for the application, which would take a close for a failure.
+ * <p>A socket that is <i>held</i> listens on a private loopback port, known only to this JVM. To
+ * <i>open</i> it, the same socket is bound again, to the requested port, so its selectors keep
+ * working. When it is <i>withdrawn</i>, it stops listening on that port but is not closed, because
+ * the application would treat a close as a failure.
  */
 public abstract class Listener {
 
@@ -45,7 +45,9 @@ public abstract class Listener {
   /** Whether another Java agent opened it, say for metrics: it is shared, and otherwise ignored. */
   volatile boolean auxiliary;
 
-  /** Counts the changes during which a call of accept can fail. */
+  /**
+   * Incremented when the socket is rebound or withdrawn, which can make a concurrent accept fail.
+   */
   volatile int moves;
 
   /** Where the socket really listens; null until it does, and once it is withdrawn or closed. */
@@ -78,7 +80,7 @@ public abstract class Listener {
   /** Binds the socket in its own address family. */
   protected abstract void bind(InetSocketAddress address) throws IOException;
 
-  /** Whether the application chose the port, and did not leave that to the kernel. */
+  /** Whether the application requested a specific port instead of an ephemeral one. */
   public final boolean hasFixedPort() {
     return wanted.getPort() != 0;
   }
@@ -101,7 +103,7 @@ public abstract class Listener {
     return actual != null;
   }
 
-  /** Where this machine reaches the socket now. */
+  /** Returns the address at which a local client can currently reach the socket. */
   public final synchronized InetSocketAddress probeAddress() throws IOException {
     if (actual == null) {
       throw new IOException("it is closed");
@@ -111,7 +113,7 @@ public abstract class Listener {
         : actual;
   }
 
-  /** Lets a probe count whichever of two sockets with one address accepts it. */
+  /** Shares the probes of another listener on the same address, because either may accept them. */
   final void shareProbesWith(Listener other) {
     probes = other.probes;
   }

@@ -39,7 +39,7 @@ record Memory(long address, int length, boolean vectored) {
     return vectored ? (int) pointerAt(address + (2L * buffer + 1) * POINTER_BYTES) : length;
   }
 
-  /** The first bytes, one in each character. */
+  /** Returns up to {@code limit} leading bytes as ISO-8859-1 text. */
   String text(int limit) {
     StringBuilder text = new StringBuilder();
     for (int buffer = 0; buffer < buffers(); buffer++) {

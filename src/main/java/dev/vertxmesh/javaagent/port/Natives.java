@@ -100,7 +100,7 @@ final class Natives {
     call(SHUTDOWN, null, socket, SHUT_RD);
   }
 
-  /** Ends a connection for both sides, and leaves its descriptor to the server. */
+  /** Shuts a connection down in both directions. The server still has to close the descriptor. */
   static void shutDown(FileDescriptor socket) throws IOException {
     call(SHUTDOWN, null, socket, SHUT_RDWR);
   }

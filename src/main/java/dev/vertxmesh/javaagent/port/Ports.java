@@ -93,7 +93,7 @@ public final class Ports {
     }
   }
 
-  /** Tries on a spare socket whether this kernel lets one be bound twice, as Linux does. */
+  /** Tests on a spare socket whether the kernel allows rebinding, as Linux does. */
   private boolean canHold() {
     try (SocketChannel spare = SocketChannel.open()) {
       FileDescriptor socket = Natives.descriptor(spare);
@@ -116,14 +116,14 @@ public final class Ports {
 
   void reportBindFailure(String protocol, InetSocketAddress address, Throwable failure) {
     if (address.getPort() != 0) {
-      onBindFailure.accept(explained(protocol, address, failure));
+      onBindFailure.accept(bindException(protocol, address, failure));
     }
   }
 
-  private static BindException explained(
+  private static BindException bindException(
       String protocol, InetSocketAddress address, Throwable failure) {
     String host = address.getAddress().isAnyLocalAddress() ? "" : " of " + address.getHostString();
-    BindException explained =
+    BindException bindException =
         new BindException(
             "cannot bind %s port %s%s: %s%s"
                 .formatted(
@@ -132,8 +132,8 @@ public final class Ports {
                     host,
                     failure.getMessage(),
                     PortBookings.describeHolder(address.getPort())));
-    explained.setStackTrace(failure.getStackTrace());
-    return explained;
+    bindException.setStackTrace(failure.getStackTrace());
+    return bindException;
   }
 
   public void onClose(Listener listener) {
@@ -186,7 +186,7 @@ public final class Ports {
     return sockets.values().stream().anyMatch(listener -> listener.isProbe(peer));
   }
 
-  /** Lets traffic reach the sockets that are held, and holds no more. */
+  /** Moves the held sockets to their public ports. Sockets bound later are not held. */
   public void open() throws IOException {
     opened = true;
     for (Listener listener : listeners()) {
@@ -209,8 +209,8 @@ public final class Ports {
       if (listener.isHeld()) {
         listener.open();
       }
-    } catch (IOException taken) {
-      throw explained("TCP", listener.wanted, taken);
+    } catch (IOException bindFailure) {
+      throw bindException("TCP", listener.wanted, bindFailure);
     }
   }
 

@@ -24,7 +24,7 @@ import javax.net.ssl.X509TrustManager;
  * time.
  *
  * <p>The kernel spreads the connections of a shared port by a hash of their addresses. So a probe
- * counts only if this JVM accepted it, and the source port with which that happened is used again.
+ * counts only if this JVM accepted it, and a source port that reached this JVM is reused.
  */
 public final class Prober {
 
@@ -37,7 +37,7 @@ public final class Prober {
   /** A probe that this JVM has not accepted by then has probably reached another replica. */
   private static final Duration ACCEPT_TIME = Duration.ofMillis(50);
 
-  private static final int FOREIGN_TIMEOUT_MS = 500;
+  private static final int OTHER_REPLICA_TIMEOUT_MS = 500;
   private static final int MAX_ATTEMPTS = 200;
   private static final Duration SEARCH_TIME = Duration.ofSeconds(10);
   private static final int BAD_REQUEST = 400;
@@ -104,26 +104,28 @@ public final class Prober {
 
   private ProbeResponse request(boolean withTls, int timeoutMs) throws IOException {
     long deadline = System.nanoTime() + SEARCH_TIME.toNanos();
-    for (int left = MAX_ATTEMPTS; left > 0 && System.nanoTime() - deadline < 0; left--) {
+    for (int attemptsLeft = MAX_ATTEMPTS;
+        attemptsLeft > 0 && System.nanoTime() - deadline < 0;
+        attemptsLeft--) {
       InetSocketAddress address = listener.probeAddress();
       try (Socket socket = new Socket(Proxy.NO_PROXY)) {
         socket.setReuseAddress(true);
         socket.bind(new InetSocketAddress(address.getAddress(), sourcePort));
         probe.expect(socket.getLocalSocketAddress());
-        boolean patient = true;
+        boolean useFullTimeout = true;
         try {
           socket.connect(address, timeoutMs);
-          // Another replica may be frozen, and must not use up the time.
-          patient = probe.await(ACCEPT_TIME);
+          // Use a short timeout if the probe reached another replica, which may be frozen.
+          useFullTimeout = probe.await(ACCEPT_TIME);
           ProbeResponse response =
-              exchange(socket, withTls, patient ? timeoutMs : FOREIGN_TIMEOUT_MS);
+              exchange(socket, withTls, useFullTimeout ? timeoutMs : OTHER_REPLICA_TIMEOUT_MS);
           if (probe.hasArrived()) {
             sourcePort = listener.isShared() ? socket.getLocalPort() : 0;
             return response;
           }
         } catch (IOException failed) {
-          // A listener that moved to its public port meanwhile is asked there.
-          if (patient && probe.hasArrived() && address.equals(listener.probeAddress())) {
+          // Retry if the listener has moved to its public port meanwhile.
+          if (useFullTimeout && probe.hasArrived() && address.equals(listener.probeAddress())) {
             sourcePort = 0;
             throw failed;
           }

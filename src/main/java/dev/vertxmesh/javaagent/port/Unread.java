@@ -3,9 +3,9 @@ package dev.vertxmesh.javaagent.port;
 import dev.vertxmesh.serving.Recorder;
 
 /**
- * Estimates the requests of a connection whose protocol is not parsed. It counts one for each turn,
- * which is what the client sends between two writes of the server. The first turns are counted
- * late, because they may be the handshake of a protocol that is recorded.
+ * Estimates the requests of a connection whose protocol is not parsed. It counts one request per
+ * turn: the client's data between two writes of the server. Counting lags behind, because the first
+ * turns may be the handshake of a protocol whose requests are recorded elsewhere.
  */
 public final class Unread {
 
@@ -42,7 +42,10 @@ public final class Unread {
     count();
   }
 
-  /** A short connection counts once, unless its client has left after the first turn. */
+  /**
+   * Counts a connection that closes within the handshake turns as one request, provided that it had
+   * more than one turn.
+   */
   public void onClose() {
     count();
     if (counted == 0 && turns > 1) {

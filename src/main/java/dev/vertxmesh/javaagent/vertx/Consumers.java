@@ -12,14 +12,14 @@ import java.util.function.Function;
 /** Records the messages that the consumers of one copy of Vert.x handle. */
 final class Consumers {
 
-  private static final int FIRST_PRUNING = 1000;
+  private static final int MIN_PRUNE_SIZE = 1000;
 
   private final Recorder recorder;
 
   /** The requests without a reply, by reply address. */
   private final Map<String, Call> open = new ConcurrentHashMap<>();
 
-  private volatile int pruneAt = FIRST_PRUNING;
+  private volatile int pruneAt = MIN_PRUNE_SIZE;
 
   Consumers(Recorder recorder) {
     this.recorder = recorder;
@@ -65,7 +65,7 @@ final class Consumers {
     open.put(replyAddress, call);
     if (open.size() >= pruneAt) {
       open.values().removeIf(known -> !known.isOpen());
-      pruneAt = Math.max(FIRST_PRUNING, 2 * open.size());
+      pruneAt = Math.max(MIN_PRUNE_SIZE, 2 * open.size());
     }
   }
 

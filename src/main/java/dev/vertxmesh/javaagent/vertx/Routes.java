@@ -71,7 +71,7 @@ final class Routes {
   }
 
   /**
-   * Reports what Quarkus's own failure handler receives, except for authentication and
+   * Reports the exceptions that reach Quarkus's failure handler, except for authentication and
    * authorization failures.
    */
   static void onQuarkusFailure(Object routingContext, Replica replica) {
