@@ -60,7 +60,7 @@ final class ClassArchives {
    * The JVM options that write an archive. The C2 compiler only slows the training proc down,
    * unless the archive stores profiles.
    */
-  private static final List<String> MAKE =
+  private static final List<String> WRITE_OPTIONS =
       List.of(
           "17-24:-XX:ArchiveClassesAtExit=%s",
           "17-24:-XX:TieredStopAtLevel=1", "25-99:-XX:AOTCacheOutput=%s");
@@ -69,7 +69,7 @@ final class ClassArchives {
    * The JVM options that use an archive. They keep the JVM's messages about the archive out of the
    * proc's output.
    */
-  private static final List<String> USE =
+  private static final List<String> USE_OPTIONS =
       List.of(
           "17-24:-XX:SharedArchiveFile=%s",
           "17-24:-Xlog:cds=off",
@@ -89,9 +89,9 @@ final class ClassArchives {
    * Matches the option that names an upload's logging configuration. It is ignored, because each
    * version would otherwise need its own archive.
    */
-  private static final String OWN_LOGGING = "-Dlogback.configurationFile=(jar:)?file:.*";
+  private static final String UPLOAD_LOGGING_OPTION = "-Dlogback.configurationFile=(jar:)?file:.*";
 
-  private static final String CHOSEN_BY_USER = "(?s).*-X\\S*(share:|Archive|AOT).*";
+  private static final String USER_ARCHIVE_OPTION = "(?s).*-X\\S*(share:|Archive|AOT).*";
   private static final String NAME = "class-archive";
   private static final String ACTORS = "archived-actors";
   private static final String RUNNING =
@@ -101,7 +101,7 @@ final class ClassArchives {
           + " \"extent\": \"x=1\", \"ranks\": \"0\", \"incarnation\": 1}";
   private static final int KEPT = 6;
   private static final long MIN_FREE_BYTES = 500_000_000;
-  private static final Duration LIMIT = Duration.ofMinutes(3);
+  private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(3);
   private static final Logger LOG = LoggerFactory.getLogger(ClassArchives.class);
 
   private final Vertx vertx;
@@ -110,7 +110,7 @@ final class ClassArchives {
   private final Path directory;
   private final Duration idle;
 
-  /** How to make each archive that is missing, by its key. */
+  /** The jobs that write the missing archives, by archive key. */
   private final Map<String, Supplier<Future<?>>> missing = new ConcurrentHashMap<>();
 
   /** The keys of replicas' archives that could not be written, or with which a JVM has crashed. */
@@ -124,8 +124,8 @@ final class ClassArchives {
       NAME + "-" + Long.toHexString(new SplittableRandom().nextLong());
 
   private Runnable stopTraining = () -> {};
-  private boolean givenUp;
-  private boolean making;
+  private boolean disabled;
+  private boolean writing;
   private int starting;
   private long timer = -1;
 
@@ -170,7 +170,10 @@ final class ClassArchives {
   private record Start(LaunchPlan plan, Handler<LaunchedProcess> watcher) {}
 
   private Optional<Start> ofProc(LaunchPlan plan) throws IOException {
-    return find(plan).map(file -> new Start(with(USE, file, plan), onCrash(() -> giveUp(file))));
+    return find(plan)
+        .map(
+            file ->
+                new Start(with(USE_OPTIONS, file, plan), onCrash(() -> disableAndDelete(file))));
   }
 
   private Optional<Start> ofReplica(LaunchPlan plan) throws IOException {
@@ -226,12 +229,12 @@ final class ClassArchives {
 
   private Future<Void> awaitWriter(LaunchedProcess writer) {
     stopTraining = writer::kill;
-    if (givenUp) {
+    if (disabled) {
       writer.kill();
     }
     return writer
         .ended()
-        .timeout(LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+        .timeout(WRITE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .onFailure(late -> writer.kill())
         .compose(
             exit ->
@@ -250,13 +253,13 @@ final class ClassArchives {
    * the most CPU for its first actors, which are spawned once it is ready.
    */
   private void onStarted() {
-    if (--starting == 0 && !givenUp) {
-      timer = vertx.setTimer(idle.toMillis(), due -> makeNext());
+    if (--starting == 0 && !disabled) {
+      timer = vertx.setTimer(idle.toMillis(), due -> writeNext());
     }
   }
 
   void stop() {
-    givenUp = true;
+    disabled = true;
     vertx.cancelTimer(timer);
     stopTraining.run();
   }
@@ -270,16 +273,16 @@ final class ClassArchives {
         process.remains().onSuccess(left -> left.crashReport().ifPresent(crash -> action.run()));
   }
 
-  private void giveUp(Path archive) {
-    givenUp = true;
+  private void disableAndDelete(Path archive) {
+    disabled = true;
     vertx.executeBlocking(() -> Files.deleteIfExists(archive), false);
   }
 
   private static LaunchPlan with(List<String> options, Path archive, LaunchPlan plan) {
-    List<String> words = new ArrayList<>(plan.command());
-    LaunchPlan.fitting(options, words.get(0))
-        .forEach(option -> words.add(1, option.replace("%s", archive.toString())));
-    return plan.running(words);
+    List<String> commandLine = new ArrayList<>(plan.command());
+    LaunchPlan.fitting(options, commandLine.get(0))
+        .forEach(option -> commandLine.add(1, option.replace("%s", archive.toString())));
+    return plan.running(commandLine);
   }
 
   /** Returns the complete archive for a plan. A missing one may be written later. Blocks. */
@@ -288,7 +291,7 @@ final class ClassArchives {
         new ArrayList<>(plan.command().subList(0, plan.command().indexOf("-cp")));
     options.add(System.getenv("JAVA_TOOL_OPTIONS") + " " + System.getenv("JDK_JAVA_OPTIONS"));
     if (jars(plan).isEmpty()
-        || options.stream().anyMatch(option -> option.matches(CHOSEN_BY_USER))) {
+        || options.stream().anyMatch(option -> option.matches(USER_ARCHIVE_OPTION))) {
       return Optional.empty();
     }
     UserDirectory.make(directory);
@@ -316,10 +319,10 @@ final class ClassArchives {
   }
 
   private static String key(LaunchPlan plan) throws IOException {
-    List<String> words = new ArrayList<>(plan.command());
-    words.removeIf(word -> word.matches(OWN_LOGGING));
-    words.set(words.indexOf("-cp") + 1, jars(plan).toString());
-    StringBuilder text = new StringBuilder(words.toString());
+    List<String> commandLine = new ArrayList<>(plan.command());
+    commandLine.removeIf(word -> word.matches(UPLOAD_LOGGING_OPTION));
+    commandLine.set(commandLine.indexOf("-cp") + 1, jars(plan).toString());
+    StringBuilder text = new StringBuilder(commandLine.toString());
     text.append(LaunchPlan.release(plan.command().get(0)).toFile().lastModified());
     for (String jar : jars(plan)) {
       text.append(Files.size(Path.of(jar))).append(Files.getLastModifiedTime(Path.of(jar)));
@@ -327,19 +330,19 @@ final class ClassArchives {
     return UUID.nameUUIDFromBytes(text.toString().getBytes(StandardCharsets.UTF_8)).toString();
   }
 
-  private void makeNext() {
-    if (missing.isEmpty() || givenUp || making || starting != 0) {
+  private void writeNext() {
+    if (missing.isEmpty() || disabled || writing || starting != 0) {
       return;
     }
     String key = missing.keySet().iterator().next();
-    making = true;
+    writing = true;
     missing
         .remove(key)
         .get()
         .onComplete(
             done -> {
-              making = false;
-              makeNext();
+              writing = false;
+              writeNext();
             });
   }
 
@@ -353,7 +356,7 @@ final class ClassArchives {
                     .launch(trainingPlan)
                     .compose(this::run)
                     .compose(exit -> vertx.executeBlocking(() -> keep(part, key, exit), false))
-                    .onFailure(failed -> giveUp(part)))
+                    .onFailure(failed -> disableAndDelete(part)))
         .onSuccess(file -> LOG.info("procs now start from the class archive {}", file))
         .onFailure(why -> LOG.info("procs start without an archive: {}", why.toString()));
   }
@@ -367,20 +370,20 @@ final class ClassArchives {
   /** Plans the training proc. Fails if another host is writing the archive. */
   private LaunchPlan trainingPlan(LaunchPlan plan, Path part) throws IOException {
     requireFreeSpace(directory);
-    if (part.toFile().lastModified() < System.currentTimeMillis() - 2 * LIMIT.toMillis()) {
+    if (part.toFile().lastModified() < System.currentTimeMillis() - 2 * WRITE_TIMEOUT.toMillis()) {
       Files.deleteIfExists(part);
     }
     if (!part.toFile().createNewFile()) {
       throw new IOException("another host on this machine is creating it");
     }
-    List<String> words = new ArrayList<>(with(MAKE, part, plan).command());
-    words.removeIf(word -> word.matches(AGENT) || word.matches(OWN_LOGGING));
-    words.set(words.indexOf("-cp") + 1, String.join(File.pathSeparator, jars(plan)));
-    words.add(words.indexOf("-cp"), UNTOUCHED_HEAP);
+    List<String> commandLine = new ArrayList<>(with(WRITE_OPTIONS, part, plan).command());
+    commandLine.removeIf(word -> word.matches(AGENT) || word.matches(UPLOAD_LOGGING_OPTION));
+    commandLine.set(commandLine.indexOf("-cp") + 1, String.join(File.pathSeparator, jars(plan)));
+    commandLine.add(commandLine.indexOf("-cp"), UNTOUCHED_HEAP);
     ProcBootstrap proc =
         Json.readNews(ProcBootstrap.class, plan.environment().get(ProcBootstrap.VARIABLE));
     Map<String, String> settings = new HashMap<>(proc.settings());
-    settings.put(MeshSettings.PROCESS_TERMINATE_TIMEOUT.name(), LIMIT.toSeconds() + "s");
+    settings.put(MeshSettings.PROCESS_TERMINATE_TIMEOUT.name(), WRITE_TIMEOUT.toSeconds() + "s");
     settings.put(MeshSettings.SPAWN_ALLOW.name(), Echo.class.getName());
     ProcBootstrap own =
         new ProcBootstrap(
@@ -394,8 +397,8 @@ final class ClassArchives {
             "none",
             Duration.ZERO,
             settings);
-    return LaunchPlan.of(NAME, plan.logDirectory(), words)
-        .with(LIMIT, 0)
+    return LaunchPlan.of(NAME, plan.logDirectory(), commandLine)
+        .with(WRITE_TIMEOUT, 0)
         .withEnvironment(Map.of(ProcBootstrap.VARIABLE, Json.toText(own)));
   }
 
@@ -418,7 +421,7 @@ final class ClassArchives {
         .compose(this::exercise)
         .compose(ready -> process.send(new ControlMessage(Verb.STOP, "its classes are loaded")))
         .compose(asked -> process.ended())
-        .timeout(LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+        .timeout(WRITE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .onComplete(done -> process.kill().onComplete(gone -> node.end()));
   }
 

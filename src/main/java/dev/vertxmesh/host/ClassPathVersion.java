@@ -93,14 +93,17 @@ record ClassPathVersion(String entry, List<String> elements) {
     return entry + ": " + newest.name() + " of " + modified + ", sha256 " + hash.digits();
   }
 
-  /** A hash, valid while the files have these attributes; no copy preserves their change time. */
+  /**
+   * A cached hash, valid while the file attributes equal {@code stamps}. These include the ctime,
+   * which copying a file cannot preserve.
+   */
   record Hash(List<Map<String, Object>> stamps, String digits) {}
 
   /** Includes the element's parent directory, which often identifies the release. */
   private static String nameOf(Path element, Path file) {
     Path parent = element.getParent();
-    Path above = parent == null ? null : parent.getParent();
-    return (above == null ? file : above.relativize(file)).toString();
+    Path grandparent = parent == null ? null : parent.getParent();
+    return (grandparent == null ? file : grandparent.relativize(file)).toString();
   }
 
   private record Newest(String name, Instant modified) {}

@@ -58,7 +58,7 @@ final class ExitReporter {
       withdrawn(proc);
       return;
     }
-    procs.failed(proc, Cause.of(DetectedBy.START, placeOf(proc) + failure.getMessage()));
+    procs.failed(proc, Cause.of(DetectedBy.START, rankPrefix(proc) + failure.getMessage()));
     over(proc);
   }
 
@@ -97,7 +97,7 @@ final class ExitReporter {
                         .flatMap(Replica::startFailure)
                         .orElseGet(() -> Cause.of(DetectedBy.START, failure.getMessage() + advice));
                 Cause cause =
-                    known.says(placeOf(proc) + known.message()).found(proc.alive(procs.host()));
+                    known.says(rankPrefix(proc) + known.message()).found(proc.alive(procs.host()));
                 procs.failed(proc, cause.printed(output == null ? List.of() : output));
               }
               return process.kill().compose(killed -> proc.gone());
@@ -105,25 +105,28 @@ final class ExitReporter {
   }
 
   /** Reports an exit. An unexpected one is reported before the descendants are killed. */
-  void exited(LaunchedProc proc, LaunchedProcess process, ProcessExit remains) {
+  void exited(LaunchedProc proc, LaunchedProcess process, ProcessExit exitDetails) {
     boolean signalled = process.endedBy() != EndedBy.ITSELF;
     Memory memory =
-        ExitClassifier.memory(remains.exit(), remains.output(), signalled, remains.lackedMemory());
-    ExitEvidence found = proc.postMortem(procs.host(), process, memory, remains.crashReport());
+        ExitClassifier.memory(
+            exitDetails.exit(), exitDetails.output(), signalled, exitDetails.lackedMemory());
+    ExitEvidence evidence =
+        proc.postMortem(procs.host(), process, memory, exitDetails.crashReport());
     proc.replica().flatMap(Replica::earlierStop).ifPresent(reason -> procs.stopping(proc, reason));
     if (proc.stopReason().isEmpty()) {
-      reportUnexpectedExit(proc, remains, found);
+      reportUnexpectedExit(proc, exitDetails, evidence);
       over(proc);
       return;
     }
     process
         .end(Duration.ZERO)
         .otherwise(EndedBy.KILL)
-        .onSuccess(by -> procs.stopped(proc, asked(proc, by, remains.exit(), found)))
-        .onComplete(told -> over(proc));
+        .onSuccess(by -> procs.stopped(proc, asked(proc, by, exitDetails.exit(), evidence)))
+        .onComplete(reported -> over(proc));
   }
 
-  private static Cause asked(LaunchedProc proc, EndedBy by, Exit exit, ExitEvidence found) {
+  /** Builds the cause of a requested stop. */
+  private static Cause asked(LaunchedProc proc, EndedBy by, Exit exit, ExitEvidence evidence) {
     // A standalone application that shuts down gracefully exits with the code of SIGTERM.
     boolean graceful =
         proc.replica().isPresent() && by != EndedBy.KILL && exit.signal().orElse(0) == TERM;
@@ -141,18 +144,19 @@ final class ExitReporter {
     Cause cause =
         Cause.of(DetectedBy.REQUEST, "it was stopped (" + reason + "): " + how)
             .interrupting(requests);
-    return (graceful ? cause : cause.exited(exit)).found(found);
+    return (graceful ? cause : cause.exited(exit)).found(evidence);
   }
 
-  private void reportUnexpectedExit(LaunchedProc proc, ProcessExit remains, ExitEvidence found) {
-    Exit exit = remains.exit();
-    List<String> output = remains.lastLines(tailLines);
+  private void reportUnexpectedExit(
+      LaunchedProc proc, ProcessExit exitDetails, ExitEvidence evidence) {
+    Exit exit = exitDetails.exit();
+    List<String> output = exitDetails.lastLines(tailLines);
     boolean startFailed = proc.replica().flatMap(Replica::startFailure).isPresent();
     if (proc.isReady() || (procs.hasServed(proc) && !startFailed)) {
-      procs.exited(proc, exit, output, found);
+      procs.exited(proc, exit, output, evidence);
       return;
     }
-    List<String> last = remains.lastLines(Math.min(tailLines, MAX_LINES));
+    List<String> last = exitDetails.lastLines(Math.min(tailLines, MAX_LINES));
     String printed =
         last.isEmpty() ? "; it wrote nothing" : "; its last output: " + String.join(" | ", last);
     String message =
@@ -160,9 +164,9 @@ final class ExitReporter {
             .formatted(
                 subjectOf(proc),
                 exit,
-                found.aside(),
+                evidence.aside(),
                 printed,
-                proc.replica().isPresent() ? "" : remains.advice());
+                proc.replica().isPresent() ? "" : exitDetails.advice());
     Cause cause =
         proc.replica()
             .flatMap(Replica::startFailure)
@@ -172,7 +176,7 @@ final class ExitReporter {
                         "%s %s before it was ready: %s"
                             .formatted(subjectOf(proc), exit, known.message())))
             .orElseGet(() -> Cause.of(DetectedBy.START, message));
-    procs.failed(proc, cause.exited(exit).printed(output).found(found));
+    procs.failed(proc, cause.exited(exit).printed(output).found(evidence));
   }
 
   /**
@@ -183,7 +187,7 @@ final class ExitReporter {
     return vocabularyOf(proc).choose(proc.plan().place(), "it");
   }
 
-  private static String placeOf(LaunchedProc proc) {
+  private static String rankPrefix(LaunchedProc proc) {
     return vocabularyOf(proc).choose(proc.plan().place() + ": ", "");
   }
 
@@ -191,10 +195,11 @@ final class ExitReporter {
     return Vocabulary.of(proc.plan().request().service().isPresent());
   }
 
+  /** Marks a proc as gone, and schedules its removal after the retention time. */
   private void over(LaunchedProc proc) {
     LOG.debug("{} is gone", proc.id());
     proc.markGone();
-    ended.put(proc, vertx.setTimer(retention.toMillis(), late -> forget(proc)));
+    ended.put(proc, vertx.setTimer(retention.toMillis(), timerId -> forget(proc)));
     while (ended.size() > maxRetained) {
       forget(ended.keySet().iterator().next());
     }
@@ -204,7 +209,7 @@ final class ExitReporter {
     Long timer = ended.remove(proc);
     if (timer != null) {
       vertx.cancelTimer(timer);
-      procs.reporter().quiet().onComplete(told -> procs.forget(proc));
+      procs.reporter().quiet().onComplete(reported -> procs.forget(proc));
     }
   }
 }

@@ -56,7 +56,9 @@ final class HeartbeatMonitor implements StandaloneReplica.Monitor {
 
   private static final Duration MAX_HEAP_DUMP_TIME = Duration.ofMinutes(10);
 
-  /** The search for a heap dump reads files, which may be on the disk that has frozen the proc. */
+  /**
+   * Bounds the search for a heap dump, which reads files and may hang on the same disk as the proc.
+   */
   private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(2);
 
   /**
@@ -155,34 +157,34 @@ final class HeartbeatMonitor implements StandaloneReplica.Monitor {
     if (timeout.isZero() && watched.isEmpty()) {
       return;
     }
-    List<LaunchedProc> silent = silentFor(1, watched, now);
+    List<LaunchedProc> unresponsive = overdueProcs(1, watched, now);
     note(self.timer(now.minus(due), now));
     // Procs that freeze together time out one by one, so count those past half their timeout.
-    int missed = silent.isEmpty() ? 0 : silentFor(2, watched, now).size();
+    int missed = unresponsive.isEmpty() ? 0 : overdueProcs(2, watched, now).size();
     note(self.sight(missed, watched.size(), now));
     if (self.mayJudge(now)) {
-      silent.forEach(proc -> terminateUnlessDumping(proc, now));
+      unresponsive.forEach(proc -> terminateUnlessDumping(proc, now));
     }
   }
 
   private void terminateUnlessDumping(LaunchedProc proc, Duration now) {
-    Duration silence = silence(proc, now);
+    Duration heartbeatAge = heartbeatAge(proc, now);
     long pid = proc.process().orElseThrow().pid();
     String message =
         ("the process has not answered for %s ms, more than the %s ms allowed; no thread dump:"
                 + " the process does not answer")
-            .formatted(silence.toMillis(), timeout(proc).toMillis());
+            .formatted(heartbeatAge.toMillis(), timeout(proc).toMillis());
     lastSeenDumping.put(proc, now);
     vertx
         .executeBlocking(
-            () -> silence.compareTo(MAX_HEAP_DUMP_TIME) < 0 && HeapDumps.isWriting(pid), false)
+            () -> heartbeatAge.compareTo(MAX_HEAP_DUMP_TIME) < 0 && HeapDumps.isWriting(pid), false)
         .timeout(SEARCH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .otherwise(false)
         .onSuccess(
             dumping -> {
               if (dumping) {
                 LOG.info("{} does not answer, because it is writing a heap dump", proc.id());
-              } else if (silence(proc, now).equals(silence)) {
+              } else if (heartbeatAge(proc, now).equals(heartbeatAge)) {
                 terminate(proc, Cause.of(DetectedBy.PING, message));
               }
             });
@@ -196,12 +198,12 @@ final class HeartbeatMonitor implements StandaloneReplica.Monitor {
    * The procs that have neither sent a heartbeat nor been dumping their heap for their timeout
    * divided by {@code divisor}.
    */
-  private List<LaunchedProc> silentFor(int divisor, List<LaunchedProc> watched, Duration now) {
+  private List<LaunchedProc> overdueProcs(int divisor, List<LaunchedProc> watched, Duration now) {
     return watched.stream()
         .filter(
             proc -> {
               Duration limit = timeout(proc).dividedBy(divisor);
-              return silence(proc, now).compareTo(limit) > 0
+              return heartbeatAge(proc, now).compareTo(limit) > 0
                   && (!lastSeenDumping.containsKey(proc)
                       || now.minus(lastSeenDumping.get(proc)).compareTo(limit) > 0);
             })
@@ -239,7 +241,7 @@ final class HeartbeatMonitor implements StandaloneReplica.Monitor {
     procs.reporter().receivers(mesh).forEach(to -> forward(to, report, MAX_ATTEMPTS));
   }
 
-  private static Duration silence(LaunchedProc proc, Duration now) {
+  private static Duration heartbeatAge(LaunchedProc proc, Duration now) {
     return proc.process().map(process -> now.minusNanos(process.lastBeat())).orElse(Duration.ZERO);
   }
 

@@ -147,7 +147,7 @@ public final class HostAgent extends AgentVerticle {
     return endLeftovers(options);
   }
 
-  /** The name of a host with these settings on this machine. Blocks. */
+  /** Returns the name that a host with these settings has on this machine. Blocks. */
   public static String nameBy(Settings settings) {
     return HostAgentOptions.name(settings, HostAgentOptions.machineName());
   }
@@ -240,7 +240,7 @@ public final class HostAgent extends AgentVerticle {
   @Override
   protected Future<?> start() {
     HostRegistration.Directory directory = directories.apply(vertx);
-    // Reads the jar once, off the event loop.
+    // Load the build version from the jar once, off the event loop.
     return vertx
         .executeBlocking(Build::version, false)
         .compose(read -> start(directory, config(), 1))
@@ -263,7 +263,7 @@ public final class HostAgent extends AgentVerticle {
                         procs -> {
                           leftovers += procs;
                           Host starting = new Host(options, directory);
-                          return starting.join().onSuccess(known -> begun(starting));
+                          return starting.join().onSuccess(known -> onStarted(starting));
                         })
                     .recover(
                         failure ->
@@ -280,7 +280,7 @@ public final class HostAgent extends AgentVerticle {
                                             : Future.failedFuture(failure))));
   }
 
-  private void begun(Host started) {
+  private void onStarted(Host started) {
     host = Optional.of(started);
     isRunning = true;
     started.begin();
@@ -290,7 +290,7 @@ public final class HostAgent extends AgentVerticle {
   protected Future<?> stop() {
     return host.map(Host::end)
         .orElseGet(Future::succeededFuture)
-        .onComplete(over -> isRunning = false);
+        .onComplete(stopped -> isRunning = false);
   }
 
   /** The components and message handlers of the host while the agent is deployed. */
@@ -413,7 +413,7 @@ public final class HostAgent extends AgentVerticle {
                   handover.abandonAdoptions().transform(left -> Future.failedFuture(failure)));
     }
 
-    /** Claims the name of the host, then its vote. */
+    /** Claims the host's name, and then joins the quorum. */
     private Future<Void> register() {
       return registration
           .begin()
@@ -457,11 +457,11 @@ public final class HostAgent extends AgentVerticle {
           ? Future.succeededFuture(
               Optional.of(
                   "host " + record.name() + " is stopping its procs, and accepts no new ones"))
-          : obstacle();
+          : launchProblem();
     }
 
     /** The reason why this host cannot launch procs at present, if any. */
-    private Future<Optional<String>> obstacle() {
+    private Future<Optional<String>> launchProblem() {
       return launcher
           .problem(planner.trial())
           .map(why -> why.map(text -> "host " + record.name() + " cannot start procs: " + text));
@@ -485,13 +485,13 @@ public final class HostAgent extends AgentVerticle {
       runner.fencer().requireQuorum(request);
       requireReachableProcs(request);
       request.service().ifPresent(service -> jars.requirePermission());
-      return obstacle()
+      return launchProblem()
           .compose(
-              obstacle ->
-                  obstacle.isPresent()
-                      ? Future.failedFuture(ErrorCode.UNAVAILABLE.because(obstacle.get()))
+              launchProblem ->
+                  launchProblem.isPresent()
+                      ? Future.failedFuture(ErrorCode.UNAVAILABLE.because(launchProblem.get()))
                       : jars.provide(request.classPath()))
-          .compose(there -> expectedPorts(request))
+          .compose(provided -> expectedPorts(request))
           .compose(ports -> vertx.executeBlocking(() -> planner.plan(request, ports), false));
     }
 
@@ -616,7 +616,7 @@ public final class HostAgent extends AgentVerticle {
       stopExtension = requests.stopExtension();
       Duration limit = settings.get(MeshSettings.CLEANUP_TIMEOUT);
       Duration grace = settings.get(MeshSettings.PROCESS_EXIT_TIMEOUT);
-      Future<HostStopped> ends =
+      Future<HostStopped> shutdown =
           diagnostics
               .close()
               .compose(
@@ -624,7 +624,7 @@ public final class HostAgent extends AgentVerticle {
                       requests.shutDown(
                           new StopAll(SHUTDOWN_REASON, grace), limit, handover::stays));
       return Deadlines.within(
-              vertx, limit.plus(stopExtension), "stopping the procs of " + record.name(), ends)
+              vertx, limit.plus(stopExtension), "stopping the procs of " + record.name(), shutdown)
           .<Void>mapEmpty()
           .recover(late -> killAll())
           .transform(done -> leave());

@@ -82,7 +82,7 @@ final class LaunchPlanner {
     this.change = change;
   }
 
-  /** The options of the host, with the entries that it has read last. */
+  /** The host's options, with the most recently read class path and JVM option entries. */
   HostAgentOptions options() {
     return options;
   }
@@ -107,7 +107,7 @@ final class LaunchPlanner {
    * @throws IOException if they cannot be read
    */
   List<ProcPlan> plan(SpawnProcs request, List<Integer> expectedPorts) throws IOException {
-    refuseImpossible(request);
+    validate(request);
     if (!request.classPath().isEmpty() || !request.jvmOptions().isEmpty()) {
       readEntries();
     }
@@ -130,8 +130,8 @@ final class LaunchPlanner {
     String version = String.join("; ", described);
     Optional<Path> workdir = request.service().flatMap(OptionTable.WORKDIR::of).map(Path::of);
     workdir.ifPresent(this::requireDirectory);
-    JoinInfo here = joinInfo.get();
-    Map<String, String> settings = settings(here, request.settings());
+    JoinInfo cluster = joinInfo.get();
+    Map<String, String> settings = settings(cluster, request.settings());
     request
         .service()
         .flatMap(OptionTable.HANG_TIMEOUT::of)
@@ -145,7 +145,7 @@ final class LaunchPlanner {
       StandaloneLaunch launch =
           StandaloneLaunch.prepare(
               options,
-              here.clusterName(),
+              cluster.clusterName(),
               request,
               upload,
               flags,
@@ -183,7 +183,7 @@ final class LaunchPlanner {
   }
 
   /**
-   * Runs the program of a service with the arguments of its before-update. Blocks.
+   * Plans the launch of a service's program with its before-update arguments. Blocks.
    *
    * @param deadline when the process must exit, as time since the boot of this machine
    */
@@ -197,7 +197,7 @@ final class LaunchPlanner {
             WorkingDirectories.name(mesh, service));
     Optional<Path> workdir = OptionTable.WORKDIR.of(service).map(Path::of);
     workdir.ifPresent(this::requireDirectory);
-    Path usual =
+    Path defaultDirectory =
         StandaloneLaunch.directory(options, program, ServiceMessages.serviceOf(mesh), service);
     Map<String, String> environment = new HashMap<>(service.env());
     environment.put("MESH_SERVICE", ServiceMessages.serviceOf(mesh));
@@ -209,7 +209,7 @@ final class LaunchPlanner {
         .with(Duration.ZERO, 0)
         .with(
             OptionTable.BEFORE_UPDATE.of(service).orElseThrow(),
-            Optional.of(workdir.orElse(usual)));
+            Optional.of(workdir.orElse(defaultDirectory)));
   }
 
   /** Returns the JVM options of the named entry, if any, followed by those of the service. */
@@ -306,30 +306,31 @@ final class LaunchPlanner {
   }
 
   /**
-   * The host's own explicit settings that also apply to a proc, then those of the spawn. Settings
-   * that apply to one JVM only get their default, because procs inherit the environment.
+   * Returns the settings of a proc: the host's explicit settings that apply to procs, overridden by
+   * the spawn's. Per-JVM settings are explicitly reset to their defaults, because procs inherit the
+   * host's environment.
    */
-  private Map<String, String> settings(JoinInfo here, Map<String, String> asked) {
-    refuseForbidden(asked);
+  private Map<String, String> settings(JoinInfo cluster, Map<String, String> requested) {
+    refuseForbidden(requested);
     Map<String, String> texts = new TreeMap<>(options.settings().explicit());
     texts.keySet().removeIf(key -> key.startsWith(HOST_PREFIX) || key.startsWith(ADMIN_PREFIX));
     texts.remove(MeshSettings.CLUSTER_MEMBERS.name());
     for (Setting<?> one : List.of(MeshSettings.CLUSTER_PORT, MeshSettings.PROC_NAME)) {
       texts.replace(one.name(), one.defaultText());
     }
-    here.settings().forEach(texts::putIfAbsent);
-    texts.putAll(asked);
+    cluster.settings().forEach(texts::putIfAbsent);
+    texts.putAll(requested);
     return texts;
   }
 
-  private static void refuseForbidden(Map<String, String> asked) {
-    for (String key : asked.keySet()) {
+  private static void refuseForbidden(Map<String, String> requested) {
+    for (String key : requested.keySet()) {
       if (HOST_ONLY_SETTINGS.stream().anyMatch(key::startsWith)) {
         throw ErrorCode.FORBIDDEN.because("a spawn must not set " + key + ": the host sets it");
       }
     }
     try {
-      Settings.of(SettingsLayer.verticle(asked));
+      Settings.of(SettingsLayer.verticle(requested));
     } catch (IllegalArgumentException bad) {
       throw ErrorCode.BAD_REQUEST.because("settings of the procs: " + bad.getMessage());
     }
@@ -379,7 +380,7 @@ final class LaunchPlanner {
     }
   }
 
-  private void refuseImpossible(SpawnProcs request) {
+  private void validate(SpawnProcs request) {
     InternalNames.requireMesh(request.mesh());
     int size = request.extent().ranks();
     OptionalInt outside = request.ranks().stream().filter(rank -> rank >= size).findFirst();
@@ -441,13 +442,13 @@ final class LaunchPlanner {
       request.version().ifPresent(number -> environment.put("MESH_VERSION", number.toString()));
     }
     // A replica enforces the start timeout of its service itself.
-    boolean limited =
+    boolean hasStartTimeout =
         request.isStandalone()
             && OptionTable.START_TIMEOUT.of(request.service().orElseThrow()).isPresent();
     return LaunchPlan.of(id, options.logs(), command)
         .withEnvironment(environment)
         .with(
-            limited ? Duration.ZERO : readyTimeout(request),
+            hasStartTimeout ? Duration.ZERO : readyTimeout(request),
             options.settings().get(MeshSettings.HOST_TAIL_LINES));
   }
 
@@ -457,10 +458,10 @@ final class LaunchPlanner {
     if (!request.settings().containsKey(MeshSettings.PROC_SPAWN_MAX_IDLE.name())) {
       return own;
     }
-    Duration asked =
+    Duration requested =
         Settings.of(SettingsLayer.verticle(request.settings()))
             .get(MeshSettings.PROC_SPAWN_MAX_IDLE);
-    return own.isZero() || asked.compareTo(own) < 0 ? asked : own;
+    return own.isZero() || requested.compareTo(own) < 0 ? requested : own;
   }
 
   private List<String> elements(String entry) {

@@ -105,9 +105,12 @@ final class LogFile {
    */
   synchronized LogPart read(boolean previous, long from, int maxBytes, boolean live)
       throws IOException {
-    long kept = begin - size(copy);
+    long retainedStart = begin - size(copy);
     long end = previous ? begin : begin + size(file);
-    long start = from < 0 ? Math.max(kept, end - maxBytes) : Math.min(Math.max(from, kept), end);
+    long start =
+        from < 0
+            ? Math.max(retainedStart, end - maxBytes)
+            : Math.min(Math.max(from, retainedStart), end);
     byte[] bytes = bytes(start, (int) Math.min(maxBytes, end - start));
     int first = start > 0 && start != from ? afterFirstBreak(bytes) : 0;
     int last = wholeCharacters(bytes);

@@ -30,12 +30,14 @@ import org.slf4j.LoggerFactory;
 final class ProcDiagnostics {
 
   private static final Logger LOG = LoggerFactory.getLogger(ProcDiagnostics.class);
-  private static final Duration DUMP_LIMIT = Duration.ofSeconds(5);
+  private static final Duration DUMP_TIMEOUT = Duration.ofSeconds(5);
 
   private final Vertx vertx;
   private final Procs procs;
   private final boolean drillsAllowed;
   private final Map<Long, DumpRequest> questions = new HashMap<>();
+
+  /** The id of the latest thread dump request. */
   private long asked;
 
   /** The frozen procs, each with the timer that resumes it. */
@@ -50,7 +52,10 @@ final class ProcDiagnostics {
     this.drillsAllowed = drillsAllowed;
   }
 
-  /** Asks over the control socket, which answers while every event loop of the proc is blocked. */
+  /**
+   * Requests a thread dump over the control socket, which works even if all event loops are
+   * blocked.
+   */
   Future<ThreadDump> onDumpThreads(DumpThreads request) {
     LaunchedProcess process =
         procs
@@ -61,22 +66,22 @@ final class ProcDiagnostics {
     long number = ++asked;
     DumpRequest question = new DumpRequest(request.proc(), new StringBuilder(), Promise.promise());
     questions.put(number, question);
-    RuntimeException silent =
+    RuntimeException noAnswer =
         ErrorCode.UNAVAILABLE.because(
             "proc '%s' (pid %s) does not answer on its control socket: it is frozen or exiting"
                 .formatted(process.name(), process.pid()));
     process.send(ThreadDumpPart.ask(number)).onFailure(question.answer()::tryFail);
-    return Deadlines.within(vertx, DUMP_LIMIT, "a thread dump", question.answer().future())
-        .recover(unanswered -> Future.failedFuture(silent))
+    return Deadlines.within(vertx, DUMP_TIMEOUT, "a thread dump", question.answer().future())
+        .recover(unanswered -> Future.failedFuture(noAnswer))
         .onComplete(done -> questions.remove(number));
   }
 
   /** Consumes a control message if it is part of a thread dump, and returns whether it was. */
   boolean hear(ControlMessage message) {
-    return ThreadDumpPart.of(message).map(this::take).orElse(false);
+    return ThreadDumpPart.of(message).map(this::appendPart).orElse(false);
   }
 
-  private boolean take(ThreadDumpPart part) {
+  private boolean appendPart(ThreadDumpPart part) {
     DumpRequest question = questions.get(part.question());
     if (question != null) {
       question.text().append(part.text());
@@ -104,7 +109,7 @@ final class ProcDiagnostics {
     LOG.warn("drill: {} proc {} (pid {})", drill.fault(), drill.proc(), process.pid());
     if (drill.fault() == Drill.Fault.FREEZE) {
       cancelThaw(process);
-      frozen.put(process, vertx.setTimer(drill.duration().toMillis(), over -> thaw(process)));
+      frozen.put(process, vertx.setTimer(drill.duration().toMillis(), timerId -> thaw(process)));
     }
     return process
         .signal(drill.fault() == Drill.Fault.KILL ? Signal.KILL : Signal.STOP)

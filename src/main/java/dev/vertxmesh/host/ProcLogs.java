@@ -104,7 +104,7 @@ final class ProcLogs {
   private void onExit(LaunchedProc proc, ReplicaExit replica) {
     ResourceState state = proc.state().state();
     // A proc whose verticle has failed is stopped by its controller, and then exits with 1.
-    boolean ofVerticle =
+    boolean verticleFailed =
         proc.replica().isEmpty()
             && proc.stopReason().isPresent()
             && state.event().flatMap(end -> end.cause().exit()).equals(Optional.of(new Exit(1)));
@@ -112,8 +112,9 @@ final class ProcLogs {
     ReplicaExit exit =
         replica.ended(
             Instant.now().truncatedTo(ChronoUnit.MILLIS),
-            ofVerticle || proc.stopReason().isEmpty() || state.status().isFailure(),
-            LogText.cut((ofVerticle ? "its verticle failed, and " : "") + cause, MAX_CAUSE_LENGTH));
+            verticleFailed || proc.stopReason().isEmpty() || state.status().isFailure(),
+            LogText.cut(
+                (verticleFailed ? "its verticle failed, and " : "") + cause, MAX_CAUSE_LENGTH));
     keep(() -> history.exited(exit));
   }
 
@@ -206,8 +207,8 @@ final class ProcLogs {
 
   /**
    * The logs of the procs of one host: {@code <proc>.out} and {@code <proc>.err}, the older copy of
-   * each with {@code .1}, and what a crashing JVM leaves in {@code <proc>.hs_err.log}. No other
-   * host writes to this folder. Every call blocks.
+   * each with {@code .1}, and the JVM crash report {@code <proc>.hs_err.log}. No other host writes
+   * to this folder. Every call blocks.
    */
   static final class Folder implements ExitHistory.Logs {
 
@@ -290,7 +291,7 @@ final class ProcLogs {
       }
     }
 
-    /** The part that is asked for; empty if there is no log of that proc. */
+    /** Reads the requested part of a log; empty if the proc has no log. */
     Optional<LogPart> read(ReadLog request, boolean live) throws IOException {
       LogFile file = file(request.proc(), request.stream());
       if (!file.exists()) {

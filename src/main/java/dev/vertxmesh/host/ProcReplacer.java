@@ -68,7 +68,7 @@ final class ProcReplacer {
    * @return fails if the new proc or an actor does not start; the old proc then keeps its actors
    */
   Future<Void> replace(ProcPlan plan) {
-    LaunchedProc present =
+    LaunchedProc predecessor =
         procs
             .latest(plan.mesh(), plan.rank())
             .filter(LaunchedProc::isWanted)
@@ -86,21 +86,21 @@ final class ProcReplacer {
             moved -> {
               procs.promote(successor);
               procs.repeat(plan.mesh(), plan.rank());
-              runner.end(List.of(present), REASON, grace);
+              runner.end(List.of(predecessor), REASON, grace);
             })
-        .recover(failure -> rollBack(present, successor, failure));
+        .recover(failure -> rollBack(predecessor, successor, failure));
   }
 
   /** Migrates the actors to the successor, and fails if that exits meanwhile. */
   private Future<Void> takeOver(LaunchedProc successor) {
-    Promise<Void> taken = Promise.promise();
+    Promise<Void> takeover = Promise.promise();
     successor
         .gone()
-        .onComplete(gone -> taken.tryFail(ErrorCode.FAILED.because(exitReason(successor))));
-    if (!taken.future().isComplete()) {
-      migrateActorsTo(successor, false).onComplete(taken::tryComplete, taken::tryFail);
+        .onComplete(gone -> takeover.tryFail(ErrorCode.FAILED.because(exitReason(successor))));
+    if (!takeover.future().isComplete()) {
+      migrateActorsTo(successor, false).onComplete(takeover::tryComplete, takeover::tryFail);
     }
-    return taken.future();
+    return takeover.future();
   }
 
   private static String exitReason(LaunchedProc proc) {
@@ -110,12 +110,15 @@ final class ProcReplacer {
     return "proc " + proc.id() + " did not take over: " + proc.reason() + last;
   }
 
-  private Future<Void> rollBack(LaunchedProc present, LaunchedProc successor, Throwable failure) {
-    return migrateActorsTo(present, successor.isGone())
+  private Future<Void> rollBack(
+      LaunchedProc predecessor, LaunchedProc successor, Throwable failure) {
+    return migrateActorsTo(predecessor, successor.isGone())
         .onFailure(
             lost ->
                 LOG.warn(
-                    "{}: not all actors have migrated back: {}", present.id(), lost.getMessage()))
+                    "{}: not all actors have migrated back: {}",
+                    predecessor.id(),
+                    lost.getMessage()))
         .transform(
             back -> {
               runner.end(
@@ -175,17 +178,17 @@ final class ProcReplacer {
    * means.
    */
   private static Future<Void> ignoreIfUnsupported(Throwable failure) {
-    boolean cannot =
+    boolean ignorable =
         ReplyFailures.isNobodyThere(failure)
             || ErrorCode.BAD_REQUEST.matches(failure)
             || ErrorCode.NOT_FOUND.matches(failure);
-    return cannot ? Future.succeededFuture() : Future.failedFuture(failure);
+    return ignorable ? Future.succeededFuture() : Future.failedFuture(failure);
   }
 
   private List<String> controllersOn(String procMesh) {
-    String ofProcs = Addresses.controller(procMesh);
+    String procController = Addresses.controller(procMesh);
     return procs.reporter().receivers(procMesh).stream()
-        .filter(controller -> !controller.equals(ofProcs))
+        .filter(controller -> !controller.equals(procController))
         .toList();
   }
 
@@ -229,7 +232,7 @@ final class ProcReplacer {
    */
   private Future<Void> moveOut(String controller, LeaveHost leave) {
     Promise<Void> answer = Promise.promise();
-    Registration losses =
+    Registration membershipWatch =
         directory.watch(
             change -> {
               if (change.kind() == MembershipChange.Kind.LEFT && change.data()) {
@@ -242,7 +245,7 @@ final class ProcReplacer {
     notifyWithRetries(scheduler.now().plus(leave.deadline()), controller, leave, answer);
     return answer
         .future()
-        .onComplete(done -> losses.close())
+        .onComplete(done -> membershipWatch.close())
         .onFailure(
             failure ->
                 LOG.info(

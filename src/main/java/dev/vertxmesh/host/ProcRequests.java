@@ -131,7 +131,7 @@ final class ProcRequests {
     refuseWhileStopping();
     procs.requireEpoch(request.mesh(), request.epoch());
     if (request.ranks().size() > record.maxProcs()) {
-      requireRoom(request.ranks().size(), procs.load());
+      requireCapacity(request.ranks().size(), procs.load());
     }
     return pending
         .until(
@@ -172,7 +172,7 @@ final class ProcRequests {
   private void acceptBeside(SpawnProcs request, List<ProcPlan> plans) {
     for (ProcPlan plan : plans) {
       if (procs.find(plan.id()).isEmpty() && !procs.hasIncarnation(plan)) {
-        requireRoom(procs.replacedBy(plan).isEmpty() ? 1 : 0, procs.load());
+        requireCapacity(procs.replacedBy(plan).isEmpty() ? 1 : 0, procs.load());
         procs.reporter().open(request.mesh(), request.controller());
         runner.start(procs.admitPaired(plan).asSuccessor());
       }
@@ -184,7 +184,7 @@ final class ProcRequests {
     Set<LaunchedProc> replaced = new LinkedHashSet<>();
     missing.forEach(plan -> replaced.addAll(procs.replacedBy(plan)));
     long leaving = replaced.stream().filter(proc -> !proc.plan().isStandIn()).count();
-    requireRoom(missing.size(), procs.load() - (int) leaving);
+    requireCapacity(missing.size(), procs.load() - (int) leaving);
     procs.reporter().open(request.mesh(), request.controller());
     List<LaunchedProc> admitted = missing.stream().map(procs::admit).toList();
     // Two procs of one rank must never run at once.
@@ -210,8 +210,8 @@ final class ProcRequests {
     }
   }
 
-  private void requireRoom(int more, int live) {
-    if (more > 0 && live + more > record.maxProcs()) {
+  private void requireCapacity(int additional, int live) {
+    if (additional > 0 && live + additional > record.maxProcs()) {
       throw ErrorCode.CONFLICT.because(
           ("host %s runs %s of at most %s procs, and %s more would make %s: spawn on other"
                   + " hosts, or raise %s")
@@ -219,51 +219,54 @@ final class ProcRequests {
                   record.name(),
                   live,
                   record.maxProcs(),
-                  more,
-                  live + more,
+                  additional,
+                  live + additional,
                   MeshSettings.HOST_MAX_PROCS));
     }
   }
 
   private Future<Ack> onStopProcs(StopRanks request) {
     runner
-        .end(covered(request), request.reason(), request.deadline())
+        .end(matchingProcs(request), request.reason(), request.deadline())
         .onFailure(failure -> LOG.error("cannot stop {}", request.mesh(), failure));
     return Future.succeededFuture(Ack.YES);
   }
 
   /** Sends KILL at once, whatever the deadline. */
   private Future<Ack> onKillProcs(StopRanks request) {
-    covered(request).forEach(proc -> runner.kill(proc, request.reason()));
+    matchingProcs(request).forEach(proc -> runner.kill(proc, request.reason()));
     return Future.succeededFuture(Ack.YES);
   }
 
-  private List<LaunchedProc> covered(StopRanks request) {
+  private List<LaunchedProc> matchingProcs(StopRanks request) {
     procs.requireEpoch(request.mesh(), request.epoch());
     pending.stop(request);
-    List<LaunchedProc> covered =
+    List<LaunchedProc> matchingProcs =
         procs.live(request.mesh(), request.ranks()).stream()
             .filter(proc -> request.covers(proc.plan().epoch(), proc.plan().incarnation()))
             .toList();
     if (request.moving().orElse(false)) {
-      covered.stream().filter(LaunchedProc::isWanted).forEach(LaunchedProc::move);
+      matchingProcs.stream().filter(LaunchedProc::isWanted).forEach(LaunchedProc::move);
     }
-    return covered;
+    return matchingProcs;
   }
 
   private Future<HostStopped> onStopHost(StopAll request) {
     if (stop.isEmpty()) {
       Duration migrationTimeout =
           Deadlines.forAnswers(request.deadline()).plus(LeaveHost.START_ALLOWANCE);
-      boolean ownTimeouts = request.serviceTimeouts().orElse(false);
+      boolean useServiceTimeouts = request.serviceTimeouts().orElse(false);
       Duration longest =
           deadlines
               .longest(procs.live())
               .map(LeaveHost.START_ALLOWANCE::plus)
-              .filter(own -> ownTimeouts && own.compareTo(migrationTimeout) > 0)
+              .filter(
+                  serviceTimeout ->
+                      useServiceTimeouts && serviceTimeout.compareTo(migrationTimeout) > 0)
               .orElse(migrationTimeout);
       Future<HostStopped> stopped =
-          stopAllProcs(request, longest, ownTimeouts, proc -> false).andThen(done -> afterDrain());
+          stopAllProcs(request, longest, useServiceTimeouts, proc -> false)
+              .andThen(done -> afterDrain());
       stop = Optional.of(stopped).filter(future -> !future.isComplete());
       return stopped;
     }
@@ -286,25 +289,29 @@ final class ProcRequests {
    * migrate running, and fails with the reason.
    *
    * @param migrationTimeout how long to wait for migrations
-   * @param ownTimeouts whether the stop timeout of a service overrides the request's deadline
+   * @param useServiceTimeouts whether the stop timeout of a service overrides the request's
+   *     deadline
    * @param stays the procs that are left alone; the others of their meshes stop without migrating
    */
   private Future<HostStopped> stopAllProcs(
       StopAll request,
       Duration migrationTimeout,
-      boolean ownTimeouts,
+      boolean useServiceTimeouts,
       Predicate<LaunchedProc> stays) {
     procs.hostStops();
     List<LaunchedProc> live = procs.live().stream().filter(stays.negate()).toList();
-    Function<List<LaunchedProc>, Optional<Duration>> own =
-        some -> deadlines.longest(some).filter(any -> ownTimeouts);
+    Function<List<LaunchedProc>, Optional<Duration>> serviceTimeout =
+        meshProcs -> deadlines.longest(meshProcs).filter(any -> useServiceTimeouts);
     Map<String, Duration> migrations = new LinkedHashMap<>();
     byMesh(live)
         .forEach(
-            (mesh, some) ->
+            (mesh, meshProcs) ->
                 migrations.put(
                     mesh,
-                    own.apply(some).map(LeaveHost.START_ALLOWANCE::plus).orElse(migrationTimeout)));
+                    serviceTimeout
+                        .apply(meshProcs)
+                        .map(LeaveHost.START_ALLOWANCE::plus)
+                        .orElse(migrationTimeout)));
     procs.live().stream().filter(stays).forEach(proc -> migrations.remove(proc.plan().mesh()));
     LOG.info(
         "host {}: running → stopping: {}; it migrates or stops its {} procs",
@@ -316,20 +323,20 @@ final class ProcRequests {
         .compose(
             refusals -> {
               Map<String, String> staying = closing ? Map.of() : refusals;
-              List<LaunchedProc> ending =
+              List<LaunchedProc> toStop =
                   live.stream().filter(proc -> !staying.containsKey(proc.plan().mesh())).toList();
-              ending.stream().filter(LaunchedProc::isWanted).forEach(LaunchedProc::move);
-              List<Future<Integer>> ends =
-                  byMesh(ending).values().stream()
+              toStop.stream().filter(LaunchedProc::isWanted).forEach(LaunchedProc::move);
+              List<Future<Integer>> stops =
+                  byMesh(toStop).values().stream()
                       .map(
-                          some ->
+                          meshProcs ->
                               runner.end(
-                                  some,
+                                  meshProcs,
                                   request.reason(),
-                                  own.apply(some).orElse(request.deadline())))
+                                  serviceTimeout.apply(meshProcs).orElse(request.deadline())))
                       .toList();
-              return Future.all(ends)
-                  .map(all -> ends.stream().mapToInt(Future::result).sum())
+              return Future.all(stops)
+                  .map(all -> stops.stream().mapToInt(Future::result).sum())
                   .map(ok -> result(live.size(), ok, staying));
             });
   }

@@ -69,8 +69,8 @@ final class ProcRunner implements ProcLauncher {
   private final Duration exitTimeout;
   private final Duration terminateTimeout;
   private final ConcurrencyLimit starts;
-  private final ConcurrencyLimit ends;
-  private final Map<LaunchedProc, Future<Void>> ending = new HashMap<>();
+  private final ConcurrencyLimit stops;
+  private final Map<LaunchedProc, Future<Void>> stopsInProgress = new HashMap<>();
 
   ProcRunner(
       Vertx vertx,
@@ -99,7 +99,7 @@ final class ProcRunner implements ProcLauncher {
     this.exitTimeout = settings.get(MeshSettings.PROCESS_EXIT_TIMEOUT);
     this.terminateTimeout = settings.get(MeshSettings.PROCESS_TERMINATE_TIMEOUT);
     this.starts = new ConcurrencyLimit(settings.get(MeshSettings.HOST_LAUNCH_CONCURRENCY));
-    this.ends = new ConcurrencyLimit(settings.get(MeshSettings.TERMINATE_CONCURRENCY));
+    this.stops = new ConcurrencyLimit(settings.get(MeshSettings.TERMINATE_CONCURRENCY));
   }
 
   ProcFencer fencer() {
@@ -247,20 +247,20 @@ final class ProcRunner implements ProcLauncher {
    * @return the number of procs that have exited, once all have exited or timed out
    */
   @Override
-  public Future<Integer> end(List<LaunchedProc> wanted, String reason, Duration deadline) {
-    wanted.forEach(proc -> procs.stopping(proc, reason));
+  public Future<Integer> end(List<LaunchedProc> toStop, String reason, Duration deadline) {
+    toStop.forEach(proc -> procs.stopping(proc, reason));
     return Future.join(
-            wanted.stream().map(proc -> end(proc, reason, grace(proc, deadline))).toList())
+            toStop.stream().map(proc -> end(proc, reason, grace(proc, deadline))).toList())
         .transform(
             done ->
-                Future.succeededFuture((int) wanted.stream().filter(LaunchedProc::isGone).count()));
+                Future.succeededFuture((int) toStop.stream().filter(LaunchedProc::isGone).count()));
   }
 
   private Duration grace(LaunchedProc proc, Duration deadline) {
-    Duration own = proc.plan().stopTimeout().orElse(exitTimeout);
+    Duration configuredTimeout = proc.plan().stopTimeout().orElse(exitTimeout);
     return proc.plan().request().isStandalone()
-        ? Deadlines.forRequests(own, deadline)
-        : Collections.min(List.of(deadline, own));
+        ? Deadlines.forRequests(configuredTimeout, deadline)
+        : Collections.min(List.of(deadline, configuredTimeout));
   }
 
   /** Kills the proc and its descendants immediately. */
@@ -268,7 +268,7 @@ final class ProcRunner implements ProcLauncher {
   public Future<Void> kill(LaunchedProc proc, String reason) {
     procs.stopping(proc, reason);
     withdrawIfWaiting(proc);
-    return bounded(
+    return withExitTimeout(
         proc,
         Duration.ZERO,
         proc.launched()
@@ -281,21 +281,21 @@ final class ProcRunner implements ProcLauncher {
     if (proc.isGone()) {
       return proc.gone();
     }
-    Future<Void> begun = ending.get(proc);
-    if (begun != null) {
-      return begun;
+    Future<Void> inProgress = stopsInProgress.get(proc);
+    if (inProgress != null) {
+      return inProgress;
     }
     Future<Void> end =
-        ends.run(
+        stops.run(
             () ->
-                bounded(
+                withExitTimeout(
                     proc,
                     grace.plus(terminateTimeout.multipliedBy(2)),
                     proc.launched()
                         .compose(launched -> stopGracefully(proc, reason, grace))
                         .compose(signalled -> proc.gone())));
-    ending.put(proc, end);
-    return end.onComplete(done -> ending.remove(proc));
+    stopsInProgress.put(proc, end);
+    return end.onComplete(done -> stopsInProgress.remove(proc));
   }
 
   private void withdrawIfWaiting(LaunchedProc proc) {
@@ -318,10 +318,11 @@ final class ProcRunner implements ProcLauncher {
           .get()
           .stop(reason, grace)
           .compose(asked -> awaitExit(proc, process, grace.plus(terminateTimeout)))
-          .transform(over -> process.end(over.succeeded() ? Duration.ZERO : terminateTimeout));
+          .transform(
+              outcome -> process.end(outcome.succeeded() ? Duration.ZERO : terminateTimeout));
     }
     return (proc.isReady() ? leave(proc, process, reason, grace) : Future.<Void>succeededFuture())
-        .compose(over -> process.end(terminateTimeout));
+        .compose(outcome -> process.end(terminateTimeout));
   }
 
   /**
@@ -356,7 +357,7 @@ final class ProcRunner implements ProcLauncher {
         .otherwiseEmpty();
   }
 
-  private Future<Void> bounded(LaunchedProc proc, Duration limit, Future<Void> end) {
+  private Future<Void> withExitTimeout(LaunchedProc proc, Duration limit, Future<Void> end) {
     return Deadlines.within(vertx, limit.plus(KILL_TIMEOUT), "the exit of " + proc.id(), end)
         .onFailure(failure -> LOG.warn("{}", failure.getMessage()));
   }
@@ -371,7 +372,7 @@ final class ProcRunner implements ProcLauncher {
       this.free = free;
     }
 
-    /** The result of {@code work}, which may have to wait first. */
+    /** Runs {@code work} once a slot is free, and returns its result. */
     <T> Future<T> run(Supplier<Future<T>> work) {
       Promise<T> promise = Promise.promise();
       waiting.add(

@@ -38,7 +38,7 @@ final class ProcUsage {
   /** The number of samples kept, which covers three minutes. */
   private static final int KEPT = 36;
 
-  private static final Duration SAMPLE_LIMIT = Duration.ofSeconds(2);
+  private static final Duration SAMPLE_TIMEOUT = Duration.ofSeconds(2);
   private static final String RESIDENT = "VmRSS:";
   private static final String THREADS = "Threads:";
   private static final int BYTES_PER_UNIT = 1024;
@@ -57,8 +57,8 @@ final class ProcUsage {
   private record Measured(Duration time, Duration processor, long memory, int threads) {
 
     int percentSince(Measured earlier) {
-      long passed = Math.max(1, time.minus(earlier.time).toNanos());
-      return (int) Math.round(100.0 * processor.minus(earlier.processor).toNanos() / passed);
+      long elapsed = Math.max(1, time.minus(earlier.time).toNanos());
+      return (int) Math.round(100.0 * processor.minus(earlier.processor).toNanos() / elapsed);
     }
   }
 
@@ -88,7 +88,7 @@ final class ProcUsage {
               .toList();
       vertx
           .executeBlocking(() -> measure(pids), false)
-          .onSuccess(this::take)
+          .onSuccess(this::recordSamples)
           .onFailure(failure -> LOG.warn("cannot measure the resource usage of the procs", failure))
           .onComplete(done -> busy = false);
     }
@@ -109,24 +109,24 @@ final class ProcUsage {
     return all;
   }
 
-  private void take(Map<Long, Measured> now) {
+  private void recordSamples(Map<Long, Measured> now) {
     for (LaunchedProc proc : procs.live()) {
       long pid = proc.process().map(LaunchedProcess::pid).orElse(0L);
       Measured before = last.get(pid);
-      Measured present = now.get(pid);
-      if (before != null && present != null) {
+      Measured current = now.get(pid);
+      if (before != null && current != null) {
         Usage known = proc.usage().orElse(new Usage(List.of(), List.of(), 0));
         proc.uses(
             new Usage(
-                latest(known.cpuPercent(), present.percentSince(before)),
-                latest(known.memoryBytes(), present.memory),
-                present.threads));
+                appendSample(known.cpuPercent(), current.percentSince(before)),
+                appendSample(known.memoryBytes(), current.memory),
+                current.threads));
       }
     }
     last = now;
   }
 
-  private static <T> List<T> latest(List<T> earlier, T newest) {
+  private static <T> List<T> appendSample(List<T> earlier, T newest) {
     int first = Math.max(0, earlier.size() + 1 - KEPT);
     return Stream.concat(earlier.stream().skip(first), Stream.of(newest)).toList();
   }
@@ -138,7 +138,7 @@ final class ProcUsage {
   Future<List<ProcSample>> samples(Context context) {
     Future<List<HostState.Proc>> known =
         Contexts.on(context, () -> Future.succeededFuture(procs.describe()));
-    return Deadlines.within(vertx, SAMPLE_LIMIT, "asking the host agent", known)
+    return Deadlines.within(vertx, SAMPLE_TIMEOUT, "asking the host agent", known)
         .compose(
             found -> vertx.executeBlocking(() -> found.stream().map(this::sample).toList(), false));
   }

@@ -95,10 +95,12 @@ final class ControlSocketServer {
    */
   Future<Path> takeOver(Path socket) {
     return takenOver.computeIfAbsent(
-        socket, first -> context.executeBlocking(() -> vacate(socket), false).compose(this::open));
+        socket,
+        first ->
+            context.executeBlocking(() -> removeUnusedSocket(socket), false).compose(this::open));
   }
 
-  private static Path vacate(Path socket) throws IOException {
+  private static Path removeUnusedSocket(Path socket) throws IOException {
     if (!String.valueOf(socket.getFileName()).matches("control-\\w+\\.sock")) {
       throw new LaunchException(socket + " is not a control socket");
     }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /** The Java installations that a host can start replicas with. Every call blocks. */
 public record JavaInstallations(Settings settings) {
 
-  private static final List<String> USUAL_PLACES =
+  private static final List<String> DEFAULT_SEARCH_PATHS =
       List.of(
           "/usr/lib/jvm",
           "/usr/java",
@@ -42,20 +42,20 @@ public record JavaInstallations(Settings settings) {
    * suitable one.
    */
   public Optional<String> atLeast(int version) {
-    int own = LaunchPlan.version(byDefault());
-    return own == 0 || own >= version
-        ? Optional.of(byDefault())
+    int defaultVersion = LaunchPlan.version(defaultJava());
+    return defaultVersion == 0 || defaultVersion >= version
+        ? Optional.of(defaultJava())
         : Optional.ofNullable(programs().ceilingEntry(version)).map(Map.Entry::getValue);
   }
 
-  private String byDefault() {
+  private String defaultJava() {
     return LaunchPlan.program(settings.get(MeshSettings.HOST_JAVA));
   }
 
   private NavigableMap<Integer, String> programs() {
     List<String> given = settings.get(MeshSettings.HOST_JDKS);
     NavigableMap<Integer, String> found = new TreeMap<>();
-    (given.isEmpty() ? USUAL_PLACES : given)
+    (given.isEmpty() ? DEFAULT_SEARCH_PATHS : given)
         .stream()
             .flatMap(place -> homes(new File(place)))
             .map(home -> home.toPath().resolve("bin/java"))
@@ -63,7 +63,7 @@ public record JavaInstallations(Settings settings) {
             .map(Path::toString)
             .forEach(java -> found.putIfAbsent(LaunchPlan.version(java), java));
     found.headMap(JavaRequirement.OLDEST).clear();
-    found.put(LaunchPlan.version(byDefault()), byDefault());
+    found.put(LaunchPlan.version(defaultJava()), defaultJava());
     return found;
   }
 

@@ -68,7 +68,7 @@ public final class LaunchedProcess {
   private final AtomicBoolean isTerminating = new AtomicBoolean();
   private final CountDownLatch skipGrace = new CountDownLatch(1);
   private final AtomicReference<EndedBy> endedBy = new AtomicReference<>();
-  private volatile EndedBy strongest = EndedBy.ITSELF;
+  private volatile EndedBy strongestSignal = EndedBy.ITSELF;
   private volatile boolean isGone;
   private volatile boolean isReleased;
   private volatile Optional<Instant> endedAt = Optional.empty();
@@ -193,9 +193,11 @@ public final class LaunchedProcess {
     return endedAt;
   }
 
-  /** The strongest signal sent before the exit; final once {@link #ended()} is complete. */
+  /**
+   * The strongest signal sent before the exit. Call it only after {@link #ended()} has completed.
+   */
   public EndedBy endedBy() {
-    endedBy.compareAndSet(null, strongest);
+    endedBy.compareAndSet(null, strongestSignal);
     return endedBy.get();
   }
 
@@ -344,8 +346,8 @@ public final class LaunchedProcess {
     }
     endedAt = Optional.of(Instant.now());
     endedBy();
-    ProcessExit left = examine(exit);
-    if (!tryRunOnContext(() -> afterFinalMessages(() -> exited(left)))) {
+    ProcessExit details = examine(exit);
+    if (!tryRunOnContext(() -> afterFinalMessages(() -> exited(details)))) {
       killDescendants(Duration.ZERO);
     }
   }
@@ -380,19 +382,19 @@ public final class LaunchedProcess {
             });
   }
 
-  private void exited(ProcessExit left) {
-    String output = lastOutput(left.lastLines(LINES_IN_ERRORS));
+  private void exited(ProcessExit details) {
+    String output = lastOutput(details.lastLines(LINES_IN_ERRORS));
     String message =
         "'%s' (pid %s) exited before it was ready: %s%s"
-            .formatted(name(), pid(), left.exit(), output);
+            .formatted(name(), pid(), details.exit(), output);
     connection.ready().tryFail(new LaunchException(message));
-    remains.complete(left);
-    ended.complete(left.exit());
+    remains.complete(details);
+    ended.complete(details.exit());
     killDescendants(CLEANUP_DELAY);
   }
 
   private void killDescendants(Duration pause) {
-    end(pause, Duration.ZERO).onFailure(left -> LOG.warn("{}", left.getMessage()));
+    end(pause, Duration.ZERO).onFailure(details -> LOG.warn("{}", details.getMessage()));
   }
 
   /** Measures progress as CPU time, plus one second for each byte of output. */
@@ -521,7 +523,7 @@ public final class LaunchedProcess {
       finish.run();
     }
     if (process.isAlive()) {
-      strongest = EndedBy.KILL;
+      strongestSignal = EndedBy.KILL;
     }
     process.destroyForcibly();
   }
@@ -545,19 +547,21 @@ public final class LaunchedProcess {
   private void signalAll(Signal signal) {
     boolean force = signal == Signal.KILL;
     if (process.isAlive()) {
-      strongest = force ? EndedBy.KILL : EndedBy.TERM;
+      strongestSignal = force ? EndedBy.KILL : EndedBy.TERM;
     }
-    List<Long> outside = ProcessGroup.carrying(identity.token());
-    outside.remove(pid());
+    List<Long> outsideGroup = ProcessGroup.carrying(identity.token());
+    outsideGroup.remove(pid());
     if (leadsGroup) {
-      outside.removeAll(ProcessGroup.members(pid()));
-      if (!outside.isEmpty()) {
+      outsideGroup.removeAll(ProcessGroup.members(pid()));
+      if (!outsideGroup.isEmpty()) {
         LOG.info(
-            "Terminating programs that '{}' started in sessions of their own: {}", name(), outside);
+            "Terminating programs that '{}' started in sessions of their own: {}",
+            name(),
+            outsideGroup);
       }
     }
     boolean sent = leadsGroup && ProcessGroup.signal(pid(), signal);
-    outside.forEach(pid -> ProcessGroup.end(pid, force));
+    outsideGroup.forEach(pid -> ProcessGroup.end(pid, force));
     if (force) {
       process.destroyForcibly();
     } else if (!sent) {

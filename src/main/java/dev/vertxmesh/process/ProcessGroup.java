@@ -35,7 +35,7 @@ public final class ProcessGroup {
   private static final long MAX_POLL_NANOS = Duration.ofMillis(50).toNanos();
 
   /** The index of the start time in {@code stat}, relative to the state field. */
-  private static final int START = 19;
+  private static final int START_TIME_FIELD = 19;
 
   /** The exit code of a process that was killed by SIGKILL. */
   static final int KILLED = 128 + 9;
@@ -189,13 +189,15 @@ public final class ProcessGroup {
    */
   static long start(long pid) {
     String[] fields = stat(PROCESSES.resolve(Long.toString(pid)));
-    return fields.length > START ? Long.parseLong(fields[START]) : 0;
+    return fields.length > START_TIME_FIELD ? Long.parseLong(fields[START_TIME_FIELD]) : 0;
   }
 
   /** Whether the process of that pid runs, and started at that time. */
   static boolean runsSince(long pid, long start) {
     String[] fields = stat(PROCESSES.resolve(Long.toString(pid)));
-    return fields.length > START && isLiving(fields) && fields[START].equals(Long.toString(start));
+    return fields.length > START_TIME_FIELD
+        && isLiving(fields)
+        && fields[START_TIME_FIELD].equals(Long.toString(start));
   }
 
   /**

@@ -54,7 +54,7 @@ public record ProcessIdentity(
     return ControlSocketServer.isServed(Path.of(socket));
   }
 
-  /** Whether a process that {@link #isRunning} has confirmed still has the pid. Blocks. */
+  /** Whether the pid still belongs to the process. Call {@link #isRunning} first. Blocks. */
   boolean hasPid() {
     return ProcessGroup.runsSince(pid, startTicks);
   }

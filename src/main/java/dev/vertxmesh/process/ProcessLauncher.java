@@ -54,10 +54,10 @@ public final class ProcessLauncher {
   private final ControlSocketServer server;
   private final CgroupMemory memory;
   private final Optional<Path> setsid;
-  private final long installed = installation();
+  private final long initialInstallation = installation();
 
   /** The timestamp of the Java installation with which launching is last known to have worked. */
-  private volatile long working = installed;
+  private volatile long workingInstallation = initialInstallation;
 
   /** How long the system may take to start a process. */
   Duration startLimit = Duration.ofSeconds(10);
@@ -101,7 +101,8 @@ public final class ProcessLauncher {
    * Starts a process that a later launcher may {@link #adopt}.
    *
    * @param record stores the identity, before the start and again with the pid, and returns whether
-   *     it has; may block. A process without a record gets a pid file, by which it is terminated
+   *     that succeeded; may block. A process without a record gets a pid file instead, so a later
+   *     launcher terminates it
    */
   public Future<LaunchedProcess> launch(LaunchPlan plan, Predicate<ProcessIdentity> record) {
     return Contexts.on(
@@ -118,7 +119,7 @@ public final class ProcessLauncher {
               .onFailure(
                   failure -> {
                     starting.onSuccess(LaunchedProcess::kill);
-                    working = FAILED;
+                    workingInstallation = FAILED;
                   });
         });
   }
@@ -180,10 +181,12 @@ public final class ProcessLauncher {
   }
 
   private Throwable explainTimeout(LaunchPlan plan, Throwable failure) {
-    String late = "'%s' was not started within %s: the disk of %s or all worker threads hang";
+    String timeoutMessage =
+        "'%s' was not started within %s: the disk of %s or all worker threads hang";
     return failure instanceof TimeoutException
         ? new LaunchException(
-            late.formatted(plan.name(), DurationText.spoken(startLimit), plan.logDirectory()))
+            timeoutMessage.formatted(
+                plan.name(), DurationText.spoken(startLimit), plan.logDirectory()))
         : failure;
   }
 
@@ -199,7 +202,9 @@ public final class ProcessLauncher {
         () ->
             server
                 .listen()
-                .compose(socket -> context.executeBlocking(() -> working == installation(), false))
+                .compose(
+                    socket ->
+                        context.executeBlocking(() -> workingInstallation == installation(), false))
                 .compose(works -> works ? Future.succeededFuture() : runTrial(trial))
                 .<Optional<String>>map(done -> Optional.empty())
                 .otherwise(failure -> Optional.of(String.valueOf(failure.getMessage()))));
@@ -209,14 +214,14 @@ public final class ProcessLauncher {
     return launch(trial)
         .compose(LaunchedProcess::remains)
         .compose(
-            left -> {
-              if (left.exit().isClean()) {
+            details -> {
+              if (details.exit().isClean()) {
                 return Future.succeededFuture();
               }
-              working = FAILED;
+              workingInstallation = FAILED;
               String command = String.join(" ", trial.command());
-              String output = String.join(" | ", left.output());
-              return Future.failedFuture(command + " " + left.exit() + ": " + output);
+              String output = String.join(" | ", details.output());
+              return Future.failedFuture(command + " " + details.exit() + ": " + output);
             });
   }
 
@@ -258,10 +263,10 @@ public final class ProcessLauncher {
       Predicate<ProcessIdentity> record,
       LaunchTicket ticket,
       ControlSocketServer.Connection connection) {
-    List<String> words = new ArrayList<>();
-    setsid.ifPresent(program -> words.add(program.toString()));
-    words.addAll(plan.words(PidFile.folder(directory)));
-    words.addAll(plan.arguments());
+    List<String> commandLine = new ArrayList<>();
+    setsid.ifPresent(program -> commandLine.add(program.toString()));
+    commandLine.addAll(plan.words(PidFile.folder(directory)));
+    commandLine.addAll(plan.arguments());
     String input = plan.input();
     try {
       Path logs = UserDirectory.make(plan.logDirectory());
@@ -273,7 +278,7 @@ public final class ProcessLauncher {
         UserDirectory.make(temporary.get());
       }
       ProcessBuilder builder =
-          new ProcessBuilder(words)
+          new ProcessBuilder(commandLine)
               .directory(plan.directory().map(Path::toFile).orElse(null))
               .redirectInput(input.isEmpty() ? Redirect.from(new File("/dev/null")) : Redirect.PIPE)
               .redirectOutput(Redirect.appendTo(out.file().toFile()))
@@ -287,7 +292,7 @@ public final class ProcessLauncher {
       memory.begin();
       boolean recorded = record.test(planned);
       Process process = builder.start();
-      working = installation();
+      workingInstallation = installation();
       try {
         if (!input.isEmpty()) {
           write(input, process);
@@ -318,7 +323,7 @@ public final class ProcessLauncher {
     } catch (IOException e) {
       ticket.withdraw();
       String advice =
-          installation() == installed
+          installation() == initialInstallation
               ? ""
               : ". Java was updated or removed under this JVM: start it again";
       throw new LaunchException(

@@ -29,9 +29,9 @@ public final class Successor {
   private static final String SUPERVISOR = "VERTX_MESH_SUPERVISOR";
 
   /** The timeout of the check. In a checkout, the launcher may have to build first. */
-  private static final Duration CHECK_LIMIT = Duration.ofMinutes(4);
+  private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(4);
 
-  private static final int LINES = 5;
+  private static final int QUOTED_LINES = 5;
 
   private final List<String> command;
 
@@ -40,7 +40,7 @@ public final class Successor {
     this.command = Stream.concat(Stream.of(launcher), arguments.stream()).toList();
   }
 
-  /** The parent of this JVM, if it starts the host again. */
+  /** Returns the parent process if it is this host's supervisor. */
   public static Optional<ProcessHandle> supervisor() {
     return ProcessHandle.current()
         .parent()
@@ -53,21 +53,21 @@ public final class Successor {
    * @throws LaunchException with its last output, if it could not
    */
   public void check(String option) throws IOException, InterruptedException {
-    List<String> words = new ArrayList<>(command);
-    words.add(option);
+    List<String> commandLine = new ArrayList<>(command);
+    commandLine.add(option);
     Path output = Files.createTempFile("mesh-reload-", ".txt");
     try {
       Process process =
-          new ProcessBuilder(words)
+          new ProcessBuilder(commandLine)
               .redirectErrorStream(true)
               .redirectOutput(output.toFile())
               .start();
       process.getOutputStream().close();
-      if (!process.waitFor(CHECK_LIMIT.toSeconds(), TimeUnit.SECONDS)) {
+      if (!process.waitFor(CHECK_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly();
         throw new LaunchException(
-            command.get(0) + " has not answered within " + CHECK_LIMIT.toMinutes() + " minutes");
+            command.get(0) + " has not answered within " + CHECK_TIMEOUT.toMinutes() + " minutes");
       }
       if (process.exitValue() != 0) {
         List<String> lines = Files.readAllLines(output);
@@ -77,7 +77,8 @@ public final class Successor {
                     command.get(0),
                     process.exitValue(),
                     String.join(
-                        " ", lines.subList(Math.max(0, lines.size() - LINES), lines.size()))));
+                        " ",
+                        lines.subList(Math.max(0, lines.size() - QUOTED_LINES), lines.size()))));
       }
     } finally {
       Files.deleteIfExists(output);
@@ -85,7 +86,7 @@ public final class Successor {
   }
 
   /**
-   * Runs the host, again after each reload, and returns its last exit code. Blocks.
+   * Runs the host, restarts it after each reload, and returns its last exit code. Blocks.
    *
    * @param stopping when it completes, the host gets SIGTERM
    */

@@ -10,7 +10,9 @@ public final class Tar {
 
   private Tar() {}
 
-  /** Extracts {@code archive} into {@code directory}, or throws why it is unusable. Blocks. */
+  /**
+   * Extracts {@code archive} into {@code directory}, or throws if the archive is unusable. Blocks.
+   */
   public static void extract(Path archive, Path directory) throws IOException {
     Process tar =
         new ProcessBuilder("tar", "-xf", archive.toString(), "-C", directory.toString())

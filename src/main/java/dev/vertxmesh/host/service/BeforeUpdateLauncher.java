@@ -38,7 +38,7 @@ public record BeforeUpdateLauncher(
    * How much later the Java agent's deadline is than the host's. The host thus kills the process
    * itself and knows the cause, unless the host is frozen.
    */
-  private static final Duration HOST_FIRST = Duration.ofSeconds(1);
+  private static final Duration AGENT_DEADLINE_MARGIN = Duration.ofSeconds(1);
 
   @Override
   public Future<Task> launch(String mesh, String run, Start start) {
@@ -47,11 +47,12 @@ public record BeforeUpdateLauncher(
         Ticker.sinceBoot()
             .now()
             .plusMillis(start.deadline())
-            .plus(HOST_FIRST)
+            .plus(AGENT_DEADLINE_MARGIN)
             .minus(Scheduler.of(vertx).now());
     return jars.provide(List.of(start.jar()))
         .compose(
-            there -> vertx.executeBlocking(() -> planner.plan(mesh, run, start, deadline), false))
+            provided ->
+                vertx.executeBlocking(() -> planner.plan(mesh, run, start, deadline), false))
         .compose(launcher::launch)
         .map(
             process ->

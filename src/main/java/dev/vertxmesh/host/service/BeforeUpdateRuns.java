@@ -24,8 +24,8 @@ import java.util.Optional;
  */
 public final class BeforeUpdateRuns {
 
-  private static final int REMEMBERED = 256;
-  private static final int MAX_LINE = 300;
+  private static final int MAX_RETAINED_RUNS = 256;
+  private static final int MAX_LINE_LENGTH = 300;
 
   /**
    * Starts the process of a run, which must exit by itself at the deadline or when its host exits.
@@ -85,11 +85,11 @@ public final class BeforeUpdateRuns {
     if (run == null) {
       return Future.succeededFuture(state(RunStatus.UNKNOWN, ""));
     }
-    Future<?> over =
+    Future<?> finished =
         query.patience().isZero()
             ? Future.succeededFuture()
             : scheduler.within(query.patience(), "before-update", run.failure.future());
-    return over.otherwiseEmpty().map(any -> state(run));
+    return finished.otherwiseEmpty().map(any -> state(run));
   }
 
   /** Returns the secrets to mask in a run's output; empty if this host does not know the run. */
@@ -114,7 +114,7 @@ public final class BeforeUpdateRuns {
   }
 
   private Run add(RunQuery query) {
-    if (runs.size() >= REMEMBERED) {
+    if (runs.size() >= MAX_RETAINED_RUNS) {
       runs.values().stream().filter(Run::isOver).findFirst().ifPresent(runs.values()::remove);
     }
     Run run = new Run(query.mesh());
@@ -129,7 +129,7 @@ public final class BeforeUpdateRuns {
     Run run = add(query);
     run.secrets = ServiceSecrets.of(query.mesh(), start.service());
     Duration left = Duration.ofMillis(start.deadline()).minus(scheduler.now());
-    String late =
+    String timeoutMessage =
         "it did not exit within %s: raise --before-update-timeout, or make it exit when it is done"
             .formatted(
                 DurationText.spoken(OptionTable.BEFORE_UPDATE_TIMEOUT.orDefault(start.service())));
@@ -139,7 +139,7 @@ public final class BeforeUpdateRuns {
           Optional.of("it was not started: " + (stopping ? "the host is stopping" : obstacle)));
       return;
     }
-    long timer = scheduler.after(left, () -> run.abort.tryComplete(late));
+    long timer = scheduler.after(left, () -> run.abort.tryComplete(timeoutMessage));
     Future.succeededFuture()
         .compose(begin -> launcher.launch(query.mesh(), query.run(), start))
         .onSuccess(task -> run.abort.future().onSuccess(why -> task.kill().run()))
@@ -151,7 +151,7 @@ public final class BeforeUpdateRuns {
                   Optional.ofNullable(run.abort.future().result())
                       .or(
                           () ->
-                              Optional.of(late)
+                              Optional.of(timeoutMessage)
                                   .filter(any -> scheduler.now().toMillis() >= start.deadline()));
               return end.failure().map(exit -> aborted.orElse(exit) + quote(end.lastLines()));
             })
@@ -165,7 +165,8 @@ public final class BeforeUpdateRuns {
 
   private static String quote(List<String> lines) {
     StringBuilder text = new StringBuilder(lines.isEmpty() ? "" : ". Its last lines:");
-    lines.forEach(line -> text.append("\n  ").append(line, 0, Math.min(line.length(), MAX_LINE)));
+    lines.forEach(
+        line -> text.append("\n  ").append(line, 0, Math.min(line.length(), MAX_LINE_LENGTH)));
     return text.toString();
   }
 

@@ -41,13 +41,15 @@ public final class ExitHistory {
   /** How much of the end of each stream is kept. */
   public static final int TAIL_BYTES = 16 * 1024;
 
-  /** How many failures of a service are kept, and how many of its other exits. */
+  /**
+   * The maximum number of exits kept per service, counted separately for failures and other exits.
+   */
   public static final int MAX_PER_KIND = 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(ExitHistory.class);
   private static final int FORMAT = 1;
   private static final int MAX_EXITS = 500;
-  private static final int ALWAYS_KEPT = 5;
+  private static final int NEWEST_KEPT = 5;
   private static final String SUFFIX = ".json";
 
   private final Path folder;
@@ -89,10 +91,10 @@ public final class ExitHistory {
   public void exited(ReplicaExit exit) throws IOException {
     // A full disk must not hide the exit while this host runs.
     exits.put(exit.proc(), exit);
-    List<ReplicaExit> alike =
+    List<ReplicaExit> sameOutcome =
         of(exit.service()).stream().filter(other -> other.failed() == exit.failed()).toList();
-    if (alike.size() > MAX_PER_KIND) {
-      delete(leastInformative(alike));
+    if (sameOutcome.size() > MAX_PER_KIND) {
+      delete(leastInformative(sameOutcome));
     }
     if (exits.size() > MAX_EXITS) {
       delete(Collections.min(exits.values(), Comparator.comparing(ReplicaExit::ended)));
@@ -108,7 +110,7 @@ public final class ExitHistory {
    * crash loop thus does not evict other crashes.
    */
   private static ReplicaExit leastInformative(List<ReplicaExit> oldestFirst) {
-    return IntStream.range(1, oldestFirst.size() - ALWAYS_KEPT)
+    return IntStream.range(1, oldestFirst.size() - NEWEST_KEPT)
         .filter(at -> kind(oldestFirst.get(at)).equals(kind(oldestFirst.get(at - 1))))
         .boxed()
         .min(

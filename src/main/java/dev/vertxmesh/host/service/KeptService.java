@@ -43,7 +43,7 @@ final class KeptService {
   private Optional<Duration> unsupervisedSince = Optional.empty();
 
   /** When the controller was found to run an earlier release, which does not support reviews. */
-  private Optional<Duration> olderSince = Optional.empty();
+  private Optional<Duration> legacyControllerSince = Optional.empty();
 
   private boolean reviewing;
 
@@ -69,7 +69,7 @@ final class KeptService {
   boolean isOver() {
     return standIns.failed().isEmpty()
         && host.procs().of(mesh).stream()
-            .noneMatch(proc -> olderSince.isEmpty() || proc.plan().isStandIn());
+            .noneMatch(proc -> legacyControllerSince.isEmpty() || proc.plan().isStandIn());
   }
 
   void round() {
@@ -120,7 +120,7 @@ final class KeptService {
 
   private void onVerdict(List<LaunchedProc> replicas, Verdict verdict) {
     unsupervisedSince = Optional.empty();
-    olderSince = Optional.empty();
+    legacyControllerSince = Optional.empty();
     boolean managed = replicas.stream().allMatch(proc -> verdict.assigned().contains(proc.id()));
     nextReview = managed ? now().plus(ROUTINE_INTERVAL) : now();
     replicas.stream()
@@ -133,7 +133,7 @@ final class KeptService {
 
   private Future<Void> onNoVerdict(List<LaunchedProc> replicas, Throwable failure) {
     if (Releases.isTooNew(failure)) {
-      onOlderController(replicas);
+      onLegacyController(replicas);
       return Future.succeededFuture();
     }
     onUnsupervised();
@@ -151,14 +151,16 @@ final class KeptService {
    * Handles a controller of an earlier release. It restarts failed ranks too, but cannot report
    * when they are ready, so stand-ins are drained after their start limit.
    */
-  private void onOlderController(List<LaunchedProc> replicas) {
+  private void onLegacyController(List<LaunchedProc> replicas) {
     unsupervisedSince = Optional.empty();
-    olderSince = olderSince.or(() -> Optional.of(now()));
+    legacyControllerSince = legacyControllerSince.or(() -> Optional.of(now()));
     nextReview = now().plus(ROUTINE_INTERVAL);
     standIns.failed().forEach(standIns::dismiss);
     drain(
         replicas.stream()
-            .filter(proc -> proc.plan().isStandIn() && hasLasted(olderSince, startLimit(proc))),
+            .filter(
+                proc ->
+                    proc.plan().isStandIn() && hasLasted(legacyControllerSince, startLimit(proc))),
         "its controller has replaced it");
   }
 

@@ -30,7 +30,7 @@ import java.util.zip.CheckedOutputStream;
  * loads, and {@code java -Xshare:dump} archives them without running any. The files are kept in the
  * folder of the upload, and are removed with it. Methods that touch them block.
  *
- * @param key stands for the JDK, the jars and the JVM options that an archive depends on
+ * @param key a hash of the JDK, the jars and the JVM options that an archive depends on
  * @param options those options, and the class path
  */
 public record ReplicaArchive(LaunchPlan plan, Path directory, String key, List<String> options) {
@@ -45,7 +45,10 @@ public record ReplicaArchive(LaunchPlan plan, Path directory, String key, List<S
               + "|-(javaagent|agentlib|agentpath):|-Xrun|--\\S*(module-path|patch-module|limit-modules)"
               + "|-D(java.system.class.loader|java.security.manager|jdk.util.jar)");
 
-  /** Options that decide the layout of objects. Others could write files or open ports. */
+  /**
+   * The options that affect object layout. Only these are passed to the JVM that writes the
+   * archive, because others could write files or open ports.
+   */
   private static final Pattern LAYOUT =
       Pattern.compile(
           "-Xmx\\w+|-XX:[+-]?(MaxHeapSize|MaxRAM|UseZGC|UseCompressed|UseCompactObjectHeaders"
@@ -116,7 +119,9 @@ public record ReplicaArchive(LaunchPlan plan, Path directory, String key, List<S
     return UUID.nameUUIDFromBytes(text.toString().getBytes(StandardCharsets.UTF_8)).toString();
   }
 
-  /** The plan that starts from the archive, if that is intact: a JVM crashes on a damaged one. */
+  /**
+   * Returns a plan that uses the archive, if it is intact. A damaged archive would crash the JVM.
+   */
   public Optional<LaunchPlan> using() throws IOException {
     for (Path file : files()) {
       if (file.toString().endsWith(SUFFIX) && file.equals(nameOf(file))) {
@@ -138,13 +143,15 @@ public record ReplicaArchive(LaunchPlan plan, Path directory, String key, List<S
   }
 
   private LaunchPlan with(String option) {
-    List<String> words = new ArrayList<>(plan.command());
-    words.addAll(1, LaunchPlan.fitting(QUIET, words.get(0)));
-    words.add(1, option);
-    return plan.running(words);
+    List<String> commandLine = new ArrayList<>(plan.command());
+    commandLine.addAll(1, LaunchPlan.fitting(QUIET, commandLine.get(0)));
+    commandLine.add(1, option);
+    return plan.running(commandLine);
   }
 
-  /** The process that archives the classes listed so far; {@link #keep} follows it. */
+  /**
+   * Plans the process that archives the classes listed so far. Call {@link #keep} after it exits.
+   */
   public LaunchPlan writer(String name) throws IOException {
     String listed = Files.readString(list(), StandardCharsets.ISO_8859_1);
 
@@ -155,12 +162,12 @@ public record ReplicaArchive(LaunchPlan plan, Path directory, String key, List<S
             .filter(ARCHIVED.asMatchPredicate())
             .toList();
     Path classes = Files.write(file("classes"), lines, StandardCharsets.ISO_8859_1);
-    List<String> words = new ArrayList<>(List.of(plan.command().get(0), "-Xshare:dump"));
-    words.add("-XX:SharedClassListFile=" + classes);
-    words.add("-XX:SharedArchiveFile=" + file("part"));
-    words.add("-XX:ErrorFile=${logs}/${name}.hs_err.log");
-    words.addAll(options);
-    return LaunchPlan.of(name, plan.logDirectory(), words)
+    List<String> commandLine = new ArrayList<>(List.of(plan.command().get(0), "-Xshare:dump"));
+    commandLine.add("-XX:SharedClassListFile=" + classes);
+    commandLine.add("-XX:SharedArchiveFile=" + file("part"));
+    commandLine.add("-XX:ErrorFile=${logs}/${name}.hs_err.log");
+    commandLine.addAll(options);
+    return LaunchPlan.of(name, plan.logDirectory(), commandLine)
         .with(Duration.ZERO, 0)
         .withEnvironment(VARIABLES.stream().collect(Collectors.toMap(one -> one, one -> "")));
   }
@@ -191,7 +198,7 @@ public record ReplicaArchive(LaunchPlan plan, Path directory, String key, List<S
     }
   }
 
-  /** The name of an archive has the checksum of its content. */
+  /** Returns the final path of an archive, which includes the checksum of its content. */
   private Path nameOf(Path archive) throws IOException {
     CRC32 checksum = new CRC32();
     Files.copy(archive, new CheckedOutputStream(OutputStream.nullOutputStream(), checksum));

@@ -42,7 +42,7 @@ public final class ReplicaHandover {
 
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaHandover.class);
 
-  /** How long a replica waits at least for the host that follows a reload. */
+  /** The minimum time that a replica waits for its host to return from a reload. */
   private static final Duration RELOAD_WAIT = Duration.ofMinutes(2);
 
   /** How long a starting host waits for the replicas to reconnect before it registers. */
@@ -164,7 +164,7 @@ public final class ReplicaHandover {
       List<Entry> entries, BiConsumer<LaunchedProc, LaunchedProcess> supervise) {
     List<ProcPlan> plans = new ArrayList<>();
     List<Future<LaunchedProcess>> processes = new ArrayList<>();
-    // Replicas share a socket, so all must be expected before it is opened.
+    // Replicas share a socket, so register all their tokens before it is opened.
     for (Entry entry : entries) {
       Stored stored = entry.content().orElseThrow();
       ProcPlan plan = plan(entry.proc(), stored);
@@ -203,18 +203,20 @@ public final class ReplicaHandover {
     request.classPath().stream()
         .filter(InternalNames::isUploadedJar)
         .forEach(jar -> command.add(UploadedJars.find(options, jar).toString()));
-    boolean limited = request.service().flatMap(OptionTable.START_TIMEOUT::of).isPresent();
+    boolean hasStartTimeout = request.service().flatMap(OptionTable.START_TIMEOUT::of).isPresent();
     LaunchPlan launch =
         LaunchPlan.of(id, options.logs(), command)
             .with(
-                limited ? Duration.ZERO : settings.get(MeshSettings.HOST_SPAWN_READY_TIMEOUT),
+                hasStartTimeout
+                    ? Duration.ZERO
+                    : settings.get(MeshSettings.HOST_SPAWN_READY_TIMEOUT),
                 settings.get(MeshSettings.HOST_TAIL_LINES));
     return new ProcPlan(id, request, stored.rank(), stored.version(), launch);
   }
 
   /**
-   * Ends the wait of the adopted replicas, once the host has registered. A host that fails at each
-   * start therefore does not keep them beyond their detached timeout.
+   * Confirms the adoption to the replicas, which cancels their detached timeout. This happens only
+   * after the host has registered, so a host that fails at each start cannot keep them alive.
    */
   public void confirmAdoptions() {
     procs.live().stream()

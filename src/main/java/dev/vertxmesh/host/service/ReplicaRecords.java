@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReplicaRecords {
 
-  /** The version of the files. It rises only with a change that earlier hosts cannot ignore. */
+  /** The file format version. Increase it only for a change that earlier hosts cannot ignore. */
   public static final int FORMAT = 1;
 
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaRecords.class);
@@ -54,7 +54,9 @@ public final class ReplicaRecords {
     this.folder = stateDirectory.resolve("replicas");
   }
 
-  /** Describes the replicas that run without a host, of all state directories under a root. */
+  /**
+   * Describes the replicas that run without a host, searching all state directories under a root.
+   */
   public static List<String> detached(Path root) {
     List<String> found = new ArrayList<>();
     try {

@@ -138,7 +138,7 @@ final class StandIns {
     return hasFailed(rank.last) && isKept(rank.last);
   }
 
-  /** The replicas that have failed, and whose ranks have had no ready one on this host since. */
+  /** The failed replicas that have no ready replacement on this host yet. */
   List<LaunchedProc> failed() {
     return ranks.values().stream().filter(this::isVacant).map(rank -> rank.last).toList();
   }

@@ -34,7 +34,10 @@ import java.util.UUID;
 public record StandaloneLaunch(
     List<String> command, List<String> arguments, Path directory, AgentOptions agent) {
 
-  /** The options of procs that concern the JVM alone; the others configure the host's libraries. */
+  /**
+   * Matches the standard proc options that also apply to standalone replicas. The others configure
+   * the host's libraries.
+   */
   private static final String JVM_OPTIONS =
       "-XX:(\\+ExitOnOutOfMemoryError|ErrorFile=.*)|-Dvertx.cacheDirBase=.*";
 
@@ -84,7 +87,8 @@ public record StandaloneLaunch(
             cluster + "/" + name,
             OptionTable.HEALTH.of(service),
             expectedPorts,
-            // A version may give up a port on purpose, which the release checks then judge.
+            // Stop waiting before the start times out: a version may drop a port on purpose, and
+            // the release checks then decide.
             start.isZero() ? DEFAULT_PORT_WAIT : start.multipliedBy(3).dividedBy(4),
             hang.isZero() ? BEAT_WITHOUT_HANG_TIMEOUT : hang.dividedBy(4),
             hang,

@@ -77,7 +77,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StandaloneReplica implements Replica {
 
-  /** Acts on what the Java agent has detected. */
+  /** Handles the problems that the Java agent detects. */
   public interface Monitor {
     void terminate(LaunchedProc proc, Cause cause);
 
@@ -98,7 +98,7 @@ public final class StandaloneReplica implements Replica {
   /** How long a JVM whose start has failed may take to print why, and to exit. */
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(2);
 
-  /** The longest time by which a hung replica delays its successor. */
+  /** Bounds the query for a replica's ports, so that a hung replica barely delays its successor. */
   private static final Duration PORTS_TIMEOUT = Duration.ofMillis(500);
 
   private final Vertx vertx;
@@ -114,7 +114,10 @@ public final class StandaloneReplica implements Replica {
   private final Promise<String> ready = Promise.promise();
   private final Map<Long, Promise<Note>> questions = new HashMap<>();
   private final ReplicaMessages.Reader reader = new ReplicaMessages.Reader();
+
+  /** The id of the latest request to the Java agent. */
   private long asked;
+
   private Optional<Cause> startFailure = Optional.empty();
   private Optional<Duration> detachedTimeout = Optional.empty();
   private Optional<String> earlierStop = Optional.empty();
@@ -184,6 +187,7 @@ public final class StandaloneReplica implements Replica {
     return ready.future();
   }
 
+  /** Fails with a start timeout, including the reason why the replica is not ready. */
   private Future<String> late(Optional<Duration> limit) {
     String message = "it was not ready %s%s. Raise --start-timeout if it needs longer";
     String when = limit.map(time -> "within " + DurationText.spoken(time)).orElse("in time");

@@ -14,8 +14,8 @@ import java.util.Optional;
 public record StopDeadlines(Settings settings) {
 
   /**
-   * The deadline that a controller would give the longest stop among these procs. Empty if none is
-   * standalone or has a stop timeout, so that the deadline of the host suffices.
+   * Returns the longest stop deadline that a controller would use for any of these procs. Empty if
+   * none is standalone or has a stop timeout; the host's deadline then suffices.
    */
   public Optional<Duration> longest(List<LaunchedProc> procs) {
     return procs.stream().flatMap(proc -> of(proc.plan()).stream()).max(Comparator.naturalOrder());
@@ -23,8 +23,8 @@ public record StopDeadlines(Settings settings) {
 
   /** How much longer than usual it may take to stop all these procs. */
   public Duration extension(List<LaunchedProc> procs) {
-    int atOnce = settings.get(MeshSettings.TERMINATE_CONCURRENCY);
-    int rounds = (procs.size() + atOnce - 1) / atOnce;
+    int concurrency = settings.get(MeshSettings.TERMINATE_CONCURRENCY);
+    int rounds = (procs.size() + concurrency - 1) / concurrency;
     Duration untilKill = settings.get(MeshSettings.PROCESS_TERMINATE_TIMEOUT);
     return longest(procs)
         .map(deadline -> deadline.plus(untilKill).multipliedBy(rounds))

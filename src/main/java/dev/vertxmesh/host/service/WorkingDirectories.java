@@ -23,8 +23,8 @@ import java.util.UUID;
 
 /**
  * The working directories of services, with the files that are shipped to them. Each set of files
- * has its own directory, because two versions run side by side during an update. What the
- * application has written to one of them is linked into the others, and is never moved, replaced or
+ * has its own directory, because two versions run side by side during an update. Files that the
+ * application writes to one directory are linked into the others, and are never moved, replaced or
  * deleted. Methods that declare an IOException block.
  */
 public final class WorkingDirectories {
@@ -64,7 +64,10 @@ public final class WorkingDirectories {
     return Files.setLastModifiedTime(directory, FileTime.from(Instant.now()));
   }
 
-  /** Writes the files that are missing. The first time they also replace those of an archive. */
+  /**
+   * Writes the service's missing files. The first call also overwrites files unpacked from an
+   * archive.
+   */
   static synchronized Path ship(ServiceDefinition service, Path directory) throws IOException {
     boolean isNew = !Files.exists(directory.resolve(INDEX));
     StringBuilder index = new StringBuilder();
@@ -82,17 +85,20 @@ public final class WorkingDirectories {
     return directory;
   }
 
-  /** Links what the application has written to {@code from}, unless {@code to} has that name. */
-  private static void link(Path from, Path to, Set<Path> shippedThere, Set<Path> shippedHere)
+  /**
+   * Links the files that the application wrote in {@code from} into {@code to}, skipping existing
+   * names.
+   */
+  private static void link(Path from, Path to, Set<Path> sourceShipped, Set<Path> targetShipped)
       throws IOException {
     for (Path entry : UserDirectory.list(from)) {
       Path target = to.resolve(entry.getFileName());
-      if (Files.isSymbolicLink(entry) || entry.endsWith(INDEX) || shippedThere.contains(entry)) {
+      if (Files.isSymbolicLink(entry) || entry.endsWith(INDEX) || sourceShipped.contains(entry)) {
         continue;
       }
-      if (holdsAny(entry, shippedThere) || holdsAny(target, shippedHere)) {
+      if (holdsAny(entry, sourceShipped) || holdsAny(target, targetShipped)) {
         if (!Files.isSymbolicLink(target) && !Files.isRegularFile(target)) {
-          link(entry, target, shippedThere, shippedHere);
+          link(entry, target, sourceShipped, targetShipped);
         }
         continue;
       }

@@ -170,7 +170,7 @@ public final class HostRegistration {
       return registry().procs().list();
     }
 
-    /** Removes what this node wrote. */
+    /** Removes the host's record if this node wrote it. */
     public Future<Boolean> remove(HostRecord host) {
       return registry().hosts().remove(host);
     }

@@ -13,7 +13,7 @@ public record JoinInfo(String clusterName, String address) {
   /** The system property by which the launchers of Vert.x name Hazelcast's configuration. */
   private static final String CONFIG_PROPERTY = "vertx.hazelcast.config";
 
-  /** The settings of the cluster for procs, where the host's own settings have none. */
+  /** The cluster settings for procs, used as defaults for the host's explicit settings. */
   public Map<String, String> settings() {
     String file = System.getProperty(CONFIG_PROPERTY, "");
     Map<String, String> texts = new HashMap<>();

@@ -41,7 +41,7 @@ public final class LaunchedProc {
   private boolean successor;
   private Optional<LaunchedProcess> process = Optional.empty();
   private Optional<String> stopReason = Optional.empty();
-  private Optional<String> lastWords = Optional.empty();
+  private Optional<String> finalMessage = Optional.empty();
   private Optional<Usage> usage = Optional.empty();
   private Optional<Replica> replica = Optional.empty();
 
@@ -177,8 +177,8 @@ public final class LaunchedProc {
     return isGone() || process.map(running -> running.ended().isComplete()).orElse(false);
   }
 
-  public void recordFinalMessage(String words) {
-    lastWords = Optional.of(words);
+  public void recordFinalMessage(String text) {
+    finalMessage = Optional.of(text);
   }
 
   public void uses(Usage now) {
@@ -194,7 +194,7 @@ public final class LaunchedProc {
     givenUp = true;
   }
 
-  /** Whether it was frozen, and is being killed. */
+  /** Whether the host is killing the proc, for example because it is unresponsive or fenced. */
   public boolean isGivenUp() {
     return givenUp;
   }
@@ -250,7 +250,7 @@ public final class LaunchedProc {
         host,
         memory,
         crashReport.map(Path::toString),
-        lastWords,
+        finalMessage,
         of.startedAt(),
         of.lastSeenAt(),
         of.endedAt());

@@ -92,22 +92,22 @@ public final class Procs {
   }
 
   public void hostStops() {
-    hostBecomes(Status.STOPPING, Optional.empty());
+    setHostStatus(Status.STOPPING, Optional.empty());
   }
 
   public void hostRuns() {
-    hostBecomes(Status.RUNNING, Optional.empty());
+    setHostStatus(Status.RUNNING, Optional.empty());
   }
 
   public void hostStopped(String reason) {
     Subject subject = new Subject(Subject.Kind.HOST, "host " + host);
     Cause cause = Cause.of(DetectedBy.REQUEST, reason);
-    hostBecomes(
+    setHostStatus(
         Status.STOPPED,
         Optional.of(MeshEvent.ended(subject, Status.STOPPED, cause, Instant.now())));
   }
 
-  private void hostBecomes(Status status, Optional<MeshEvent> event) {
+  private void setHostStatus(Status status, Optional<MeshEvent> event) {
     hostState =
         new ResourceState(status, hostState.incarnation(), hostState.generation() + 1, event);
     repeat(hostMesh, 0);
@@ -132,18 +132,18 @@ public final class Procs {
 
   /** Whether that incarnation of that rank exists already; rejects it if a later one does. */
   public boolean hasIncarnation(ProcPlan plan) {
-    long present =
+    long existing =
         latest(plan.mesh(), plan.rank())
             .map(LaunchedProc::plan)
             .filter(latest -> latest.epoch() == plan.epoch())
             .map(ProcPlan::incarnation)
             .orElse(0L);
-    if (plan.incarnation() < present) {
+    if (plan.incarnation() < existing) {
       throw ErrorCode.CONFLICT.because(
           "%s already has incarnation %s on host %s: it cannot start incarnation %s"
-              .formatted(plan.place(), present, host, plan.incarnation()));
+              .formatted(plan.place(), existing, host, plan.incarnation()));
     }
-    return plan.incarnation() == present;
+    return plan.incarnation() == existing;
   }
 
   public Optional<LaunchedProc> find(String id) {
@@ -174,8 +174,8 @@ public final class Procs {
         .isPresent()) {
       return admit(plan);
     }
-    List<LaunchedProc> present = live(plan.mesh(), Ranks.of(plan.rank()));
-    present.stream().filter(other -> !other.plan().isStandIn()).forEach(LaunchedProc::pair);
+    List<LaunchedProc> existing = live(plan.mesh(), Ranks.of(plan.rank()));
+    existing.stream().filter(other -> !other.plan().isStandIn()).forEach(LaunchedProc::pair);
     if (latest(plan.mesh(), plan.rank()).filter(Procs::serves).isEmpty()) {
       return admit(plan);
     }
@@ -259,36 +259,36 @@ public final class Procs {
 
   public void ready(LaunchedProc proc) {
     proc.becameReady();
-    move(proc, proc.state().live(Status.RUNNING));
+    transition(proc, proc.state().live(Status.RUNNING));
   }
 
   /** Records a stop request, unless the proc has exited or is already stopping. */
   public void stopping(LaunchedProc proc, String reason) {
     if (!proc.hasExited()) {
       proc.asked(reason);
-      move(proc, proc.state().live(Status.STOPPING));
+      transition(proc, proc.state().live(Status.STOPPING));
     }
   }
 
   public void stopped(LaunchedProc proc, Cause cause) {
     Optional<LaunchedProc.State> stopped = proc.state().stopped(cause, Instant.now());
-    move(proc, proc.isMoving() ? stopped.map(LaunchedProc.State::moving) : stopped);
+    transition(proc, proc.isMoving() ? stopped.map(LaunchedProc.State::moving) : stopped);
   }
 
   /** Records an exit that was not requested. */
   public void exited(LaunchedProc proc, Exit exit, List<String> output, ExitEvidence found) {
-    move(proc, proc.state().exited(exit, output, found, Instant.now()));
+    transition(proc, proc.state().exited(exit, output, found, Instant.now()));
   }
 
   public void failed(LaunchedProc proc, Cause cause) {
-    move(proc, proc.state().givenUp(Status.FAILED, cause, Instant.now()));
+    transition(proc, proc.state().givenUp(Status.FAILED, cause, Instant.now()));
   }
 
   public void timedOut(LaunchedProc proc, Cause cause) {
-    move(proc, proc.state().givenUp(Status.TIMEOUT, cause, Instant.now()));
+    transition(proc, proc.state().givenUp(Status.TIMEOUT, cause, Instant.now()));
   }
 
-  private void move(LaunchedProc proc, Optional<LaunchedProc.State> next) {
+  private void transition(LaunchedProc proc, Optional<LaunchedProc.State> next) {
     next.ifPresent(
         state -> {
           Status before = proc.state().state().status();

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** What a host can ask of a standalone replica, which has a Java agent instead of a proc agent. */
+/** The host's interface to a standalone replica, which has a Java agent instead of a proc agent. */
 public interface Replica {
 
   /** Completes with the proc's address once the application serves; fails if it will not. */

@@ -94,7 +94,7 @@ public final class UploadedJars implements JarCache {
     this.procs = procs;
   }
 
-  /** Where a jar of that name is, if this host has it. */
+  /** Returns the local path of an uploaded jar. The file may not exist. */
   public static Path find(HostAgentOptions options, String jar) {
     return options.jars().resolve(jar).resolve(jar.substring(0, jar.indexOf('@')));
   }
@@ -121,8 +121,8 @@ public final class UploadedJars implements JarCache {
    */
   public Future<String> add(
       String file, long size, Instant modified, Supplier<ReadStream<Buffer>> content) {
-    requireRoom(file, size);
-    return take(
+    requireWithinLimit(file, size);
+    return store(
             file,
             modified,
             jar ->
@@ -179,7 +179,7 @@ public final class UploadedJars implements JarCache {
   }
 
   private Future<Void> fetch(String jar) {
-    requireRoom(jar, 0);
+    requireWithinLimit(jar, 0);
     return provide(jar);
   }
 
@@ -207,12 +207,12 @@ public final class UploadedJars implements JarCache {
     return parts
         .apply(0)
         .compose(
-            first -> take(request.file(), first.modified(), jar -> write(jar, 0, first, parts)))
+            first -> store(request.file(), first.modified(), jar -> write(jar, 0, first, parts)))
         .compose(name -> replicate(name).map(new Uploaded(name)));
   }
 
   /** Has {@code fill} write a new file, stores that file as a jar, and returns the jar's name. */
-  private Future<String> take(String file, Instant modified, Function<Path, Future<Void>> fill) {
+  private Future<String> store(String file, Instant modified, Function<Path, Future<Void>> fill) {
     return vertx
         .executeBlocking(() -> newFile(file), false)
         .compose(
@@ -232,7 +232,7 @@ public final class UploadedJars implements JarCache {
     }
   }
 
-  private void requireRoom(String file, long size) {
+  private void requireWithinLimit(String file, long size) {
     requirePermission();
     if (size > limit) {
       throw ErrorCode.BAD_REQUEST.because(
@@ -263,9 +263,9 @@ public final class UploadedJars implements JarCache {
     Files.setLastModifiedTime(jar, FileTime.from(modified));
     try {
       Files.move(jar.getParent(), folder);
-    } catch (FileSystemException known) {
+    } catch (FileSystemException moveFailure) {
       if (!Files.exists(find(options, name))) {
-        throw known;
+        throw moveFailure;
       }
       delete(jar);
     }
@@ -290,14 +290,14 @@ public final class UploadedJars implements JarCache {
   }
 
   private Future<Void> provide(String name) {
-    Future<Void> underWay = copies.get(name);
-    if (underWay != null) {
-      return underWay;
+    Future<Void> inProgress = copies.get(name);
+    if (inProgress != null) {
+      return inProgress;
     }
     Future<Void> copy =
         vertx
             .executeBlocking(() -> Files.exists(find(options, name)), false)
-            .compose(there -> there ? Future.succeededFuture() : copy(name));
+            .compose(isPresent -> isPresent ? Future.succeededFuture() : copy(name));
     copies.put(name, copy);
     return copy.onComplete(done -> copies.remove(name));
   }
@@ -309,8 +309,8 @@ public final class UploadedJars implements JarCache {
         .compose(
             source -> {
               String file = find(options, name).getFileName().toString();
-              requireRoom(file, source.first().size());
-              return take(
+              requireWithinLimit(file, source.first().size());
+              return store(
                   file,
                   source.first().modified(),
                   jar -> write(jar, 0, source.first(), from -> read(source.host(), name, from)));
@@ -324,10 +324,10 @@ public final class UploadedJars implements JarCache {
         .map(
             all ->
                 all.map(host -> read(host, name, 0).map(part -> new Source(host, part))).toList())
-        .compose(asked -> Future.any(asked).map(asked))
-        .map(asked -> asked.stream().filter(Future::succeeded).findFirst().get().result())
+        .compose(replies -> Future.any(replies).map(replies))
+        .map(replies -> replies.stream().filter(Future::succeeded).findFirst().get().result())
         .recover(
-            nowhere ->
+            notFound ->
                 Future.failedFuture(
                     ErrorCode.NOT_FOUND.because(
                         "no host has %s any more: upload it again with `mesh deploy` or `mesh roll --jar`"
@@ -356,13 +356,13 @@ public final class UploadedJars implements JarCache {
                 throw ErrorCode.BAD_REQUEST.because(
                     upload.file() + " is empty or truncated: build it again");
               }
-              requireRoom(upload.file(), Math.max(part.size(), from + length));
+              requireWithinLimit(upload.file(), Math.max(part.size(), from + length));
               return part;
             });
   }
 
   private Future<Void> write(
-      Path jar, long from, JarPart part, LongFunction<Future<JarPart>> more) {
+      Path jar, long from, JarPart part, LongFunction<Future<JarPart>> readPart) {
     byte[] bytes = part.bytes().orElseThrow();
     long next = from + bytes.length;
     return vertx
@@ -370,7 +370,9 @@ public final class UploadedJars implements JarCache {
         .compose(
             written ->
                 next < part.size()
-                    ? more.apply(next).compose(following -> write(jar, next, following, more))
+                    ? readPart
+                        .apply(next)
+                        .compose(following -> write(jar, next, following, readPart))
                     : Future.succeededFuture());
   }
 
