@@ -65,22 +65,22 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   private Optional<Ranks.Builder> changes = Optional.empty();
   private int inbox = SpawnActors.LARGEST_INBOX;
   private boolean settled;
-  private boolean answersNoted;
+  private boolean answerCheckScheduled;
 
   private record Replacement(Ranks ranks, long incarnation, Future<Void> outcome) {}
 
   /** The proc that a group belongs to. */
   interface Listener {
-    /** Whether the actors that stop are to start on another proc. */
+    /** Whether stopping actors will restart on another proc. */
     boolean isMigrating();
 
-    /** Ranks have terminated that had not been replaced before. */
+    /** Called when instances terminate, unless they had already been replaced. */
     void onEnd(MeshEvent end);
 
-    /** A group {@linkplain #isDone is done}. */
+    /** Called when a group {@linkplain #isDone is done}. */
     void onDone();
 
-    /** Every rank has terminated, and that was reported. */
+    /** Called once every rank has terminated and has been reported. */
     void onSettled(ActorGroup group);
   }
 
@@ -132,14 +132,16 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     return collect(spawn -> spawn.blockingRanks().intersect(spawn.current()));
   }
 
-  /** Completes once no terminated instance keeps a successor of {@code ranks} from starting. */
+  /** Completes once no terminated instance blocks the successors of {@code ranks}. */
   Future<Void> released(Ranks ranks) {
     return blockingRanks().intersects(ranks)
         ? Future.future(promise -> awaitingRelease.put(promise, ranks))
         : Future.succeededFuture();
   }
 
-  /** Whether waiting longer for its actors to stop would not help. */
+  /**
+   * Whether the stop is finished: each spawn has released all its ranks, or has a stuck singleton.
+   */
   boolean isDone() {
     return spawns.stream().allMatch(spawn -> spawn.isAllReleased() || spawn.gates().isStuck());
   }
@@ -211,7 +213,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
 
   // Commands
 
-  /** Those of the spawn's ranks that are not here, or only in an earlier incarnation. */
+  /** Returns the requested ranks that are absent from this proc, or have an earlier incarnation. */
   Ranks toStart(SpawnActors command) {
     return command
         .ranks()
@@ -222,7 +224,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   }
 
   /**
-   * Deploys the requested actors in place of earlier incarnations. That they are starting is not
+   * Deploys the requested actors in place of earlier incarnations. Their initializing status is not
    * reported, because the reply already implies it.
    */
   void start(SpawnActors command, ActorType type) {
@@ -324,20 +326,23 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
 
   void stop(StopRanks request) {
     stop(
-        covered(request),
+        matchingSpawns(request),
         request.ranks(),
         Stop.graceful(Stop.requested(request.reason()), request.deadline()));
   }
 
   void kill(StopRanks request) {
-    covered(request).forEach(spawn -> spawn.kill(request.ranks(), Stop.killed(request.reason())));
+    matchingSpawns(request)
+        .forEach(spawn -> spawn.kill(request.ranks(), Stop.killed(request.reason())));
   }
 
-  private List<SpawnedActors> covered(StopRanks request) {
+  private List<SpawnedActors> matchingSpawns(StopRanks request) {
     return spawns.stream().filter(spawn -> request.covers(epoch, spawn.incarnation())).toList();
   }
 
-  /** Gives up the inboxes that wait for successors, and those of ranks that terminate later. */
+  /**
+   * Discards the inboxes retained for successors, and retains none for ranks that terminate later.
+   */
   Future<?> discardInboxes() {
     closed = true;
     return handover.discardAll();
@@ -349,8 +354,8 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   }
 
   private void stop(List<SpawnedActors> chosen, Ranks ranks, Stop stop) {
-    Ranks asked = router.unanswered(mesh);
-    chosen.forEach(spawn -> spawn.stop(ranks, stop, asked.intersect(spawn.current())));
+    Ranks withOpenAsks = router.unanswered(mesh);
+    chosen.forEach(spawn -> spawn.stop(ranks, stop, withOpenAsks.intersect(spawn.current())));
   }
 
   void killAll(Cause cause) {
@@ -361,15 +366,15 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   /** Handles the answers of one event-loop turn together. */
   @Override
   public void onAnswer() {
-    if (!answersNoted && spawns.stream().anyMatch(SpawnedActors::isAnswering)) {
-      answersNoted = true;
+    if (!answerCheckScheduled && spawns.stream().anyMatch(SpawnedActors::isAnswering)) {
+      answerCheckScheduled = true;
       agent
           .context()
           .runOnContext(
               turn -> {
-                answersNoted = false;
-                Ranks asked = router.unanswered(mesh);
-                List.copyOf(spawns).forEach(spawn -> spawn.onAnswers(asked));
+                answerCheckScheduled = false;
+                Ranks withOpenAsks = router.unanswered(mesh);
+                List.copyOf(spawns).forEach(spawn -> spawn.onAnswers(withOpenAsks));
               });
     }
   }
@@ -478,7 +483,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
       reporter
           .quiet()
           .onSuccess(
-              told -> {
+              delivered -> {
                 if (!settled && changes.isEmpty() && isAllReleased() && handover.isEmpty()) {
                   settled = true;
                   listener.onSettled(this);

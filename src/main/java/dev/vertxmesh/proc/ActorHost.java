@@ -49,7 +49,7 @@ final class ActorHost implements ActorGroup.Listener {
   private final ActorRouter router;
   private final PendingSpawns pending = new PendingSpawns();
   private final Map<String, ActorGroup> groups = new HashMap<>();
-  private final Map<String, Long> removals = new HashMap<>();
+  private final Map<String, Long> removalTimers = new HashMap<>();
   private final Map<String, ActorType> types = new HashMap<>();
 
   private final List<Promise<Void>> awaitingEnd = new ArrayList<>();
@@ -62,7 +62,7 @@ final class ActorHost implements ActorGroup.Listener {
    *
    * @param exposed whether other machines can reach this proc: then it only spawns classes that a
    *     setting allows
-   * @param service what the actor type {@value ServiceDefinition#ACTOR_TYPE} deploys
+   * @param service the service to deploy for the actor type {@value ServiceDefinition#ACTOR_TYPE}
    */
   ActorHost(
       AgentContext agent,
@@ -85,14 +85,14 @@ final class ActorHost implements ActorGroup.Listener {
     return Optional.ofNullable(groups.get(mesh));
   }
 
-  /** The states of a mesh here, without those of {@code known}. */
+  /** Reports the local states of a mesh, omitting the ranks in {@code known}. */
   StateReport report(String mesh, Ranks known) {
     return find(mesh)
         .map(group -> group.report(group.ranks().minus(known)))
         .orElseGet(() -> StateReport.unknown(mesh, agent.proc()));
   }
 
-  /** Whether an actor failed since this JVM began: then its exit code is 1. */
+  /** Whether any actor has failed in this JVM, which makes its exit code 1. */
   boolean isAnyFailed() {
     return anyFailed;
   }
@@ -140,12 +140,12 @@ final class ActorHost implements ActorGroup.Listener {
   private Future<Ack> accept(SpawnActors spawn, Function<ActorType, Future<Ack>> start) {
     requireOpen();
     requireEpoch(spawn.mesh(), spawn.epoch());
-    if (isHere(spawn)) {
-      return Future.succeededFuture(repeated(spawn));
+    if (isAlreadySpawned(spawn)) {
+      return Future.succeededFuture(acknowledgeDuplicate(spawn));
     }
     requireAllowed(spawn);
     Future<ActorType> loaded =
-        stopEarlier(spawn)
+        stopEarlierEpoch(spawn)
             .compose(ended -> predecessorsReleased(spawn))
             .compose(released -> load(spawn));
     return pending
@@ -154,12 +154,17 @@ final class ActorHost implements ActorGroup.Listener {
             type -> {
               requireOpen();
               requireEpoch(spawn.mesh(), spawn.epoch());
-              return isHere(spawn) ? Future.succeededFuture(repeated(spawn)) : start.apply(type);
+              return isAlreadySpawned(spawn)
+                  ? Future.succeededFuture(acknowledgeDuplicate(spawn))
+                  : start.apply(type);
             });
   }
 
-  /** An owner that has crashed may spawn its mesh again while the earlier one still has a lease. */
-  private Future<?> stopEarlier(SpawnActors spawn) {
+  /**
+   * Stops the actors of an earlier epoch. After a crash, an owner may spawn its mesh again while
+   * the earlier mesh still has a lease.
+   */
+  private Future<?> stopEarlierEpoch(SpawnActors spawn) {
     Optional<ActorGroup> earlier =
         find(spawn.mesh()).filter(group -> group.epoch() < spawn.epoch());
     if (earlier.isEmpty()) {
@@ -171,7 +176,10 @@ final class ActorHost implements ActorGroup.Listener {
     return group.await(new WaitStatus(spawn.mesh(), Status.STOPPED, deadline.multipliedBy(2)));
   }
 
-  /** The controller of a new epoch, or of an earlier release, has not waited for this. */
+  /**
+   * Waits until the previous instances have released their ranks. A controller of a new epoch, or
+   * of an earlier release, does not wait for that itself.
+   */
   private Future<Void> predecessorsReleased(SpawnActors spawn) {
     return find(spawn.mesh())
         .map(group -> group.released(spawn.ranks()))
@@ -210,13 +218,13 @@ final class ActorHost implements ActorGroup.Listener {
                     .onSuccess(type -> types.put(name, type)));
   }
 
-  private boolean isHere(SpawnActors spawn) {
+  private boolean isAlreadySpawned(SpawnActors spawn) {
     return find(spawn.mesh())
         .filter(group -> group.epoch() == spawn.epoch() && group.toStart(spawn).isEmpty())
         .isPresent();
   }
 
-  private Ack repeated(SpawnActors spawn) {
+  private Ack acknowledgeDuplicate(SpawnActors spawn) {
     ActorGroup group = groups.get(spawn.mesh());
     renew(group, spawn.controller(), spawn.lease());
     group.reportTo(spawn.controller());
@@ -317,15 +325,15 @@ final class ActorHost implements ActorGroup.Listener {
   // Stopping
 
   void stop(StopRanks command) {
-    obeyed(command).ifPresent(group -> group.stop(command));
+    acceptStop(command).ifPresent(group -> group.stop(command));
   }
 
   /** Abandons the ranks immediately, ignoring the deadline. */
   void kill(StopRanks command) {
-    obeyed(command).ifPresent(group -> group.kill(command));
+    acceptStop(command).ifPresent(group -> group.kill(command));
   }
 
-  private Optional<ActorGroup> obeyed(StopRanks command) {
+  private Optional<ActorGroup> acceptStop(StopRanks command) {
     requireEpoch(command.mesh(), command.epoch());
     pending.stop(command);
     return find(command.mesh());
@@ -350,7 +358,7 @@ final class ActorHost implements ActorGroup.Listener {
     return Future.join(discarded, end.future()).compose(ended -> reported());
   }
 
-  /** Gives up the inboxes that wait for successors. Completes once that is reported. */
+  /** Discards the inboxes retained for successors. Completes once the losses are reported. */
   Future<?> discardInboxes() {
     return Future.join(groups.values().stream().map(ActorGroup::discardInboxes).toList());
   }
@@ -386,10 +394,11 @@ final class ActorHost implements ActorGroup.Listener {
   public void onEnd(MeshEvent end) {
     boolean failed = end.isFailure();
     // A restart in place has not helped, so a service gets a fresh JVM.
-    boolean again = anyFailed && service.isPresent();
+    boolean serviceFailedBefore = anyFailed && service.isPresent();
     anyFailed |= failed;
     if (failed
-        && (again || agent.settings().get(MeshSettings.POISON) == FatalErrorPolicy.ANY_FAILURE)) {
+        && (serviceFailedBefore
+            || agent.settings().get(MeshSettings.POISON) == FatalErrorPolicy.ANY_FAILURE)) {
       agent.fatalError().tryComplete(end.event().toString());
     }
   }
@@ -400,14 +409,14 @@ final class ActorHost implements ActorGroup.Listener {
     if (groups.get(group.mesh()) == group) {
       leases.end(group.mesh());
       long retention = agent.settings().get(MeshSettings.ENDED_RETENTION).toMillis();
-      Optional.ofNullable(removals.get(group.mesh())).ifPresent(agent.vertx()::cancelTimer);
-      removals.put(
+      Optional.ofNullable(removalTimers.get(group.mesh())).ifPresent(agent.vertx()::cancelTimer);
+      removalTimers.put(
           group.mesh(), agent.vertx().setTimer(retention, fired -> removeIfSettled(group)));
     }
   }
 
   private void removeIfSettled(ActorGroup group) {
-    removals.remove(group.mesh());
+    removalTimers.remove(group.mesh());
     if (group.isSettled()) {
       groups.remove(group.mesh(), group);
     }

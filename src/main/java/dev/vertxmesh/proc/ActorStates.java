@@ -62,25 +62,25 @@ public final class ActorStates {
    * the number of terminated ranks.
    */
   public List<RankReport> report(Ranks ranks) {
-    Map<Cell, Ranks.Builder> alike = new LinkedHashMap<>();
+    Map<Cell, Ranks.Builder> sameState = new LinkedHashMap<>();
     table.forEachRun(
         ranks.intersect(ranks()).shift(-first),
         (start, end, cell) ->
-            alike
+            sameState
                 .computeIfAbsent(cell, fresh -> Ranks.builder())
                 .addRange(first + start, first + end));
     List<RankReport> reports = new ArrayList<>();
-    alike.forEach((cell, same) -> addReports(same.build(), cell, reports));
+    sameState.forEach((cell, same) -> addReports(same.build(), cell, reports));
     return reports;
   }
 
-  private void addReports(Ranks alike, Cell cell, List<RankReport> reports) {
+  private void addReports(Ranks sameState, Cell cell, List<RankReport> reports) {
     if (!cell.status().isTerminated()) {
-      reports.add(new RankReport(alike, state(cell, null)));
+      reports.add(new RankReport(sameState, state(cell, null)));
       return;
     }
     Map<MeshEvent, Ranks.Builder> byEvent = new LinkedHashMap<>();
-    for (Ranks.Run run : alike.runs()) {
+    for (Ranks.Run run : sameState.runs()) {
       for (int start = run.start(); start < run.end(); ) {
         int end = endOfSameEvent(start, run.end());
         byEvent

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * What the parts of one agent share.
+ * The dependencies shared by the components of one proc agent.
  *
  * @param forActors the Vertx that actors get
  * @param context owns the state of the agent

@@ -17,8 +17,8 @@ import java.util.function.IntFunction;
  */
 final class Batch<T> {
 
-  private static final int PER_TURN = 16;
-  private static final long GATHERED_MS = 10;
+  private static final int RANKS_PER_TURN = 16;
+  private static final long FLUSH_DELAY_MS = 10;
 
   /** The result for one rank: a value or a failure; the other is null. */
   record Outcome<T>(int rank, T value, Throwable failure) {}
@@ -29,6 +29,8 @@ final class Batch<T> {
   private final IntFunction<Future<T>> work;
   private final Consumer<List<Outcome<T>>> report;
   private List<Outcome<T>> outcomes = new ArrayList<>();
+
+  /** The number of ranks without a result yet. */
   private int unknown;
 
   /** -1 means no timer, because 0 is a valid Vert.x timer id. */
@@ -47,7 +49,10 @@ final class Batch<T> {
     this.report = report;
   }
 
-  /** Calls {@code report} on the agent's context, with some results each time. */
+  /**
+   * Runs {@code work} for each rank, and passes the results to {@code report} in chunks, on the
+   * agent's context.
+   */
   static <T> void run(
       AgentContext agent,
       Ranks ranks,
@@ -55,17 +60,17 @@ final class Batch<T> {
       Consumer<List<Outcome<T>>> report) {
     if (!ranks.isEmpty()) {
       Batch<T> batch = new Batch<>(agent, ranks, work, report);
-      Contexts.dispatch(batch.context, batch::beginSome);
+      Contexts.dispatch(batch.context, batch::startChunk);
     }
   }
 
-  private void beginSome() {
-    for (int begun = 0; begun < PER_TURN && ranks.hasNext(); begun++) {
+  private void startChunk() {
+    for (int begun = 0; begun < RANKS_PER_TURN && ranks.hasNext(); begun++) {
       int rank = ranks.nextInt();
       begin(rank).onComplete(done -> gather(new Outcome<>(rank, done.result(), done.cause())));
     }
     if (ranks.hasNext()) {
-      context.runOnContext(turn -> beginSome());
+      context.runOnContext(turn -> startChunk());
     }
   }
 
@@ -82,15 +87,15 @@ final class Batch<T> {
     unknown--;
     if (unknown == 0) {
       agent.vertx().cancelTimer(timer);
-      handOver();
+      flushOutcomes();
     } else if (outcomes.size() == 1) {
-      timer = agent.vertx().setTimer(GATHERED_MS, fired -> handOver());
+      timer = agent.vertx().setTimer(FLUSH_DELAY_MS, fired -> flushOutcomes());
     }
   }
 
-  private void handOver() {
-    List<Outcome<T>> portion = outcomes;
+  private void flushOutcomes() {
+    List<Outcome<T>> chunk = outcomes;
     outcomes = new ArrayList<>();
-    agent.context().runOnContext(turn -> report.accept(portion));
+    agent.context().runOnContext(turn -> report.accept(chunk));
   }
 }

@@ -28,14 +28,14 @@ import org.slf4j.LoggerFactory;
 final class EscapeReporter {
 
   private static final Logger LOG = LoggerFactory.getLogger(EscapeReporter.class);
-  private static final long PAUSE_MS = 1000;
+  private static final long REPORT_INTERVAL_MS = 1000;
 
   private final AgentContext agent;
   private final Spawn spawn;
   private final Map<ExceptionInfo, Escapes> unreported = new LinkedHashMap<>();
-  private boolean pausing;
+  private boolean throttled;
 
-  /** The exceptions from one place. */
+  /** The exceptions from one code location. */
   private static final class Escapes {
     private final Cause first;
     private final Ranks.Builder ranks = Ranks.builder();
@@ -57,11 +57,11 @@ final class EscapeReporter {
 
   void add(int rank, Cause cause) {
     ExceptionInfo thrown = cause.thrown().orElseThrow();
-    ExceptionInfo place = new ExceptionInfo(thrown.type(), "", thrown.stack(), List.of());
-    Escapes same = unreported.computeIfAbsent(place, fresh -> new Escapes(cause));
-    same.ranks.add(rank);
-    same.count++;
-    if (!pausing) {
+    ExceptionInfo location = new ExceptionInfo(thrown.type(), "", thrown.stack(), List.of());
+    Escapes group = unreported.computeIfAbsent(location, fresh -> new Escapes(cause));
+    group.ranks.add(rank);
+    group.count++;
+    if (!throttled) {
       sendReport();
     }
   }
@@ -72,9 +72,9 @@ final class EscapeReporter {
         .values()
         .forEach(escapes -> events.add(report(escapes.ranks.build(), escapes.cause())));
     unreported.clear();
-    pausing = !events.isEmpty();
-    if (pausing) {
-      agent.vertx().setTimer(PAUSE_MS, over -> sendReport());
+    throttled = !events.isEmpty();
+    if (throttled) {
+      agent.vertx().setTimer(REPORT_INTERVAL_MS, timerId -> sendReport());
       SpawnActors request = spawn.request();
       String to = request.controller();
       StateReport report =

@@ -97,7 +97,7 @@ final class Gates {
     }
   }
 
-  /** The stop deadline of {@code ranks} has passed. Reports those that are abandoned. */
+  /** Handles the stop deadline of {@code ranks}, and reports the ranks that are abandoned. */
   void expire(Ranks ranks) {
     Ranks abandoned = force(ranks);
     if (!abandoned.isEmpty()) {
@@ -107,15 +107,15 @@ final class Gates {
 
   /** Stops waiting for terminated ranks, and returns those that are abandoned. */
   Ranks force(Ranks ranks) {
-    Ranks late = ranks.intersect(undeploying);
-    for (int rank : late.stream().toArray()) {
+    Ranks overdue = ranks.intersect(undeploying);
+    for (int rank : overdue.stream().toArray()) {
       if (of(rank).lifecycle().onDeadline()) {
         after(Lifecycle.GRACE, () -> checkStuck(rank));
       }
       of(rank).closeServers();
       of(rank).stopWaiting();
     }
-    return release(late);
+    return release(overdue);
   }
 
   private void checkStuck(int rank) {

@@ -97,16 +97,16 @@ public final class ProcAgent extends AgentVerticle {
   private ActorHost actors;
   private InboundLinks links;
   private ActionConsumer consumer;
-  private Runnable ignoreFailures = () -> {};
+  private Runnable removeFailureListener = () -> {};
   private Optional<RegistrationKeeper> registration = Optional.empty();
   private volatile Optional<Cause> endCause = Optional.empty();
   private boolean stopping;
 
   /**
-   * What a proc agent is started with.
+   * The startup options of a proc agent.
    *
    * @param proc its id, unique in the cluster
-   * @param bootstrap what its host gave it; empty for an external proc
+   * @param bootstrap the launch parameters from its host; empty for an external proc
    */
   record Options(String proc, Settings settings, Optional<ProcBootstrap> bootstrap) {
 
@@ -117,9 +117,9 @@ public final class ProcAgent extends AgentVerticle {
     }
 
     /**
-     * An external proc, from a verticle's {@code config()}: settings, as flat keys ({@code
-     * "mesh.proc.name"}) or as nested objects ({@code {"mesh": {"proc": {"name": …}}}}); a list is
-     * an array, or one text with commas.
+     * Reads the options of an external proc from a verticle's {@code config()}: settings, as flat
+     * keys ({@code "mesh.proc.name"}) or as nested objects ({@code {"mesh": {"proc": {"name":
+     * …}}}}); a list is an array, or one text with commas.
      *
      * @throws IllegalArgumentException naming each key that is unknown or has a bad value
      */
@@ -139,11 +139,11 @@ public final class ProcAgent extends AgentVerticle {
       }
     }
 
-    /** Host, process id and second of the start: {@code alpha-4711-1700000000}. */
+    /** Builds an id from the host name, pid and start time, as in {@code alpha-4711-1700000000}. */
     static String defaultId(String host, long pid, long startSeconds) {
       String legal = host.replaceAll("[^A-Za-z0-9._-]", "-").replaceFirst("^[^A-Za-z0-9]+", "");
-      String cut = legal.substring(0, Math.min(legal.length(), MAX_HOST_NAME_LENGTH));
-      return (cut.isEmpty() ? "proc" : cut) + "-" + pid + "-" + startSeconds;
+      String truncated = legal.substring(0, Math.min(legal.length(), MAX_HOST_NAME_LENGTH));
+      return (truncated.isEmpty() ? "proc" : truncated) + "-" + pid + "-" + startSeconds;
     }
   }
 
@@ -208,8 +208,8 @@ public final class ProcAgent extends AgentVerticle {
                 options.bootstrap().map(ProcBootstrap::controller)),
             options
                 .bootstrap()
-                .filter(own -> own.fastFailover().orElse(false))
-                .map(own -> this::kill));
+                .filter(launch -> launch.fastFailover().orElse(false))
+                .map(launch -> this::kill));
     leases =
         new LeaseMonitor(
             Scheduler.of(vertx, Ticker.sinceBoot()), settings, proc(), this::onLeaseExpired);
@@ -225,7 +225,7 @@ public final class ProcAgent extends AgentVerticle {
       Duration limit = settings.get(MeshSettings.ACTOR_STOP_TIMEOUT);
       fatalError.future().onSuccess(error -> endSilently(error, limit));
     }
-    ignoreFailures = ActorFailures.of(vertx).listen(this::onReportedFailure);
+    removeFailureListener = ActorFailures.of(vertx).listen(this::onReportedFailure);
     Contexts.onClose(vertx, this::onClose);
     links = new InboundLinks(vertx, actors.router());
     Duration askTimeout = settings.get(MeshSettings.ASK_TIMEOUT);
@@ -261,12 +261,14 @@ public final class ProcAgent extends AgentVerticle {
             .onRaw(Action.DELIVER, links::deliver);
     options
         .bootstrap()
-        .ifPresent(own -> leases.grant(own.mesh(), own.controller(), own.epoch(), own.lease()));
+        .ifPresent(
+            launch ->
+                leases.grant(launch.mesh(), launch.controller(), launch.epoch(), launch.lease()));
     return directory
         .requireFree(proc())
         .compose(free -> consumer.open())
         .compose(opened -> directory.register(proc()))
-        .onFailure(refused -> ignoreFailures.run())
+        .onFailure(refused -> removeFailureListener.run())
         .onSuccess(
             done -> {
               loops.start();
@@ -278,7 +280,8 @@ public final class ProcAgent extends AgentVerticle {
   }
 
   /**
-   * Runs on the thread that reports the failure. If that is the actor's, its next task is refused.
+   * Handles a failure on the reporting thread. If the actor reports its own failure, its gate
+   * closes immediately, so that its next task is refused.
    */
   private void onReportedFailure(String address, Throwable failure) {
     ActorAddress actor = ActorAddress.parse(address);
@@ -305,11 +308,11 @@ public final class ProcAgent extends AgentVerticle {
       controlSocket.get().accept(report);
       return;
     }
-    Duration patience = options.settings().get(MeshSettings.NOTICE_TIMEOUT);
+    Duration noticeTimeout = options.settings().get(MeshSettings.NOTICE_TIMEOUT);
     context.runOnContext(
         turn ->
             client
-                .tell(controller, Action.REPORT, report.report(), patience)
+                .tell(controller, Action.REPORT, report.report(), noticeTimeout)
                 .onFailure(
                     failure ->
                         LOG.warn(
@@ -336,7 +339,7 @@ public final class ProcAgent extends AgentVerticle {
   }
 
   private SpawnActors requireOtherMesh(SpawnActors spawn) {
-    if (isOwn(spawn.mesh())) {
+    if (isOwnProcMesh(spawn.mesh())) {
       throw ErrorCode.CONFLICT.because(
           spawn.mesh() + " is the proc mesh of this proc; give the actor mesh another name");
     }
@@ -358,7 +361,10 @@ public final class ProcAgent extends AgentVerticle {
     return vertx.executeBlocking(() -> new ThreadDump(proc(), ThreadDumper.lines()), false);
   }
 
-  /** Only metrics need the worker pool, which the actors may have used up. */
+  /**
+   * Describes this proc. Uses the worker pool only for metrics, because actors may have exhausted
+   * it.
+   */
   private Future<ProcState> describe(Inboxes inboxes, DescribeProc question) {
     List<Traffic> traffic = actors.traffic(question);
     Future<Optional<String>> metrics =
@@ -395,7 +401,7 @@ public final class ProcAgent extends AgentVerticle {
 
   private Future<StateReport> onGetStates(GetStates query) {
     String mesh = query.mesh();
-    if (isOwn(mesh)) {
+    if (isOwnProcMesh(mesh)) {
       query
           .renewal()
           .ifPresent(
@@ -412,7 +418,7 @@ public final class ProcAgent extends AgentVerticle {
   }
 
   private Future<StateReport> onStreamStates(StreamStates stream) {
-    if (isOwn(stream.mesh())) {
+    if (isOwnProcMesh(stream.mesh())) {
       return Future.succeededFuture(ownState());
     }
     actors.find(stream.mesh()).ifPresent(group -> group.reportTo(stream.receiver()));
@@ -420,7 +426,7 @@ public final class ProcAgent extends AgentVerticle {
   }
 
   private Future<StateReport> onWaitStatus(WaitStatus wait) {
-    if (isOwn(wait.mesh())) {
+    if (isOwnProcMesh(wait.mesh())) {
       if (ownStatus().reaches(wait.status())) {
         return Future.succeededFuture(ownState());
       }
@@ -435,8 +441,8 @@ public final class ProcAgent extends AgentVerticle {
 
   // The proc itself, as a rank of its proc mesh
 
-  private boolean isOwn(String mesh) {
-    return options.bootstrap().filter(own -> own.mesh().equals(mesh)).isPresent();
+  private boolean isOwnProcMesh(String mesh) {
+    return options.bootstrap().filter(launch -> launch.mesh().equals(mesh)).isPresent();
   }
 
   private Status ownStatus() {
@@ -444,11 +450,11 @@ public final class ProcAgent extends AgentVerticle {
   }
 
   private StateReport ownState() {
-    ProcBootstrap own = options.bootstrap().orElseThrow();
+    ProcBootstrap launch = options.bootstrap().orElseThrow();
     long generation = stopping ? 2 : 1;
-    ResourceState state = ResourceState.of(ownStatus(), own.incarnation(), generation);
-    RankReport report = new RankReport(Ranks.of(own.rank()), state);
-    return new StateReport(own.mesh(), proc(), true, List.of(report));
+    ResourceState state = ResourceState.of(ownStatus(), launch.incarnation(), generation);
+    RankReport report = new RankReport(Ranks.of(launch.rank()), state);
+    return new StateReport(launch.mesh(), proc(), true, List.of(report));
   }
 
   // Stopping
@@ -462,7 +468,7 @@ public final class ProcAgent extends AgentVerticle {
         lease.epoch(),
         cause.message());
     Stop stop = Stop.atOnce(cause, options.settings().get(MeshSettings.ACTOR_STOP_TIMEOUT));
-    if (isOwn(lease.mesh())) {
+    if (isOwnProcMesh(lease.mesh())) {
       // The exit of this JVM is one event, which its host reports.
       actors.stopReports();
       stopActors(stop);
@@ -486,15 +492,15 @@ public final class ProcAgent extends AgentVerticle {
     stopped.onComplete(
         done -> {
           if (!external) {
-            boolean asked = stop.cause().learned() == DetectedBy.REQUEST;
-            ended.tryComplete(asked && !actors.isAnyFailed() ? 0 : 1);
+            boolean wasRequested = stop.cause().learned() == DetectedBy.REQUEST;
+            ended.tryComplete(wasRequested && !actors.isAnyFailed() ? 0 : 1);
           } else if (!stopping) {
             actors.reopen();
           }
         });
   }
 
-  /** Exits without waiting for any actor, once the fate of their queued messages is reported. */
+  /** Exits without waiting for any actor, after reporting the discarded messages. */
   private void kill(String reason) {
     LOG.error("proc {} exits: {}", proc(), reason);
     Duration timeout = options.settings().get(MeshSettings.NOTICE_TIMEOUT);
@@ -505,7 +511,7 @@ public final class ProcAgent extends AgentVerticle {
         .onComplete(done -> ended.tryComplete(1));
   }
 
-  /** Completes when the last answers of the actors have arrived as well. */
+  /** Stops all actors, and completes once their last replies have been delivered. */
   private Future<Void> stopPermanently(Stop stop) {
     Duration timeout = options.settings().get(MeshSettings.NOTICE_TIMEOUT);
     consumer.confirmAnswers(timeout);
@@ -537,7 +543,8 @@ public final class ProcAgent extends AgentVerticle {
   }
 
   /**
-   * In a JVM that a host started, only user code can undeploy the agent, and the JVM then exits.
+   * Stops all actors, and unregisters the proc. In a JVM launched by a host, only user code can
+   * undeploy the agent, and the JVM then exits.
    */
   @Override
   protected Future<?> stop() {
@@ -553,9 +560,9 @@ public final class ProcAgent extends AgentVerticle {
         .eventually(() -> consumer.close())
         .onComplete(
             closed -> {
-              ignoreFailures.run();
+              removeFailureListener.run();
               loops.close();
-              options.bootstrap().ifPresent(own -> ended.tryComplete(1));
+              options.bootstrap().ifPresent(launch -> ended.tryComplete(1));
             });
   }
 

@@ -41,7 +41,7 @@ public final class ProcMain {
 
   private static final Logger LOG = StderrLogging.logger(ProcMain.class);
   private static final Duration BEAT_WITHOUT_HANG_TIMEOUT = Duration.ofMillis(2500);
-  private static final Duration LAST_WORDS_LIMIT = Duration.ofSeconds(1);
+  private static final Duration FINAL_MESSAGE_TIMEOUT = Duration.ofSeconds(1);
 
   private final ProcBootstrap bootstrap;
   private final Node node;
@@ -53,13 +53,13 @@ public final class ProcMain {
   private final AtomicBoolean hostGone = new AtomicBoolean();
   private final CountDownLatch ended = new CountDownLatch(1);
   private final Promise<ProcAgent> agent = Promise.promise();
-  private volatile Optional<ControlSocket> lifeline = Optional.empty();
+  private volatile Optional<ControlSocket> controlSocket = Optional.empty();
 
   /** A cluster node that is attached through its host. */
   public interface Node {
 
-    /** Joins the cluster; {@code tellHost} sends messages to the host, from any thread. */
-    Future<Vertx> join(Consumer<String> tellHost);
+    /** Joins the cluster; {@code sendMessage} sends messages to the host, from any thread. */
+    Future<Vertx> join(Consumer<String> sendMessage);
 
     /** Receives a message from the host, on the control socket's thread. */
     void hear(String message);
@@ -159,32 +159,35 @@ public final class ProcMain {
 
   private boolean connect() {
     try {
-      lifeline =
+      controlSocket =
           LaunchTicket.redeem(environment)
               ? ControlSocket.fromEnvironment(
-                  environment, beat(), this::onMessage, this::onHostGone)
+                  environment, heartbeatInterval(), this::onMessage, this::onHostGone)
               : Optional.empty();
-    } catch (IOException nobody) {
+    } catch (IOException noHost) {
       LOG.error(
-          "this proc exits with its process group: its host has gone, {}", nobody.getMessage());
+          "this proc exits with its process group: its host has gone, {}", noHost.getMessage());
       jvm.killGroup();
       return false;
     }
-    if (lifeline.isEmpty()) {
+    if (controlSocket.isEmpty()) {
       LOG.error("this proc exits: no host launched it, so none can attach it to the cluster");
       jvm.exit(1);
     }
-    return lifeline.isPresent();
+    return controlSocket.isPresent();
   }
 
-  private Duration beat() {
+  private Duration heartbeatInterval() {
     Duration hang = settings.get(MeshSettings.HANG_TIMEOUT);
     return hang.isZero() ? BEAT_WITHOUT_HANG_TIMEOUT : hang.dividedBy(4);
   }
 
-  /** Runs on the control socket's own thread: it answers while every event loop is blocked. */
+  /**
+   * Handles a message from the host. Runs on the control socket's thread, so it works even if all
+   * event loops are blocked.
+   */
   private void onMessage(ControlMessage message) {
-    ThreadDumpPart.of(message).filter(ThreadDumpPart::asks).ifPresent(this::tellThreads);
+    ThreadDumpPart.of(message).filter(ThreadDumpPart::asks).ifPresent(this::sendThreadDump);
     QuorumLease.of(message).ifPresent(this::onLease);
     switch (message.verb()) {
       case CLUSTER -> node.hear(message.text());
@@ -209,12 +212,15 @@ public final class ProcMain {
     agent.future().onSuccess(deployed -> deployed.end(reason, deadline));
   }
 
-  private void tellThreads(ThreadDumpPart question) {
+  private void sendThreadDump(ThreadDumpPart question) {
     String text = String.join("\n", ThreadDumper.lines());
     ThreadDumpPart.answer(question.question(), text).forEach(part -> say(part.verb(), part.text()));
   }
 
-  /** Runs on the control socket's own thread, which may wait. */
+  /**
+   * Stops the actors, and kills the process group. Runs on the control socket's thread, which may
+   * block.
+   */
   private void onHostGone() {
     hostGone.set(true);
     LOG.error("the host of this proc has gone (its control socket is closed): all actors stop");
@@ -231,15 +237,18 @@ public final class ProcMain {
     jvm.killGroup();
   }
 
-  /** After an unrequested stop, the ranks may soon run elsewhere, so nothing may delay the exit. */
-  private void onEnded(String reason, boolean asked, int code) {
+  /**
+   * Exits the JVM. Skips the shutdown hooks after an unrequested stop, because the ranks may soon
+   * run elsewhere.
+   */
+  private void onEnded(String reason, boolean requested, int code) {
     ended.countDown();
     quorum.close();
     if (!hostGone.get()) {
       Duration limit = settings.get(MeshSettings.PROCESS_TERMINATE_TIMEOUT);
       leave(
           reason + "; all actors have stopped",
-          asked ? () -> jvm.exitGracefully(code, limit) : () -> jvm.exit(code));
+          requested ? () -> jvm.exitGracefully(code, limit) : () -> jvm.exit(code));
     }
   }
 
@@ -248,14 +257,16 @@ public final class ProcMain {
     leave("the proc cannot accept actors: " + failure, () -> jvm.exit(1));
   }
 
-  /** On a thread of its own, because it blocks until the last messages are written. */
-  private void leave(String lastWords, Runnable end) {
+  /**
+   * Sends the final message, and exits. Uses a separate thread, because flushing the socket blocks.
+   */
+  private void leave(String finalMessage, Runnable end) {
     Thread leaving =
         new Thread(
             () -> {
-              say(Verb.LAST_WORDS, lastWords);
-              lifeline.ifPresent(line -> line.flush(LAST_WORDS_LIMIT));
-              LOG.info("this proc exits: {}", lastWords);
+              say(Verb.LAST_WORDS, finalMessage);
+              controlSocket.ifPresent(socket -> socket.flush(FINAL_MESSAGE_TIMEOUT));
+              LOG.info("this proc exits: {}", finalMessage);
               end.run();
             },
             "mesh-leaving");
@@ -263,6 +274,6 @@ public final class ProcMain {
   }
 
   private void say(Verb verb, String text) {
-    lifeline.ifPresent(line -> line.send(verb, text));
+    controlSocket.ifPresent(socket -> socket.send(verb, text));
   }
 }

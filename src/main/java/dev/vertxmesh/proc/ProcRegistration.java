@@ -39,12 +39,12 @@ record ProcRegistration(Optional<Registry> registry, boolean isExposed) {
   }
 
   Registration watch(Handler<MembershipChange> handler) {
-    return registry.map(present -> present.membership().watch(handler)).orElse(() -> {});
+    return registry.map(cluster -> cluster.membership().watch(handler)).orElse(() -> {});
   }
 
   /** Fails if another proc has that id: each would get some of the messages for the other. */
   Future<Void> requireFree(String id) {
-    return ifExternal(present -> present.procs().get(id), Optional.<ProcRecord>empty())
+    return ifExternal(cluster -> cluster.procs().get(id), Optional.<ProcRecord>empty())
         .map(found -> found.filter(other -> registry.get().membership().isPresent(other.node())))
         .compose(found -> found.isEmpty() ? Future.succeededFuture() : taken(found.get()));
   }
@@ -61,7 +61,7 @@ record ProcRegistration(Optional<Registry> registry, boolean isExposed) {
 
   /** Registers the proc of that id; its agent is not deployed before this has completed. */
   Future<Void> register(String id) {
-    return ifExternal(present -> present.enter(record(present, id)), null);
+    return ifExternal(cluster -> cluster.enter(record(cluster, id)), null);
   }
 
   private static ProcRecord record(Registry registry, String id) {
@@ -73,7 +73,7 @@ record ProcRegistration(Optional<Registry> registry, boolean isExposed) {
 
   /** Removes its record, unless another node wrote that. */
   Future<Void> unregister(String id) {
-    return ifExternal(present -> present.procs().remove(record(present, id)), false).mapEmpty();
+    return ifExternal(cluster -> cluster.procs().remove(record(cluster, id)), false).mapEmpty();
   }
 
   /** Writes the proc again if its record is missing or wrong; returns the number of corrections. */
@@ -81,12 +81,12 @@ record ProcRegistration(Optional<Registry> registry, boolean isExposed) {
     if (registry.isEmpty()) {
       return Future.succeededFuture(0);
     }
-    Registry present = registry.get();
-    String own = present.membership().localNode();
-    return present
+    Registry cluster = registry.get();
+    String own = cluster.membership().localNode();
+    return cluster
         .procs()
         .get(id)
         .map(found -> found.filter(proc -> proc.node().equals(own)).isPresent())
-        .compose(there -> there ? Future.succeededFuture(0) : register(id).map(1));
+        .compose(registered -> registered ? Future.succeededFuture(0) : register(id).map(1));
   }
 }

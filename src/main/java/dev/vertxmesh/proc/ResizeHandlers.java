@@ -14,7 +14,7 @@ import io.vertx.core.shareddata.Shareable;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The handlers by which the actors of one Vert.x instance learn of a new extent. Thread-safe. */
+/** The handlers that notify the actors of one Vert.x instance of a new extent. Thread-safe. */
 public final class ResizeHandlers implements Shareable {
 
   private final Set<Registration> registrations = ConcurrentHashMap.newKeySet();

@@ -13,7 +13,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 
-/** What one spawn deploys: the names, addresses and deployment options of its actors. */
+/** The names, addresses and deployment options of the actors of one spawn. */
 record Spawn(SpawnActors request, ActorType type, ActorAddresses addresses) {
 
   private static final int MAX_RUNS_IN_NAME = 4;

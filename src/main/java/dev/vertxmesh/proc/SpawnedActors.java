@@ -58,8 +58,8 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   private final int first;
   private final String[] deployments;
 
-  /** The undeployments that were begun here; all others were begun by the actors. */
-  private final boolean[] undeployments;
+  /** For each rank, whether the agent began its undeployment, as opposed to the actor itself. */
+  private final boolean[] undeployRequested;
 
   private final List<Long> timers = new ArrayList<>();
   private StopRequest[] stopRequests = new StopRequest[0];
@@ -68,7 +68,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   /** The ranks that are stopping and have not answered all asks. */
   private Ranks answering = Ranks.none();
 
-  /** Why ranks stop. They share one event, so that one report names them together. */
+  /** The cause of a stop. Its ranks share one event, so that they are reported together. */
   private static final class StopRequest {
     private final Subject subject;
     private final Cause cause;
@@ -93,12 +93,10 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   interface Listener {
     void onChange(Ranks changed);
 
-    /** Terminated ranks no longer keep their successors from starting. */
+    /** Called when terminated ranks no longer block their successors. */
     void onReleased(SpawnedActors spawn, Ranks released);
 
-    /**
-     * Ranks have terminated, also those that were replaced; {@link #onChange} was called before.
-     */
+    /** Called after {@link #onChange} when ranks terminate, including replaced ones. */
     void onEnd(SpawnedActors spawn, Ranks ended, MeshEvent event);
   }
 
@@ -113,7 +111,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
             .orElse(Secrets.NONE);
     this.first = ranks().first();
     this.deployments = new String[ranks().size()];
-    this.undeployments = new boolean[deployments.length];
+    this.undeployRequested = new boolean[deployments.length];
     this.gates = new Gates(agent, spawn, this::onReleased);
     this.states = new ActorStates(first, deployments.length, incarnation());
     this.escapes = new EscapeReporter(agent, spawn);
@@ -271,7 +269,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   }
 
   private void onRunning(Ranks ranks) {
-    change(states.move(ranks, Status.RUNNING));
+    notifyChange(states.move(ranks, Status.RUNNING));
     if (states.isAllRunning() && allRunning.tryComplete()) {
       if (spawn.startsFirst() || spawn.service().isPresent()) {
         agent.loops().watchHolds();
@@ -342,7 +340,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     return Cause.thrown(learned, failure).masked(secrets);
   }
 
-  /** After some errors the JVM is unreliable, whether or not the actor has failed. */
+  /** Reports errors that make the JVM unreliable, whether or not they fail the actor. */
   private void checkFatal(String actor, Throwable thrown) {
     if (thrown instanceof OutOfMemoryError || thrown instanceof InternalError) {
       agent.fatalError().tryComplete(actor + " threw " + Cause.ExceptionInfo.of(thrown));
@@ -373,12 +371,12 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   // Stopping
 
   /**
-   * Stops those of {@code ranks} that run. They may finish their requests first; one that has not
-   * stopped at the deadline is given up.
+   * Stops the live actors among {@code ranks}. They may finish their requests first, and time out
+   * at the deadline.
    *
-   * @param asked the ranks that have not answered all asks
+   * @param withOpenAsks the ranks with unanswered asks
    */
-  void stop(Ranks ranks, Stop requested, Ranks asked) {
+  void stop(Ranks ranks, Stop requested, Ranks withOpenAsks) {
     Stop stop =
         spawn
             .service()
@@ -392,11 +390,11 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     }
     Ranks moved = states.move(live, Status.STOPPING);
     order(moved, stop.cause());
-    change(moved);
+    notifyChange(moved);
     if (closesGates(stop.cause())) {
       live.stream().forEach(rank -> gate(rank).close());
     }
-    answering = answering.union(moved.intersect(asked));
+    answering = answering.union(moved.intersect(withOpenAsks));
     endpoints.stopProbes(moved);
     if (stop.forAnswers().toMillis() > 0) {
       drain.begin(moved, stop.forAnswers());
@@ -407,10 +405,13 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     } else {
       after(stop.forAnswers(), () -> stopWaiting(live));
     }
-    after(stop.deadline(), () -> giveUp(deployed, stop));
+    after(stop.deadline(), () -> onStopDeadline(deployed, stop));
   }
 
-  /** Unless a stop was requested, the lease or the host is lost, and a successor may soon start. */
+  /**
+   * Whether a stop must block all work immediately. An unrequested stop means that the lease or the
+   * host is lost, so a successor may soon start.
+   */
   private static boolean closesGates(Cause stop) {
     return stop.learned() != DetectedBy.REQUEST;
   }
@@ -441,9 +442,9 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     return !answering.isEmpty();
   }
 
-  /** Actors have answered; {@code asked} are the ranks that have not answered all asks. */
-  void onAnswers(Ranks asked) {
-    Ranks answered = answering.minus(asked);
+  /** Undeploys the stopping actors that are drained and no longer in {@code withOpenAsks}. */
+  void onAnswers(Ranks withOpenAsks) {
+    Ranks answered = answering.minus(withOpenAsks);
     answering = answering.minus(answered);
     undeploy(answered.minus(drain.ranks()));
   }
@@ -455,22 +456,23 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
 
   private void stopWaiting(Ranks ranks) {
     ranks.stream().forEach(rank -> gate(rank).lifecycle().closeInbox());
-    Ranks over = busy().intersect(ranks);
-    int interrupted = drain.inFlight(over);
+    Ranks overdue = busy().intersect(ranks);
+    int interrupted = drain.inFlight(overdue);
     if (interrupted > 0) {
       String text = Vocabulary.interrupted(interrupted);
-      LOG.warn("{}: {} by the deadline of its stop", spawn.name(over), text);
-      order(over, stopRequests[over.first() - first].cause.interrupting(interrupted));
+      LOG.warn("{}: {} by the deadline of its stop", spawn.name(overdue), text);
+      order(overdue, stopRequests[overdue.first() - first].cause.interrupting(interrupted));
     }
-    drain.cancel(over);
-    answering = answering.minus(over);
-    undeploy(over);
+    drain.cancel(overdue);
+    answering = answering.minus(overdue);
+    undeploy(overdue);
   }
 
   private void after(Duration delay, Runnable task) {
     timers.add(agent.vertx().setTimer(Math.max(1, delay.toMillis()), fired -> task.run()));
   }
 
+  /** Records the cause of the stop of {@code ranks}. */
   private void order(Ranks ranks, Cause cause) {
     if (stopRequests.length == 0) {
       stopRequests = new StopRequest[deployments.length];
@@ -479,23 +481,26 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     ranks.stream().forEach(rank -> stopRequests[rank - first] = order);
   }
 
-  /** The message says so if a rank could not stop because another actor blocks its event loop. */
-  private void giveUp(Ranks ordered, Stop stop) {
-    String late =
+  /**
+   * Times out the ranks that have not stopped. If another actor blocks a rank's event loop, the
+   * cause names that actor.
+   */
+  private void onStopDeadline(Ranks stoppingRanks, Stop stop) {
+    String timeoutMessage =
         "did not stop within %s ms (%s)"
             .formatted(stop.deadline().toMillis(), stop.cause().message());
     loops
-        .blockers(live(ordered))
+        .blockers(live(stoppingRanks))
         .forEach(
             (blocker, ranks) -> {
-              String message = blocker.isEmpty() ? late : late + ": " + blocker;
+              String message = blocker.isEmpty() ? timeoutMessage : timeoutMessage + ": " + blocker;
               Cause cause = Cause.of(stop.cause().learned(), message);
               LOG.warn("{}: stopping → timeout: {}", spawn.name(ranks), message);
               end(
                   ranks,
                   MeshEvent.ended(spawn.subject(ranks), Status.TIMEOUT, cause, Instant.now()));
             });
-    gates.expire(ordered);
+    gates.expire(stoppingRanks);
   }
 
   private void undeploy(Ranks ranks) {
@@ -505,7 +510,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
         .filter(rank -> deployments[rank - first] != null)
         .forEach(
             rank -> {
-              undeployments[rank - first] = true;
+              undeployRequested[rank - first] = true;
               deployed.add(rank);
             });
     Batch.<Void>run(
@@ -549,14 +554,14 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     stopped.forEach((order, ranks) -> end(ranks.build(), order.stopped()));
   }
 
-  /** Waits for an undeployment that has failed, or that somebody else has begun. */
+  /** Waits for an undeployment that has failed, or that the agent did not begin. */
   private void awaitUndeployment(int rank) {
     gate(rank)
         .contextClosed()
         .onComplete(closed -> onAgent(() -> gates.onUndeployed(Ranks.of(rank))));
   }
 
-  /** The messages of Vert.x for a deployment that has undeployed itself. */
+  /** Recognizes the errors that Vert.x reports if the verticle has already undeployed itself. */
   private static boolean isUndeployedAlready(Throwable failure) {
     return failure instanceof IllegalStateException
         && UNDEPLOYED_ALREADY.contains(String.valueOf(failure.getMessage()));
@@ -568,10 +573,13 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     loops.stopping(rank);
   }
 
-  /** The result of an undeployment that was begun here is in its batch. */
+  /**
+   * Detects an actor that undeploys itself. The agent's own undeployments complete through their
+   * batch.
+   */
   @Override
   public void onStopCalled(int rank, Future<?> stopped) {
-    if (!undeployments[rank - first]) {
+    if (!undeployRequested[rank - first]) {
       onAgent(() -> undeployedItself(rank, stopped));
     }
   }
@@ -580,7 +588,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     Ranks self = states.move(Ranks.of(rank), Status.STOPPING);
     if (!self.isEmpty()) {
       order(self, Cause.of(DetectedBy.SELF, "it undeployed itself"));
-      change(self);
+      notifyChange(self);
       stopped.onSuccess(done -> onAgent(() -> end(self, stopRequests[rank - first].stopped())));
     }
     stopped.onFailure(failure -> onAgent(() -> failStop(rank, failure)));
@@ -607,7 +615,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     answering = answering.minus(ended);
     cancelTimersIfDone();
     if (!ended.isEmpty()) {
-      change(ended);
+      notifyChange(ended);
       listener.onEnd(this, ended, event);
       if (!allRunning.future().isComplete()) {
         allRunning.fail(
@@ -629,7 +637,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     }
   }
 
-  private void change(Ranks changed) {
+  private void notifyChange(Ranks changed) {
     if (!changed.isEmpty()) {
       listener.onChange(changed.intersect(current));
     }

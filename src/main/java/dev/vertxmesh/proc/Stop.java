@@ -8,15 +8,15 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * How actors are to stop.
+ * The parameters for stopping actors.
  *
  * @param cause the reason for the stop
- * @param deadline how long each may take; an actor that has not stopped by then is abandoned
- * @param forAnswers how much of that it may spend on earlier asks
+ * @param deadline how long each actor may take before it is abandoned
+ * @param forAnswers the part of the deadline available for answering open asks
  */
 record Stop(Cause cause, Duration deadline, Duration forAnswers) {
 
-  private static final Duration OWN_STOP = Duration.ofSeconds(5);
+  private static final Duration VERTICLE_STOP_TIME = Duration.ofSeconds(5);
 
   static Stop graceful(Cause cause, Duration deadline) {
     return new Stop(cause, deadline, Deadlines.forAnswers(deadline));
@@ -32,7 +32,8 @@ record Stop(Cause cause, Duration deadline, Duration forAnswers) {
       return this;
     }
     Duration requests = Deadlines.forRequests(timeout, deadline);
-    return new Stop(cause, Collections.max(List.of(deadline, requests.plus(OWN_STOP))), requests);
+    return new Stop(
+        cause, Collections.max(List.of(deadline, requests.plus(VERTICLE_STOP_TIME))), requests);
   }
 
   static Cause requested(String reason) {

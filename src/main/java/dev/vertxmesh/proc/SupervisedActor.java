@@ -64,7 +64,9 @@ final class SupervisedActor implements Deployable, Caller {
     this.supervisor = supervisor;
   }
 
-  /** The recorder of the actor that {@code context} works for, if it is one of that agent. */
+  /**
+   * Returns the recorder of the actor that owns {@code context}, if it belongs to {@code agent}.
+   */
   static Optional<Recorder> recorderOf(Context context, Context agent) {
     return Caller.of(context).orElse(null) instanceof SupervisedActor actor
             && actor.agent.context() == agent
@@ -118,7 +120,7 @@ final class SupervisedActor implements Deployable, Caller {
   /** Prepares the context of the actor, or of one of its children. */
   private void adopt(Context verticleContext) {
     SupervisedVertx.adopt(verticleContext, this);
-    // The config of a service is the user's alone, so its contexts hold its address instead.
+    // A service's config must stay unmodified, so the address is stored in the context instead.
     if (isService()) {
       verticleContext.put(ActorAddress.CONTEXT_KEY, address());
     }
@@ -129,9 +131,9 @@ final class SupervisedActor implements Deployable, Caller {
   }
 
   @Override
-  public Future<?> deploy(Context own) throws Exception {
-    context = Contexts.avoidEventBus(own);
-    return SupervisedVertx.call(own, context, this::start);
+  public Future<?> deploy(Context deploymentContext) throws Exception {
+    context = Contexts.avoidEventBus(deploymentContext);
+    return SupervisedVertx.call(deploymentContext, context, this::start);
   }
 
   private Future<?> start() throws Exception {
@@ -153,12 +155,16 @@ final class SupervisedActor implements Deployable, Caller {
     }
     Future<?> awaited = gate().awaitStart(withOtherInstances(started));
     awaited.onFailure(failure -> gate().close());
-    // If it starts although Vert.x has given the deployment up, nobody else would stop it.
-    awaited.onFailure(givenUp -> started.onSuccess(up -> context.runOnContext(late -> stop())));
+    // If the start completes after the deployment was abandoned, Vert.x will not call stop().
+    awaited.onFailure(
+        abandoned -> started.onSuccess(result -> context.runOnContext(late -> stop())));
     return awaited;
   }
 
-  /** Vert.x calls its global exception handler only for contexts that have none. */
+  /**
+   * Reports an exception, and forwards it to the global exception handler, which Vert.x calls only
+   * for contexts without their own.
+   */
   private void onException(Throwable failure) {
     supervisor.onEscape(rank, failure);
     Handler<Throwable> global = context.owner().exceptionHandler();
@@ -171,7 +177,7 @@ final class SupervisedActor implements Deployable, Caller {
     }
   }
 
-  /** The first instance of a service is the actor, and the others are its children. */
+  /** Deploys the remaining instances of a service as children of the first, which is the actor. */
   private Future<?> withOtherInstances(Future<?> started) {
     Optional<ServiceDefinition> service = spawn.service();
     if (service.isEmpty() || service.get().instances() == 1) {
@@ -200,8 +206,8 @@ final class SupervisedActor implements Deployable, Caller {
   }
 
   @Override
-  public Future<?> undeploy(Context own) throws Exception {
-    return SupervisedVertx.call(own, context, this::stop);
+  public Future<?> undeploy(Context deploymentContext) throws Exception {
+    return SupervisedVertx.call(deploymentContext, context, this::stop);
   }
 
   private Future<?> stop() {

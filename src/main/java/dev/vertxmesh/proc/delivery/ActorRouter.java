@@ -95,18 +95,18 @@ public final class ActorRouter {
   }
 
   Route route(String mesh, Ranks ranks) {
-    Recipients here = meshes.apply(mesh);
-    if (here == null) {
+    Recipients recipients = meshes.apply(mesh);
+    if (recipients == null) {
       return new Route(mesh, 0, List.of(), List.of(notHere(mesh, ranks)));
     }
     List<Outcome> returned = new ArrayList<>();
-    Ranks open = ranks.intersect(here.ranks());
+    Ranks open = ranks.intersect(recipients.ranks());
     Ranks elsewhere = open.equals(ranks) ? Ranks.none() : ranks.minus(open);
     Ranks starting = Ranks.none();
-    if (!here.isAllRunning()) {
-      List<RankReport> states = here.report(ranks).states();
+    if (!recipients.isAllRunning()) {
+      List<RankReport> states = recipients.report(ranks).states();
       starting = ranksIn(states, Status.INITIALIZING);
-      Ranks inheriting = starting.intersect(here.inheriting());
+      Ranks inheriting = starting.intersect(recipients.inheriting());
       open = starting.minus(inheriting).union(ranksIn(states, Status.RUNNING));
       if (!inheriting.isEmpty()) {
         returned.add(starting(inheriting));
@@ -119,10 +119,10 @@ public final class ActorRouter {
     List<Actor> actors = new ArrayList<>();
     for (Ranks.Run run : open.runs()) {
       for (int rank = run.start(); rank < run.end(); rank++) {
-        actors.add(Actor.of(here, rank, starting.contains(rank)));
+        actors.add(Actor.of(recipients, rank, starting.contains(rank)));
       }
     }
-    return new Route(mesh, here.inbox(), actors, returned);
+    return new Route(mesh, recipients.inbox(), actors, returned);
   }
 
   private static Ranks ranksIn(List<RankReport> states, Status status) {
@@ -212,13 +212,13 @@ public final class ActorRouter {
   }
 
   /**
-   * Sends a successor what its predecessor has not begun.
+   * Delivers a predecessor's unprocessed messages to its successor.
    *
    * @return how many casts are lost, because the successor does not consume its inbox
    */
   public Future<Integer> redeliver(
-      String mesh, Recipients here, int rank, List<Envelope> inherited) {
-    Actor actor = Actor.of(here, rank, false);
+      String mesh, Recipients recipients, int rank, List<Envelope> inherited) {
+    Actor actor = Actor.of(recipients, rank, false);
     List<Future<Boolean>> casts = new ArrayList<>();
     for (Envelope envelope : inherited) {
       if (envelope.isCast()) {
@@ -267,8 +267,9 @@ public final class ActorRouter {
   private static Outcome replied(Actor actor, Delivery ask, Message<Object> reply) {
     try {
       return Outcome.replied(actor.rank(), ask.bodyOf(reply));
-    } catch (RuntimeException unfit) {
-      return Outcome.failed(FailureKind.CODEC, ReplyFailures.describe(unfit)).at(actor.rank());
+    } catch (RuntimeException unencodable) {
+      return Outcome.failed(FailureKind.CODEC, ReplyFailures.describe(unencodable))
+          .at(actor.rank());
     }
   }
 
@@ -298,10 +299,10 @@ public final class ActorRouter {
   }
 
   /**
-   * Fails the asks that terminated actors have begun, in the next turn, so that the report leaves
-   * first.
+   * Fails the asks that terminated actors were processing. This happens in the next event-loop
+   * turn, so that the state report is sent first.
    *
-   * @return by rank, what they have not begun
+   * @return the unprocessed messages, by rank
    */
   public Map<Integer, Unprocessed<Envelope>> onEnd(
       MeshEvent end, IntFunction<Lifecycle<Envelope>> lifecycles) {
@@ -309,13 +310,13 @@ public final class ActorRouter {
     Map<Delivery, Ranks.Builder> lost = new LinkedHashMap<>();
     for (int rank : end.ranks().stream().toArray()) {
       Lifecycle<Envelope> lifecycle = lifecycles.apply(rank);
-      Unprocessed<Envelope> rest = lifecycle.reclaimInbox();
-      if (!rest.isEmpty()) {
-        unprocessed.put(rank, rest);
+      Unprocessed<Envelope> reclaimed = lifecycle.reclaimInbox();
+      if (!reclaimed.isEmpty()) {
+        unprocessed.put(rank, reclaimed);
       }
       OpenAsks open = asked.remove(lifecycle);
       if (open != null) {
-        rest.messages().forEach(open.asks()::remove);
+        reclaimed.messages().forEach(open.asks()::remove);
         open.asks()
             .forEach(
                 begun -> lost.computeIfAbsent(begun.ask(), first -> Ranks.builder()).add(rank));
@@ -333,7 +334,7 @@ public final class ActorRouter {
   /** The ranks of a mesh that have not answered all asks. */
   public Ranks unanswered(String mesh) {
     Ranks.Builder ranks = Ranks.builder();
-    askedOf(mesh).forEach(open -> ranks.addAll(open.actor().rank()));
+    openAsksOf(mesh).forEach(open -> ranks.addAll(open.actor().rank()));
     return ranks.build();
   }
 
@@ -343,7 +344,7 @@ public final class ActorRouter {
     return open == null ? 0 : open.asks().size();
   }
 
-  private List<OpenAsks> askedOf(String mesh) {
+  private List<OpenAsks> openAsksOf(String mesh) {
     return asked.values().stream().filter(open -> open.mesh().equals(mesh)).toList();
   }
 }

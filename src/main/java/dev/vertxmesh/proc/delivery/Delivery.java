@@ -19,6 +19,8 @@ abstract class Delivery {
   private final Promise<Void> done = Promise.promise();
   private final Map<Outcome, Ranks.Builder> gathered = new LinkedHashMap<>();
   private int actors;
+
+  /** The number of actors without an outcome yet. */
   private int open;
 
   /** An ask with that timeout, or a cast if it is 0. */
@@ -77,8 +79,8 @@ abstract class Delivery {
   }
 
   /**
-   * Called once all actors have been sent the message, so that returned messages are reported
-   * before any later one.
+   * Flushes the outcomes so far, so that returned messages are reported before any later one. Call
+   * it after sending the message to all actors. Completes once all have an outcome.
    */
   final Future<Void> sent() {
     reportGathered();

@@ -38,7 +38,7 @@ public final class Envelope extends InboxMessage implements Codecs.Wrapper {
             : System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(options.getSendTimeout());
   }
 
-  /** The same message for a successor, with what is left of its timeout. */
+  /** Copies a message for a successor, with the remaining timeout. */
   Envelope(Envelope inherited) {
     this.rank = inherited.rank;
     this.body = inherited.body;

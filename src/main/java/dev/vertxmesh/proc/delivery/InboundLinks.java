@@ -34,8 +34,8 @@ import java.util.Map;
 /** A proc's side of the links that {@link Batches} describes. Belongs to the agent's event loop. */
 public final class InboundLinks {
 
-  private static final long RETENTION = Batches.MAX_IDLE.plusSeconds(5).toNanos();
-  private static final long RECENT = Duration.ofSeconds(2).toNanos();
+  private static final long RETENTION_NANOS = Batches.MAX_IDLE.plusSeconds(5).toNanos();
+  private static final long RECENT_USE_NANOS = Duration.ofSeconds(2).toNanos();
 
   /** How long the exit waits for a sender that was idle, and may be gone. */
   private static final Duration IDLE_SENDER_TIMEOUT = Duration.ofMillis(250);
@@ -43,7 +43,10 @@ public final class InboundLinks {
   private final ActorRouter router;
   private final Payloads payloads;
 
-  /** Belongs to no deployment, which would keep a close hook for each request and its timer. */
+  /**
+   * A context outside any deployment. A deployment would keep a close hook for each request and its
+   * timer.
+   */
   private final Context context;
 
   private final DeliveryOptions resultOptions =
@@ -88,7 +91,10 @@ public final class InboundLinks {
         "links are internal to the library: use the action 'ask' or 'cast'");
   }
 
-  /** Earlier requests of a link that is no longer known may have been delivered. */
+  /**
+   * Creates a closed link for an unknown link id. Its earlier requests count as received, because
+   * they may have been delivered.
+   */
   private Link forgotten(Requests batch, Message<Object> message) {
     Link link = new Link(batch.link(), "", message);
     link.received = batch.first() - 1;
@@ -98,9 +104,9 @@ public final class InboundLinks {
 
   private void prune() {
     long now = System.nanoTime();
-    if (now - prunedAt > RECENT) {
+    if (now - prunedAt > RECENT_USE_NANOS) {
       prunedAt = now;
-      links.values().removeIf(link -> link.openRanks == 0 && now - link.usedAt > RETENTION);
+      links.values().removeIf(link -> link.openRanks == 0 && now - link.usedAt > RETENTION_NANOS);
     }
   }
 
@@ -170,7 +176,8 @@ public final class InboundLinks {
       closed |= outcome.returned();
       bytes += outcome.body() instanceof Payload body ? body.bytes().length() : 0;
       boolean full = results.size() >= Batches.MAX_ENTRIES || bytes >= Batches.MAX_BYTES;
-      // While a request is being accepted, a batch would count it as not received.
+      // Defer the flush while the request is being accepted, or it would be reported as not
+      // received.
       if (request <= received && (full || openRanks == 0)) {
         flush();
       } else {
@@ -197,7 +204,7 @@ public final class InboundLinks {
     Future<?> close(Duration timeout) {
       closed = true;
       Duration limit =
-          flushDue || System.nanoTime() - usedAt < RECENT ? timeout : IDLE_SENDER_TIMEOUT;
+          flushDue || System.nanoTime() - usedAt < RECENT_USE_NANOS ? timeout : IDLE_SENDER_TIMEOUT;
       return sender.replyAndRequest(
           takeResults(),
           new DeliveryOptions(resultOptions).setSendTimeout(Math.max(1, limit.toMillis())));

@@ -31,8 +31,8 @@ import java.util.concurrent.atomic.LongAdder;
 public final class Inboxes implements VertxMetricsFactory, Shareable {
 
   private static final String MAP = "dev.vertxmesh.agent";
-  private static final int MANY = 10;
-  private static final long LONG = 1_000_000_000;
+  private static final int MIN_BACKLOG_MESSAGES = 10;
+  private static final long MIN_BACKLOG_IDLE_NANOS = 1_000_000_000;
   private static final int MAX_BACKLOGS = 20;
 
   /**
@@ -42,7 +42,7 @@ public final class Inboxes implements VertxMetricsFactory, Shareable {
 
   private static final int OVERHEAD_BYTES = 128;
 
-  private static final EventBusMetrics<Object> NO_OTHERS = new EventBusMetrics<>() {};
+  private static final EventBusMetrics<Object> NO_DELEGATE = new EventBusMetrics<>() {};
 
   private final Optional<VertxMetricsFactory> others;
   private final Map<String, Inbox<?>> inboxes = new ConcurrentHashMap<>();
@@ -56,7 +56,7 @@ public final class Inboxes implements VertxMetricsFactory, Shareable {
     private final AtomicLong bytes = new AtomicLong();
     private final String address;
     private final H kept;
-    private volatile long takenAt;
+    private volatile long lastProgressAt;
 
     Inbox(String address, H kept) {
       this.address = address;
@@ -65,7 +65,7 @@ public final class Inboxes implements VertxMetricsFactory, Shareable {
 
     Backlog backlog(long now) {
       ActorAddress actor = ActorAddress.parse(address);
-      Duration idle = Duration.ofNanos(Math.max(0, now - takenAt));
+      Duration idle = Duration.ofNanos(Math.max(0, now - lastProgressAt));
       return new Backlog(actor.mesh(), actor.rank(), waiting.get(), idle);
     }
   }
@@ -95,7 +95,7 @@ public final class Inboxes implements VertxMetricsFactory, Shareable {
 
   /**
    * Accounts for the memory of a cast, which its sender no longer limits once it is accepted. When
-   * the proc is at its limit, an inbox still takes an equal share of it.
+   * the proc is at its limit, an inbox may still fill its equal share of that limit.
    *
    * @return whether the inbox has room for it
    */
@@ -144,7 +144,10 @@ public final class Inboxes implements VertxMetricsFactory, Shareable {
     return inboxes.values().stream()
         .filter(inbox -> inbox.waiting.get() > 0)
         .map(inbox -> inbox.backlog(now))
-        .filter(one -> one.messages() >= MANY || one.idle().toNanos() >= LONG)
+        .filter(
+            one ->
+                one.messages() >= MIN_BACKLOG_MESSAGES
+                    || one.idle().toNanos() >= MIN_BACKLOG_IDLE_NANOS)
         .sorted(Comparator.comparingInt(Backlog::messages).reversed())
         .limit(MAX_BACKLOGS)
         .toList();
@@ -160,15 +163,17 @@ public final class Inboxes implements VertxMetricsFactory, Shareable {
             new Class<?>[] {VertxMetrics.class},
             (self, method, arguments) -> {
               try {
-                Object made = method.invoke(more, arguments);
+                Object result = method.invoke(more, arguments);
                 if (method.getName().equals("vertxCreated")) {
                   map((Vertx) arguments[0]).put(Inboxes.class.getName(), this);
                 }
                 if (method.getName().equals("createEventBusMetrics")) {
-                  EventBusMetrics<?> theirs = (EventBusMetrics<?>) made;
-                  return theirs == null ? new Counting<>(NO_OTHERS) : new Counting<>(theirs);
+                  EventBusMetrics<?> delegateMetrics = (EventBusMetrics<?>) result;
+                  return delegateMetrics == null
+                      ? new Counting<>(NO_DELEGATE)
+                      : new Counting<>(delegateMetrics);
                 }
-                return made;
+                return result;
               } catch (InvocationTargetException thrown) {
                 throw thrown.getCause();
               }
@@ -209,7 +214,7 @@ public final class Inboxes implements VertxMetricsFactory, Shareable {
         return;
       }
       if (inbox.waiting.getAndIncrement() == 0) {
-        inbox.takenAt = System.nanoTime();
+        inbox.lastProgressAt = System.nanoTime();
       }
       total.increment();
       more.scheduleMessage(inbox.kept, local);
@@ -231,8 +236,9 @@ public final class Inboxes implements VertxMetricsFactory, Shareable {
       }
     }
 
+    /** Updates the counters when a message leaves its queue. */
     private void took(Inbox<H> inbox, boolean local) {
-      inbox.takenAt = System.nanoTime();
+      inbox.lastProgressAt = System.nanoTime();
       int waiting = inbox.waiting.getAndUpdate(count -> Math.max(0, count - 1));
       release(inbox, Math.max(1, waiting));
       if (waiting > 0) {

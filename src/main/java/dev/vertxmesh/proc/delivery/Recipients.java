@@ -24,6 +24,6 @@ public interface Recipients {
   /** The capacity of each rank's inbox. */
   int inbox();
 
-  /** An actor has answered its last open ask. */
+  /** Called when an actor has answered its last open ask. */
   void onAnswer();
 }

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /**
- * What an actor deploys: a class, or a verticle of a {@link VerticleFactory}.
+ * The verticle type of an actor: a class, or a verticle of a {@link VerticleFactory}.
  *
  * @param service present if the actor runs the service of its proc
  */
@@ -98,7 +98,7 @@ public record ActorType(
     return new ActorType(name, loader, creator, Optional.of(definition));
   }
 
-  /** A new verticle; throws what its constructor threw. */
+  /** Creates a verticle, and rethrows any exception from its constructor. */
   public Deployable create() throws Exception {
     try {
       return creator.call();

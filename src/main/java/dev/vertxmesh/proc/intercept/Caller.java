@@ -8,7 +8,8 @@ import io.vertx.core.Vertx;
 import java.util.Optional;
 
 /**
- * The actor for which a verticle calls Vert.x. The {@link Deployable} of an actor implements it.
+ * The actor on whose behalf a verticle calls Vert.x. The {@link Deployable} of an actor implements
+ * it.
  */
 public interface Caller {
 

@@ -16,14 +16,14 @@ final class ChildVerticle implements Deployable, Caller.Descendant {
 
   private static final Logger LOG = LoggerFactory.getLogger(ChildVerticle.class);
 
-  private final Handler<Throwable> toParent;
+  private final Handler<Throwable> reportToParent;
   private final Caller actor;
   private final Deployable verticle;
   private Context context;
 
   private ChildVerticle(Context parent, Caller actor, Deployable verticle) {
     // A context may outlive its verticle, so its handler must not refer to this object.
-    this.toParent = failure -> SupervisedVertx.report(parent, failure);
+    this.reportToParent = failure -> SupervisedVertx.report(parent, failure);
     this.actor = actor;
     this.verticle = verticle;
   }
@@ -55,16 +55,17 @@ final class ChildVerticle implements Deployable, Caller.Descendant {
   }
 
   @Override
-  public Future<?> deploy(Context own) throws Exception {
-    context = Contexts.avoidEventBus(own);
+  public Future<?> deploy(Context deploymentContext) throws Exception {
+    context = Contexts.avoidEventBus(deploymentContext);
     actor.gate().onChildStart(context);
-    context.exceptionHandler(toParent);
-    return SupervisedVertx.call(own, context, () -> actor.startChild(verticle, context));
+    context.exceptionHandler(reportToParent);
+    return SupervisedVertx.call(
+        deploymentContext, context, () -> actor.startChild(verticle, context));
   }
 
   @Override
-  public Future<?> undeploy(Context own) throws Exception {
-    return SupervisedVertx.call(own, context, this::stop);
+  public Future<?> undeploy(Context deploymentContext) throws Exception {
+    return SupervisedVertx.call(deploymentContext, context, this::stop);
   }
 
   /**

@@ -39,7 +39,7 @@ public final class Drain {
    * How long after the deadline servers close their connections, so that the interrupted ones can
    * be counted first.
    */
-  private static final Duration COUNTING = Duration.ofMillis(100);
+  private static final Duration CLOSE_DELAY = Duration.ofMillis(100);
 
   private final Vertx vertx;
   private final SpawnEndpoints spawn;
@@ -54,11 +54,12 @@ public final class Drain {
     private final Future<?> closed;
 
     /**
-     * Counts polls instead of time, so that a stall of this JVM does not look like a quiet period.
+     * The required quiet period. It is counted in polls, so that a stall of this JVM does not count
+     * towards it.
      */
     private final long quietPolls;
 
-    private long silentPolls;
+    private long pollsWithoutTraffic;
 
     Progress(Endpoints endpoints, Future<?> withdrawn, Future<?> closed, long quietPolls) {
       this.endpoints = endpoints;
@@ -69,8 +70,9 @@ public final class Drain {
 
     boolean poll() {
       boolean idle = closed.isComplete() && !endpoints.hasOpenMessages();
-      silentPolls = endpoints.pollRemoteActivity() || !withdrawn.isComplete() ? 0 : silentPolls + 1;
-      return idle && silentPolls > quietPolls;
+      pollsWithoutTraffic =
+          endpoints.pollRemoteActivity() || !withdrawn.isComplete() ? 0 : pollsWithoutTraffic + 1;
+      return idle && pollsWithoutTraffic > quietPolls;
     }
   }
 
@@ -128,7 +130,7 @@ public final class Drain {
     List<TrackedServer> servers =
         leaving.stream().flatMap(endpoints -> endpoints.servers().stream()).toList();
     servers.forEach(TrackedServer::markDraining);
-    servers.forEach(server -> server.shutDown(linger(limit), limit.plus(COUNTING)));
+    servers.forEach(server -> server.shutDown(linger(limit), limit.plus(CLOSE_DELAY)));
     return withdrawn;
   }
 

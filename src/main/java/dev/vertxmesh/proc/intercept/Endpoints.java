@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  */
 public final class Endpoints {
 
-  private static final int FIRST_PRUNING = 16;
+  private static final int MIN_PRUNE_SIZE = 16;
 
   private final Consumer<Throwable> reporter;
   private final Set<TrackedConsumer> consumers = new HashSet<>();
@@ -34,7 +34,7 @@ public final class Endpoints {
   private final AtomicBoolean remoteActivity = new AtomicBoolean();
   private final List<Supplier<Future<?>>> held = new ArrayList<>();
   private boolean holding;
-  private int pruneAt = FIRST_PRUNING;
+  private int pruneAt = MIN_PRUNE_SIZE;
   private boolean started;
   private Optional<Throwable> listenFailure = Optional.empty();
 
@@ -56,7 +56,7 @@ public final class Endpoints {
       consumers.add(consumer);
       if (consumers.size() >= pruneAt) {
         consumers.removeIf(known -> !known.consumer().isRegistered());
-        pruneAt = Math.max(FIRST_PRUNING, 2 * consumers.size());
+        pruneAt = Math.max(MIN_PRUNE_SIZE, 2 * consumers.size());
       }
     }
   }
@@ -89,7 +89,9 @@ public final class Endpoints {
 
   // Starting
 
-  /** The actor is not ready before {@code step} completes, even if its start() does not wait. */
+  /**
+   * Delays the actor's readiness until {@code step} completes, even if its start() does not wait.
+   */
   synchronized void awaitAtStart(Future<?> step) {
     if (!started) {
       starting.add(step);
@@ -109,7 +111,7 @@ public final class Endpoints {
     return listenFailure.filter(failure -> servers().isEmpty());
   }
 
-  /** Completes once all that start() began has completed; fails with {@link #listenFailure}. */
+  /** Completes once all startup steps have completed; fails with {@link #listenFailure}. */
   synchronized Future<Void> ready() {
     starting.removeIf(Future::isComplete);
     if (!starting.isEmpty()) {
@@ -127,7 +129,7 @@ public final class Endpoints {
     return holding;
   }
 
-  /** Runs {@code bind} at the release, or now if that has happened. */
+  /** Defers {@code bind} until {@link #release}, or runs it now if the servers are not held. */
   synchronized void onRelease(Supplier<Future<?>> bind) {
     if (holding) {
       held.add(bind);

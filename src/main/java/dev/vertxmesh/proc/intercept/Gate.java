@@ -81,9 +81,9 @@ public final class Gate {
    * Vertx.timer}, even when it undeploys the verticle.
    */
   Timer timer(Context current, long delay, TimeUnit unit) {
-    boolean earlier = lifecycle.admitsWork();
+    boolean createdWhileOpen = lifecycle.admitsWork();
     return Timers.conditional(
-        current, delay, unit, earlier ? lifecycle::admitsWork : lifecycle::awaitsStop);
+        current, delay, unit, createdWhileOpen ? lifecycle::admitsWork : lifecycle::awaitsStop);
   }
 
   /** Terminates the instance. When this returns, on any thread, it begins no further work. */
@@ -143,7 +143,7 @@ public final class Gate {
       pending = List.copyOf(awaited);
       awaited = Set.of();
     }
-    pending.forEach(late -> late.tryFail(ABANDONED));
+    pending.forEach(unfinished -> unfinished.tryFail(ABANDONED));
   }
 
   /** Completes when Vert.x has closed the context of the actor, whoever has undeployed it. */
@@ -180,7 +180,7 @@ public final class Gate {
     return all;
   }
 
-  // Most actors have no element in these sets, and so share the empty one.
+  // Adds an element, allocating the set on demand. Most actors share the immutable empty set.
 
   private static <T> Set<T> adding(Set<T> set, T element) {
     Set<T> own = set.isEmpty() ? new HashSet<>() : set;

@@ -79,7 +79,8 @@ final class HealthProbe {
               if (closed) {
                 return;
               }
-              failure = silence(statuses).or(() -> judge(List.copyOf(statuses.values())));
+              failure =
+                  unresponsiveServer(statuses).or(() -> judge(List.copyOf(statuses.values())));
               if (failure.isEmpty()) {
                 passed.tryComplete();
               }
@@ -94,7 +95,7 @@ final class HealthProbe {
    * Returns the failure of a server that passed earlier and no longer answers. It counts even if
    * another server passes.
    */
-  private Optional<String> silence(Map<TrackedServer, Future<Integer>> statuses) {
+  private Optional<String> unresponsiveServer(Map<TrackedServer, Future<Integer>> statuses) {
     passedBefore.retainAll(statuses.keySet());
     statuses.forEach(
         (server, status) -> {
@@ -106,7 +107,7 @@ final class HealthProbe {
         .map(statuses::get)
         .filter(Future::failed)
         .findFirst()
-        .flatMap(silent -> failed(reason(silent.cause())));
+        .flatMap(unanswered -> failed(reason(unanswered.cause())));
   }
 
   private static String reason(Throwable failure) {

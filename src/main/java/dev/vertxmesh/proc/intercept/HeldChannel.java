@@ -17,7 +17,7 @@ final class HeldChannel extends NioServerSocketChannel {
 
   private volatile SocketAddress reserved;
 
-  /** Takes the address without listening; fails as a bind would if the address is in use. */
+  /** Reserves the address without listening; fails as a bind would if the address is in use. */
   void reserve(InetSocketAddress address) throws IOException {
     try (SocketChannel trial = SocketChannel.open()) {
       for (SocketOption<Boolean> option :

@@ -65,8 +65,8 @@ public final class Listeners {
   }
 
   /**
-   * Runs {@code removal}, which takes a server off its port, while no connection is accepted there:
-   * Vert.x would reset it. The socket is closed if no other server needs it.
+   * Runs {@code removal}, which removes a server from its port. No connections are accepted
+   * meanwhile, because Vert.x would reset them. The socket is closed if no other server needs it.
    */
   void leave(int port, Duration linger, Supplier<Future<?>> removal) {
     boolean needed =

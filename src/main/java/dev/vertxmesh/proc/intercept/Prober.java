@@ -31,7 +31,7 @@ final class Prober {
   private final Vertx vertx;
   private final ProbeUrl url;
   private final HttpClient client;
-  private final Map<TrackedServer, Future<HttpServer>> mirrors = new HashMap<>();
+  private final Map<TrackedServer, Future<HttpServer>> loopbackServers = new HashMap<>();
 
   Prober(Vertx vertx, ProbeUrl url) {
     this.vertx = vertx;
@@ -51,17 +51,19 @@ final class Prober {
             .setURI(url.path())
             .setConnectTimeout(CONNECT_TIMEOUT_MS);
     url.authority().ifPresent(host -> options.putHeader(HttpHeaders.HOST, host));
-    Promise<HttpServer> mirror = Contexts.promise(vertx);
-    mirrors.computeIfAbsent(server, this::mirror).onComplete(mirror);
-    return mirror.future().compose(local -> client.request(options.setPort(local.actualPort())));
+    Promise<HttpServer> loopbackServer = Contexts.promise(vertx);
+    loopbackServers.computeIfAbsent(server, this::startLoopbackServer).onComplete(loopbackServer);
+    return loopbackServer
+        .future()
+        .compose(local -> client.request(options.setPort(local.actualPort())));
   }
 
-  /** The loopback servers close with their verticles. */
+  /** Closes the client. The loopback servers close with their verticles. */
   void close() {
     client.close();
   }
 
-  private Future<HttpServer> mirror(TrackedServer server) {
+  private Future<HttpServer> startLoopbackServer(TrackedServer server) {
     Handler<HttpServerRequest> onePath =
         request -> {
           if (request.method().equals(HttpMethod.GET) && request.uri().equals(url.path())) {

@@ -26,7 +26,10 @@ public final class Proxies {
     }
   }
 
-  /** Has all interfaces of {@code target}, because libraries cast a Vertx to internal ones. */
+  /**
+   * Creates a proxy with all interfaces of {@code target}, because libraries cast a Vertx to
+   * internal ones.
+   */
   public static Object of(Object target, Interceptor interceptor) {
     Set<Class<?>> interfaces = new LinkedHashSet<>();
     for (Class<?> type = target.getClass(); type != null; type = type.getSuperclass()) {

@@ -49,7 +49,7 @@ final class Responses extends ChannelDuplexHandler {
 
   /** Called when the application's handler has returned. */
   void await(HttpServerRequest request, Call call) {
-    if (!isCounted(request, call)) {
+    if (!recordIfFinished(request, call)) {
       open.add(new Open(request, call));
       if (channel.eventLoop().inEventLoop()) {
         attach();
@@ -71,7 +71,7 @@ final class Responses extends ChannelDuplexHandler {
     }
   }
 
-  private boolean isCounted(HttpServerRequest request, Call call) {
+  private boolean recordIfFinished(HttpServerRequest request, Call call) {
     HttpServerResponse response = request.response();
     if (response.headWritten()) {
       int status = response.getStatusCode();
@@ -100,7 +100,7 @@ final class Responses extends ChannelDuplexHandler {
 
   private void check() {
     if (!open.isEmpty()) {
-      open.removeIf(one -> isCounted(one.request(), one.call()));
+      open.removeIf(one -> recordIfFinished(one.request(), one.call()));
     }
   }
 

@@ -123,7 +123,7 @@ public final class SpawnEndpoints {
     return scraper.map(present -> present.scrape(servers));
   }
 
-  /** What all these actors have served; for any thread. */
+  /** The traffic recorder shared by these actors. Thread-safe. */
   public Recorder recorder() {
     return recorder;
   }
@@ -132,7 +132,10 @@ public final class SpawnEndpoints {
     endpoints.values().forEach(actor -> actor.servers().forEach(server -> server.shed(share)));
   }
 
-  /** Stops probing, keeps the latest verdicts, and is unhealthy from now on. */
+  /**
+   * Stops probing, and reports the actors as unhealthy from now on. The latest probe results are
+   * kept.
+   */
   public void withdraw() {
     withdrawn = true;
     probes.values().forEach(HealthProbe::close);
@@ -148,9 +151,9 @@ public final class SpawnEndpoints {
   }
 
   /**
-   * Sums up what the given ranks of the spawns of a mesh serve.
+   * Aggregates the traffic of the given ranks over the spawns of a mesh.
    *
-   * @param blocked for how long the owner of a recorder has held an event loop
+   * @param blocked returns how long a recorder's actors have been blocking an event loop
    */
   public static Traffic traffic(
       String mesh,

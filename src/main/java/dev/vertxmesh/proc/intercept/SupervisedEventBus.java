@@ -10,7 +10,7 @@ import io.vertx.core.eventbus.MessageConsumerOptions;
 import java.lang.reflect.Method;
 import java.util.Objects;
 
-/** The event bus of actors: it tracks their consumers and reports what their handlers throw. */
+/** The event bus of actors: it tracks their consumers and reports their handlers' exceptions. */
 final class SupervisedEventBus {
 
   private SupervisedEventBus() {}

@@ -27,8 +27,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The Vertx that all actors of a proc are given. It records each actor's {@link Endpoints}, and
- * reports to the actor's context what Vert.x would not: exceptions in consumers, which Vert.x 5.2
- * swallows, and those in child verticles.
+ * reports to the actor's context the exceptions that Vert.x would not: those in consumers, which
+ * Vert.x 5.2 swallows, and those in child verticles.
  */
 public final class SupervisedVertx {
 
@@ -58,15 +58,15 @@ public final class SupervisedVertx {
   }
 
   /**
-   * Calls {@code task} on {@code context}, which may be on another event loop than {@code own}, for
-   * a verticle that Vert.x calls on {@code own}.
+   * Runs {@code task} on {@code context}, and completes on {@code deploymentContext}, where Vert.x
+   * called the verticle. The two may be on different event loops.
    */
-  public static Future<?> call(Context own, Context context, Callable<Future<?>> task)
+  public static Future<?> call(Context deploymentContext, Context context, Callable<Future<?>> task)
       throws Exception {
-    if (context == own) {
+    if (context == deploymentContext) {
       return task.call();
     }
-    Promise<Object> done = Contexts.promiseOn(own);
+    Promise<Object> done = Contexts.promiseOn(deploymentContext);
     context.runOnContext(
         turn -> {
           try {
@@ -78,7 +78,10 @@ public final class SupervisedVertx {
     return done.future();
   }
 
-  /** Supervises what {@code actor} does on the current context, also through an injected Vertx. */
+  /**
+   * Supervises the consumers and uncaught exceptions of {@code actor} on the current context, even
+   * if it uses an injected Vertx.
+   */
   public static void adopt(Context context, Caller actor) {
     UncaughtExceptions.install();
     CloseHooks.observe(
@@ -114,7 +117,10 @@ public final class SupervisedVertx {
     return verticle.deploy((Context) Proxies.of(context, owner));
   }
 
-  /** An actor that closes its Vertx fails, and the other actors of its proc keep running. */
+  /**
+   * Reports an attempt to close Vertx as an exception of the calling actor. The other actors keep
+   * running.
+   */
   private static Future<Void> refuseClose() {
     Exception refused =
         new UnsupportedOperationException(
@@ -145,7 +151,7 @@ public final class SupervisedVertx {
   // Servers
 
   private Object supervise(Object created, boolean tls) {
-    // What is not a server is an HttpServerBuilder, a type that Vert.x 5.0 lacks.
+    // Anything other than a server is an HttpServerBuilder, a type that Vert.x 5.0 lacks.
     if (!(created instanceof HttpServer || created instanceof NetServer)) {
       AtomicBoolean builderTls = new AtomicBoolean();
       return Proxies.of(

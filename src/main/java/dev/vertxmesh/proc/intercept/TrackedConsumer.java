@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
-/** An actor's event-bus consumer: records its messages and reports what its handler throws. */
+/** An actor's event-bus consumer: records its messages and reports its handler's exceptions. */
 final class TrackedConsumer {
 
   /** Called by reflection because the arguments of a proxy have lost their generic types. */

@@ -50,7 +50,7 @@ final class TrackedServer {
   private final AtomicBoolean shuttingDown = new AtomicBoolean();
 
   /** The handler that was searched for routers, at its first request; confined to its context. */
-  private Object searched;
+  private Object inspectedHandler;
 
   private boolean hasRouter;
   private boolean closing;
@@ -118,7 +118,7 @@ final class TrackedServer {
     connectHandler.handle(socket);
   }
 
-  /** Counts what the client of a TCP server sends, whose protocol is not known. */
+  /** Counts the reads on a TCP connection, whose protocol is unknown. */
   private final class Unread extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext channel, Object bytes) {
@@ -192,8 +192,8 @@ final class TrackedServer {
     Call call =
         owner.recorder().request(request.method().name(), request.uri(), responses.keptAlive());
     Handler<HttpServerRequest> application = handler;
-    if (searched != application) {
-      searched = application;
+    if (inspectedHandler != application) {
+      inspectedHandler = application;
       hasRouter = RoutedRequest.observeRoutersOf(application);
     }
     responses.shedIfDue(request);

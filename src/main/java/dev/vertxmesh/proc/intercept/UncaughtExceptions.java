@@ -5,8 +5,9 @@ import io.vertx.core.Vertx;
 import java.lang.Thread.UncaughtExceptionHandler;
 
 /**
- * Reports to an actor's context what a library passes to the uncaught-exception handler of the
- * current thread, as RxJava and Kotlin's coroutines do. The previous handler is still called.
+ * Reports to an actor's context the exceptions that a library passes to the uncaught-exception
+ * handler of the current thread, as RxJava and Kotlin's coroutines do. The previous handler is
+ * still called.
  */
 final class UncaughtExceptions implements UncaughtExceptionHandler {
 

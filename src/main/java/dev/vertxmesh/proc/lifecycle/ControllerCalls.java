@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
- * What a proc agent asks and reports about instances that have already terminated.
+ * A proc agent's queries and reports to controllers about terminated instances.
  *
  * @param procController the address of the controller of this proc; empty for an external proc
  */

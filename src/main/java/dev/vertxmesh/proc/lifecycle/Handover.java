@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * Keeps what the terminated actors of one mesh have not begun, for as long as their controller
+ * Retains the unprocessed messages of a mesh's terminated actors, for as long as their controller
  * expects successors on this proc. Otherwise it returns the asks to their senders, and reports the
  * number of casts that it drops. Confined to the agent's context.
  *
@@ -26,7 +26,7 @@ public final class Handover<M extends InboxMessage> {
   private static final Duration INTERVAL = Duration.ofMillis(250);
 
   /** How long inboxes wait for a controller that does not answer, as during its failover. */
-  private static final Duration MAX_SILENCE = Duration.ofMinutes(1);
+  private static final Duration CONTROLLER_TIMEOUT = Duration.ofMinutes(1);
 
   private final Scheduler scheduler;
   private final ControllerCalls controller;
@@ -51,7 +51,7 @@ public final class Handover<M extends InboxMessage> {
     }
   }
 
-  /** Calls {@code onDiscarded} after it has given up inboxes. */
+  /** Calls {@code onDiscarded} after it has discarded inboxes. */
   public Handover(Scheduler scheduler, ControllerCalls controller, Runnable onDiscarded) {
     this.scheduler = scheduler;
     this.controller = controller;
@@ -72,13 +72,14 @@ public final class Handover<M extends InboxMessage> {
       Ranks replaced,
       boolean mayKeep) {
     Kept entry = new Kept(spawn, end);
-    inboxes.forEach((rank, rest) -> entry.inboxes.put(rank, new ArrayList<>(rest.messages())));
+    inboxes.forEach(
+        (rank, unprocessed) -> entry.inboxes.put(rank, new ArrayList<>(unprocessed.messages())));
     kept.add(entry);
     int overtaken = inboxes.values().stream().mapToInt(Unprocessed::overtakenCasts).sum();
     return Future.join(
         controller.reportDropped(spawn, end.withRanks(entry.ranks()), overtaken),
         discard(entry, replaced, false),
-        mayKeep ? review(entry) : discard(entry, entry.ranks(), true));
+        mayKeep ? checkSuccessors(entry) : discard(entry, entry.ranks(), true));
   }
 
   public boolean isEmpty() {
@@ -95,14 +96,17 @@ public final class Handover<M extends InboxMessage> {
     List.copyOf(kept).forEach(entry -> remove(entry, running).forEach(successors));
   }
 
-  /** Gives up all inboxes, because no successor starts here. Completes once that is reported. */
+  /** Discards all inboxes, because no successor starts here. Completes once that is reported. */
   public Future<?> discardAll() {
     return Future.join(
         List.copyOf(kept).stream().map(entry -> discard(entry, entry.ranks(), true)).toList());
   }
 
-  /** A restart can be cancelled or move elsewhere at any time, so the question is repeated. */
-  private Future<?> review(Kept entry) {
+  /**
+   * Asks the controller which successors will start here, and discards the other inboxes. Repeats
+   * periodically, because a restart can be cancelled or moved at any time.
+   */
+  private Future<?> checkSuccessors(Kept entry) {
     if (entry.inboxes.isEmpty()) {
       return Future.succeededFuture();
     }
@@ -115,15 +119,18 @@ public final class Handover<M extends InboxMessage> {
         .otherwise(failure -> mayAnswerLater(entry, failure) ? entry.ranks() : Ranks.none())
         .compose(
             expected -> {
-              entry.timer = scheduler.after(INTERVAL, () -> review(entry));
+              entry.timer = scheduler.after(INTERVAL, () -> checkSuccessors(entry));
               return discard(entry, entry.ranks().minus(expected), true);
             });
   }
 
-  /** A controller of an earlier release refuses the question. */
+  /**
+   * Whether to keep waiting for the controller. A controller of an earlier release does not support
+   * the query.
+   */
   private boolean mayAnswerLater(Kept entry, Throwable failure) {
     return !Releases.isTooNew(failure)
-        && scheduler.now().minus(entry.answeredAt).compareTo(MAX_SILENCE) < 0;
+        && scheduler.now().minus(entry.answeredAt).compareTo(CONTROLLER_TIMEOUT) < 0;
   }
 
   private Future<?> discard(Kept entry, Ranks ranks, boolean mayResend) {

@@ -11,7 +11,7 @@ public abstract class InboxMessage {
     /** The instance has begun a later message first, so a successor must not get this one. */
     OVERTAKEN,
     BEGUN,
-    /** It has left the inbox before the instance began it. */
+    /** The message was removed from the inbox before the instance began processing it. */
     RECLAIMED
   }
 

@@ -15,13 +15,13 @@ import java.util.List;
  */
 public final class Lifecycle<M extends InboxMessage> {
 
-  /** How long the threads of a singleton have to leave its code after the stop deadline. */
+  /** How long a singleton's threads may keep running its code after the stop deadline. */
   public static final Duration GRACE = Duration.ofSeconds(1);
 
   /** An instance only moves forward, and may skip phases. */
   private enum Phase {
     SERVING,
-    /** It begins no further message of its inbox. Its other consumers and its timers still work. */
+    /** The instance takes no more inbox messages. Its other consumers and its timers still work. */
     INBOX_CLOSED,
     /** It takes no work at all, and is being undeployed. */
     TERMINATED,
@@ -32,9 +32,9 @@ public final class Lifecycle<M extends InboxMessage> {
   }
 
   /**
-   * What a terminated instance has not begun.
+   * The unprocessed messages of a terminated instance.
    *
-   * @param messages those that its successor may get, in order
+   * @param messages the messages that its successor may receive, in order
    * @param overtakenCasts how many further casts are lost, because later ones were processed
    */
   public record Unprocessed<M>(List<M> messages, int overtakenCasts) {
@@ -63,7 +63,9 @@ public final class Lifecycle<M extends InboxMessage> {
     return phase.compareTo(Phase.TERMINATED) < 0;
   }
 
-  /** The instance has failed, was killed or has stopped. Returns false if that was known. */
+  /**
+   * Marks the instance as failed, killed or stopped. Returns false if it had already terminated.
+   */
   public synchronized boolean terminate() {
     return advance(Phase.TERMINATED);
   }
@@ -71,8 +73,8 @@ public final class Lifecycle<M extends InboxMessage> {
   // The inbox
 
   /**
-   * The consumer of the inbox calls {@link #begin}. Without that, every message counts as begun, so
-   * that none is processed twice.
+   * Enables inbox tracking, for a consumer that calls {@link #begin}. Without tracking, every
+   * message counts as begun, so that none is processed twice.
    */
   public synchronized void trackInbox() {
     tracksInbox = true;
@@ -103,9 +105,9 @@ public final class Lifecycle<M extends InboxMessage> {
   }
 
   /**
-   * The event bus has an outcome for {@code message}. Returns whether its sender gets that outcome;
-   * no successor then gets the message. Otherwise a closed inbox has rejected it, and keeps it for
-   * the successor.
+   * Called when the event bus has an outcome for {@code message}. Returns true if the sender should
+   * receive that outcome; the message is then not handed over. Returns false if a closed inbox has
+   * rejected the message, which is kept for the successor.
    */
   public synchronized boolean settle(M message) {
     if (message.state == State.QUEUED && phase == Phase.SERVING) {
@@ -120,7 +122,7 @@ public final class Lifecycle<M extends InboxMessage> {
     advance(Phase.INBOX_CLOSED);
   }
 
-  /** Closes the inbox, and removes what the instance has not begun. */
+  /** Closes the inbox, and removes and returns its unprocessed messages. */
   public synchronized Unprocessed<M> reclaimInbox() {
     closeInbox();
     Unprocessed<M> rest =
@@ -139,8 +141,8 @@ public final class Lifecycle<M extends InboxMessage> {
   }
 
   /**
-   * Vert.x has undeployed the instance. That releases its rank, unless it is a singleton and a
-   * thread is still in its code.
+   * Records that Vert.x has undeployed the instance. This releases its rank, unless it is a
+   * singleton and a thread is still running its code.
    */
   public synchronized void onUndeployed(boolean threadInItsCode) {
     advance(singleton && threadInItsCode ? Phase.TERMINATED : Phase.RELEASED);
@@ -160,16 +162,19 @@ public final class Lifecycle<M extends InboxMessage> {
   }
 
   /**
-   * The stop deadline has passed, so Vert.x closes the instance without waiting for it. An ordinary
-   * rank is abandoned and released. A singleton must still be undeployed.
+   * Handles the stop deadline, after which Vert.x closes the instance without waiting for it. An
+   * ordinary rank is abandoned and released. A singleton must still be undeployed.
    *
-   * @return whether {@link #isStuck} is to be asked after {@link #GRACE}
+   * @return whether the caller must check {@link #isStuck} after {@link #GRACE}
    */
   public synchronized boolean onDeadline() {
     return advance(singleton ? Phase.OVERDUE : Phase.RELEASED) && singleton;
   }
 
-  /** Whether only the exit of its JVM, or the return of its thread, can release a singleton. */
+  /**
+   * Whether a singleton is still unreleased after its stop deadline. It stays so until its thread
+   * returns or its JVM exits.
+   */
   public boolean isStuck() {
     return phase == Phase.OVERDUE;
   }

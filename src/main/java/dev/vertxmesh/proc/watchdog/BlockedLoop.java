@@ -29,9 +29,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A blocked thread and the actor that blocks it: the one for whose context the thread works. If
- * that is unknown, it is the only actor whose class is on the stack. If there are several, the
- * blocker is unknown, and all actors on the loop get a warning.
+ * A blocked thread and the actor that blocks it: the owner of the thread's current context. If that
+ * is unknown, it is the only actor whose class is on the stack. If there are several, the blocker
+ * is unknown, and all actors on the loop get a warning.
  *
  * @param actors all actors of that event loop
  * @param timeout the event that fails the blocker, if one is known
@@ -110,8 +110,8 @@ record BlockedLoop(
   }
 
   /**
-   * Says which memory is nearly full: then the JVM collects garbage most of the time. Survivor
-   * spaces are small, and meant to be full.
+   * Describes the memory pools that are nearly full, which makes the JVM spend most of its time in
+   * GC. Survivor spaces are ignored, because they are small and meant to be full.
    */
   static String shortage(Map<String, MemoryUsage> pools) {
     String full =

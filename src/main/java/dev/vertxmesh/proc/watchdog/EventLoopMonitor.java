@@ -62,6 +62,8 @@ public final class EventLoopMonitor implements AutoCloseable {
   private final boolean endProc;
   private final BiConsumer<String, HangReport> reporter;
   private final WatchThreads threads = new WatchThreads();
+
+  /** Measures how long handlers block the event loops, even below the hang timeout. */
   private final LoopWatch holds;
 
   private volatile List<Thread> blockedEventLoops = List.of();
@@ -71,7 +73,7 @@ public final class EventLoopMonitor implements AutoCloseable {
   private final Map<Executor, Integer> verticleCounts = new HashMap<>();
   private final Set<Assignments> spawns = new LinkedHashSet<>();
   private final Map<Context, Context> actorsOfChildren = new HashMap<>();
-  private boolean watchesHolds;
+  private boolean watchesShortBlocks;
 
   // Confined to the pinging thread.
   private Map<Context, Overdue> overdueTasks = Map.of();
@@ -113,20 +115,23 @@ public final class EventLoopMonitor implements AutoCloseable {
 
   public void start() {
     if (!isOff()) {
-      LocalHealth self = new LocalHealth(limits.lateAtMost(Pings.interval(timeout)));
-      threads.start("mesh-event-loop-monitor", () -> checkAll(self));
+      LocalHealth localHealth = new LocalHealth(limits.lateAtMost(Pings.interval(timeout)));
+      threads.start("mesh-event-loop-monitor", () -> checkAll(localHealth));
     }
   }
 
   /** Also records short blocks from now on, at the cost of a dozen polls a second. */
   public synchronized void watchHolds() {
-    if (!watchesHolds) {
-      watchesHolds = true;
+    if (!watchesShortBlocks) {
+      watchesShortBlocks = true;
       threads.start("mesh-loop-watch", holds::poll);
     }
   }
 
-  /** For how long the actors of {@code owner} have blocked an event loop, if for over a second. */
+  /**
+   * How long the actors of {@code owner} have been blocking an event loop; empty unless it exceeds
+   * a second.
+   */
   public Optional<Duration> blocked(Recorder owner) {
     return holds.blocked(owner);
   }
@@ -173,8 +178,8 @@ public final class EventLoopMonitor implements AutoCloseable {
   /**
    * Watches the loop of a verticle that is starting on the current thread.
    *
-   * @param workerLimit after which time a handler outside the event loops fails its actor; without
-   *     one, such a handler only causes a warning
+   * @param workerLimit how long a handler outside the event loops may run before its actor fails;
+   *     without one, such a handler only causes a warning
    */
   private void watch(Context context, Optional<Duration> workerLimit) {
     Optional<Duration> limit = context.isEventLoopContext() ? Optional.of(timeout) : workerLimit;
@@ -199,16 +204,19 @@ public final class EventLoopMonitor implements AutoCloseable {
     }
   }
 
-  private Duration checkAll(LocalHealth self) {
+  private Duration checkAll(LocalHealth localHealth) {
     Duration now = ticker.now();
     nextCheck.ifPresent(
         time ->
             LocalHealthMonitor.log(
-                LOG, "event loop monitor of " + proc, self, self.timer(now.minus(time), now)));
-    boolean excused = !self.mayJudge(now);
+                LOG,
+                "event loop monitor of " + proc,
+                localHealth,
+                localHealth.timer(now.minus(time), now)));
+    boolean locallyStalled = !localHealth.mayJudge(now);
     blockedEventLoops = VertxThreads.blockedEventLoops(vertx, Pings.interval(timeout));
-    watched().forEach(loop -> check(loop, now, excused));
-    if (!excused) {
+    watched().forEach(loop -> check(loop, now, locallyStalled));
+    if (!locallyStalled) {
       checkBlockingTasks();
     }
     nextCheck = Optional.of(ticker.now().plus(Pings.interval(timeout)));
@@ -219,9 +227,9 @@ public final class EventLoopMonitor implements AutoCloseable {
     return List.copyOf(loops.values());
   }
 
-  private void check(Loop loop, Duration now, boolean excused) {
+  private void check(Loop loop, Duration now, boolean locallyStalled) {
     try {
-      Verdict verdict = loop.check(now, excused);
+      Verdict verdict = loop.check(now, locallyStalled);
       long delay = verdict.delay().toMillis();
       switch (verdict.finding()) {
         case NOTHING -> {}
@@ -381,7 +389,10 @@ public final class EventLoopMonitor implements AutoCloseable {
       onHang.accept(rank, event);
     }
 
-    /** The actor of that rank is about to start on {@code context}, on the current thread. */
+    /**
+     * Starts watching the actor of {@code rank}, which is about to start on {@code context}. Must
+     * be called on that context's thread.
+     */
     public void assign(int rank, Context context) {
       if (!isOff()) {
         synchronized (EventLoopMonitor.this) {
@@ -398,8 +409,8 @@ public final class EventLoopMonitor implements AutoCloseable {
      * has no limit by default.
      */
     private Optional<Duration> workerLimit() {
-      Optional<Duration> ofPool = VertxThreads.maxExecuteTime(Thread.currentThread());
-      return request.maxWorkerExecuteTime().or(() -> ofPool.map(explicitTimeout::orElse));
+      Optional<Duration> poolLimit = VertxThreads.maxExecuteTime(Thread.currentThread());
+      return request.maxWorkerExecuteTime().or(() -> poolLimit.map(explicitTimeout::orElse));
     }
 
     public void stopping(int rank) {
@@ -439,9 +450,9 @@ public final class EventLoopMonitor implements AutoCloseable {
       Map<String, Ranks.Builder> blockers = new LinkedHashMap<>();
       synchronized (EventLoopMonitor.this) {
         for (int rank : ranks.stream().toArray()) {
-          boolean hadTurn = isOff() || stopping.get(rank - first);
+          boolean skipLookup = isOff() || stopping.get(rank - first);
           String text =
-              Optional.ofNullable(hadTurn ? null : contexts[rank - first])
+              Optional.ofNullable(skipLookup ? null : contexts[rank - first])
                   .filter(Context::isEventLoopContext)
                   .flatMap(
                       context ->

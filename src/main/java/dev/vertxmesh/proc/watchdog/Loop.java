@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 
 /**
- * Something that runs one handler at a time, and is pinged: an event loop, or the context of a
- * worker or virtual-thread verticle. Only the monitor's thread checks it.
+ * A serial executor that is monitored with pings: an event loop, or the context of a worker or
+ * virtual-thread verticle. Only the monitor's thread checks it.
  */
 final class Loop {
 
@@ -83,11 +83,11 @@ final class Loop {
   /**
    * Checks whether it has answered, and pings it again if so.
    *
-   * @param excused whether a missing answer does not count, because this JVM was frozen
+   * @param locallyStalled whether a missing answer does not count, because this JVM was frozen
    */
-  Verdict check(Duration now, boolean excused) {
+  Verdict check(Duration now, boolean locallyStalled) {
     Duration answered = answeredAt.getAndSet(null);
-    if (answered == null && excused) {
+    if (answered == null && locallyStalled) {
       pings.excuse(now);
     }
     Optional<Task> running = worker.flatMap(VertxThreads::runningHandler);
@@ -108,9 +108,9 @@ final class Loop {
    */
   Optional<Thread> confirmBlocked(Duration now) {
     Optional<Thread> thread = thread();
-    Duration unmeasured = isEventLoop() ? limit : now.minus(sampledSince);
+    Duration estimatedTime = isEventLoop() ? limit : now.minus(sampledSince);
     Duration time =
-        thread.map(busy -> VertxThreads.taskTime(busy).orElse(unmeasured)).orElse(Duration.ZERO);
+        thread.map(busy -> VertxThreads.taskTime(busy).orElse(estimatedTime)).orElse(Duration.ZERO);
     if (time.compareTo(limit) < 0) {
       pings.behind(now.minus(time));
       return Optional.empty();

@@ -24,7 +24,7 @@ public final class QuorumWatch {
     }
   }
 
-  /** Extends the lease, and returns whether {@code lease} has not expired on its way. */
+  /** Extends the lease, and returns whether {@code lease} is still valid. */
   public boolean extend(QuorumLease lease) {
     if (fastFailover) {
       fence.extend(lease.deadline());

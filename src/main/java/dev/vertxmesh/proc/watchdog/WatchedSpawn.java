@@ -4,7 +4,7 @@ import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 
-/** The actors of one spawn, as reports name them. */
+/** The event loop monitor's view of the actors of one spawn. */
 interface WatchedSpawn {
 
   SpawnActors request();
