@@ -130,7 +130,7 @@ public final class ActorMessenger {
     return Contexts.on(
         context,
         () ->
-            briefly(
+            withMaxDelay(
                 refreshed.transform(
                     known -> {
                       drain(calls.size());
@@ -138,7 +138,10 @@ public final class ActorMessenger {
                     })));
   }
 
-  /** The mesh was spawned again, with other procs and another controller. Thread-safe. */
+  /**
+   * Discards the routes after the mesh was spawned again, with other procs and another controller.
+   * Thread-safe.
+   */
   public void reset() {
     context.runOnContext(
         turn -> {
@@ -149,7 +152,7 @@ public final class ActorMessenger {
         });
   }
 
-  private Future<?> briefly(Future<?> work) {
+  private Future<?> withMaxDelay(Future<?> work) {
     return Deadlines.within(vertx, MAX_DELAY, "waiting", work).otherwiseEmpty();
   }
 
@@ -259,7 +262,7 @@ public final class ActorMessenger {
 
   private void refresh() {
     stale = false;
-    refreshed = briefly(mesh.refresh()).onComplete(known -> drainSoon());
+    refreshed = withMaxDelay(mesh.refresh()).onComplete(known -> drainSoon());
   }
 
   private void onEvent(MeshEvent event) {

@@ -16,7 +16,7 @@ final class Backlog {
   private final long limit;
   private long bytes;
 
-  /** No part has an earlier deadline. */
+  /** A lower bound on the deadlines of the queued parts. */
   private long earliest;
 
   Backlog(long limit) {

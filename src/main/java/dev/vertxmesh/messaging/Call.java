@@ -15,7 +15,9 @@ import java.util.function.Supplier;
 /** One cast or ask, from the application's call until each of its ranks has an outcome. */
 final class Call {
 
-  /** How much longer than its actors a proc may take, to report which of them did not answer. */
+  /**
+   * The extra time after a call's timeout in which a proc can report which actors did not answer.
+   */
   static final Duration GRACE = Duration.ofSeconds(1);
 
   private static final long MAX_TIMEOUT_MILLIS = Duration.ofDays(100).toMillis();
@@ -29,7 +31,7 @@ final class Call {
   private final List<Map.Entry<String, String>> headers;
   private final long timeoutMillis;
   private final Promise<List<Outcome>> promise;
-  private final long madeAt = System.nanoTime();
+  private final long createdAt = System.nanoTime();
   private final List<Outcome> outcomes = new ArrayList<>(1);
   private long sequence;
   private int openRanks;
@@ -102,12 +104,15 @@ final class Call {
   }
 
   long deadline() {
-    return madeAt + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+    return createdAt + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
   }
 
-  /** How long an actor may take from now on. A short wait at the sender is part of the grace. */
+  /**
+   * The remaining timeout for an actor. A short wait at the sender is not deducted, because {@link
+   * #GRACE} covers it.
+   */
   long millisLeft(long now) {
-    long waited = TimeUnit.NANOSECONDS.toMillis(now - madeAt);
+    long waited = TimeUnit.NANOSECONDS.toMillis(now - createdAt);
     return waited < GRACE.toMillis() / 2 ? timeoutMillis : Math.max(1, timeoutMillis - waited);
   }
 }

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** What a sender needs to know about a mesh. */
+/** A sender's view of the destination mesh. */
 public interface Destination {
 
   String name();

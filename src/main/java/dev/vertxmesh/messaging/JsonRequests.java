@@ -33,8 +33,8 @@ final class JsonRequests {
       return InternalMessages.bus(outbox.context().owner())
           .request(Addresses.proc(proc), body, options)
           .map(reply -> read(call, reply));
-    } catch (RuntimeException unfit) {
-      return Future.failedFuture(unfit);
+    } catch (RuntimeException unsendable) {
+      return Future.failedFuture(unsendable);
     }
   }
 

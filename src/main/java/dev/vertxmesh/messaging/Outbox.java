@@ -19,7 +19,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What the senders of one node share: the address for results, and a limit of their memory. */
+/** The state shared by the senders of one node: the address for results, and a memory limit. */
 public final class Outbox implements Shareable {
 
   private final Context context;
@@ -50,7 +50,10 @@ public final class Outbox implements Shareable {
     return context;
   }
 
-  /** Accounts for {@code call} until {@code done}, or refuses it. Thread-safe. */
+  /**
+   * Reserves memory for {@code call} until {@code done} completes, or refuses the call at the
+   * limit. Thread-safe.
+   */
   boolean admit(Call call, Future<?> done) {
     if (bytes.get() >= limit) {
       call.begin(0).settleAll(busy(limit));

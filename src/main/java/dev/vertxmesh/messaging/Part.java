@@ -8,10 +8,12 @@ final class Part {
 
   private final Call call;
   private Ranks ranks;
-  private int returns;
+  private int returnCount;
   private String absentProc = "";
 
-  /** Whether a proc may have it. If not, whatever completes it was not delivered. */
+  /**
+   * Whether a proc may have received this part. If not, its outcomes are marked as not delivered.
+   */
   private boolean sent;
 
   Part(Call call, Ranks ranks) {
@@ -35,26 +37,26 @@ final class Part {
     sent = true;
   }
 
-  /** Notes that it has certainly not reached an actor, although it was sent. */
+  /** Records that this part was sent, but certainly did not reach an actor. */
   void onUndelivered() {
     sent = false;
   }
 
-  /** Moves those of its ranks that are among {@code some} to a new part. */
-  Part split(Ranks some) {
-    Part part = new Part(call, remove(some));
-    part.returns = returns;
+  /** Moves the ranks that are also in {@code selected} to a new part. */
+  Part split(Ranks selected) {
+    Part part = new Part(call, remove(selected));
+    part.returnCount = returnCount;
     part.sent = sent;
     part.absentProc = absentProc;
     return part;
   }
 
-  /** Completes those of its ranks that {@code outcome} names. */
+  /** Completes the ranks of this part that {@code outcome} covers. */
   void settle(Outcome outcome) {
     Ranks settled = remove(outcome.ranks());
     if (!settled.isEmpty()) {
-      Outcome its = settled.equals(outcome.ranks()) ? outcome : outcome.at(settled);
-      call.add(sent ? its : its.notDelivered());
+      Outcome narrowed = settled.equals(outcome.ranks()) ? outcome : outcome.at(settled);
+      call.add(sent ? narrowed : narrowed.notDelivered());
     }
   }
 
@@ -63,19 +65,21 @@ final class Part {
     settle(outcome.at(ranks));
   }
 
-  private Ranks remove(Ranks some) {
-    if (ranks.equals(some)) {
+  private Ranks remove(Ranks selected) {
+    if (ranks.equals(selected)) {
       ranks = Ranks.none();
-      return some;
+      return selected;
     }
-    Ranks removed = ranks.intersect(some);
-    ranks = ranks.minus(some);
+    Ranks removed = ranks.intersect(selected);
+    ranks = ranks.minus(selected);
     return removed;
   }
 
-  /** Notes that no actor took it, and returns whether that has happened before. */
+  /**
+   * Records that this part was returned undelivered, and returns whether that has happened before.
+   */
   boolean returnedAgain() {
-    return returns++ > 0;
+    return returnCount++ > 0;
   }
 
   /** Notes that {@code proc} has no address, and returns whether that has happened before. */

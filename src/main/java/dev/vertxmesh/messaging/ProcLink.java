@@ -54,11 +54,14 @@ final class ProcLink {
   /** How long a proc may be unresponsive before messages to its successor stop waiting for it. */
   private static final long HANDOVER_TIMEOUT = Duration.ofSeconds(5).toNanos();
 
-  /** Finds another route for what a link could not deliver. */
+  /** Reroutes the parts that a link could not deliver. */
   interface Listener {
 
-    /** No actor took {@code part}; {@code gone} names its proc if that has no address. */
-    void onReturned(Part part, Outcome reason, String gone);
+    /**
+     * Called when no actor accepted {@code part}. {@code absentProc} names its proc if that has no
+     * registered address, and is otherwise empty.
+     */
+    void onReturned(Part part, Outcome reason, String absentProc);
 
     /** Sends a part that a closed link left over. */
     void route(Part part);
@@ -99,7 +102,7 @@ final class ProcLink {
   /** The ranks whose later messages may have taken another link. */
   private Ranks bypassed = Ranks.none();
 
-  /** When the proc last answered, or was sent something while it owed no answer. */
+  /** The time of the proc's last answer, or of the last send while no answer was outstanding. */
   private long activeAt = System.nanoTime();
 
   private long probedAt = activeAt;
@@ -128,7 +131,10 @@ final class ProcLink {
         .addHeader(Headers.ACTION, action.text());
   }
 
-  /** The event bus may fail a message within the call that sends it; links are not re-entrant. */
+  /**
+   * Defers a task, because the event bus may fail a send synchronously, and links are not
+   * re-entrant.
+   */
   private void nextTurn(Runnable task) {
     outbox.context().runOnContext(turn -> task.run());
   }
@@ -239,14 +245,15 @@ final class ProcLink {
         .write(new Requests(id, previous + 1, confirm, requests))
         .onFailure(
             failure -> {
-              // Only lost requests leave the gap at which the proc rejects all later ones.
+              // A lost batch leaves a sequence gap, so the proc rejects all later ones. A lost
+              // probe does not.
               if (!requests.isEmpty()) {
                 nextTurn(() -> closeAfter(previous, part -> onNotWritten(part, failure)));
               }
             });
   }
 
-  /** Asks the proc what it has received. */
+  /** Asks the proc to confirm the requests that it has received. */
   private void probe() {
     writeBatch();
     write(List.of(), true);
@@ -292,7 +299,10 @@ final class ProcLink {
     flush();
   }
 
-  /** An ask that returns from an inbox cannot be sent again once later ones may have passed it. */
+  /**
+   * Fails an ask returned from an inbox if later messages may have overtaken it. Resending it would
+   * break the order.
+   */
   private void failOvertaken(Part part, Outcome returned) {
     part.settle(returned.at(returned.ranks().intersect(bypassed)).notDelivered());
   }
@@ -347,15 +357,18 @@ final class ProcLink {
     }
   }
 
-  /** Closes the link, and gives up the parts after request {@code last}, which no actor got. */
+  /**
+   * Closes the link, and passes the undelivered parts after request {@code last} to {@code
+   * receiver}.
+   */
   private void closeAfter(long last, Consumer<Part> receiver) {
     state = State.CLOSED;
     batch.clear();
-    List<Part> left = sentAfter(last).collect(Collectors.toCollection(ArrayList::new));
+    List<Part> undelivered = sentAfter(last).collect(Collectors.toCollection(ArrayList::new));
     sent.keySet().removeIf(request -> request > last);
-    left.forEach(Part::onUndelivered);
-    left.addAll(backlog.takeAll());
-    left.forEach(receiver);
+    undelivered.forEach(Part::onUndelivered);
+    undelivered.addAll(backlog.takeAll());
+    undelivered.forEach(receiver);
   }
 
   private Stream<Part> sentAfter(long last) {
@@ -375,7 +388,7 @@ final class ProcLink {
 
   /**
    * Whether messages for {@code ranks} may go to {@code successor} without overtaking one that this
-   * link may still return. If not, the proc is asked.
+   * link may still return. If not, the proc is probed.
    */
   boolean handOver(Ranks ranks, String successor) {
     if (state == State.OPEN && proc.equals(successor)) {
@@ -406,19 +419,19 @@ final class ProcLink {
 
   void tick(long now) {
     long expired = now - Call.GRACE.toNanos();
-    Outcome late = timedOut();
-    backlog.expire(expired, late);
+    Outcome timeoutOutcome = timedOut();
+    backlog.expire(expired, timeoutOutcome);
     sent.values().stream()
         .filter(part -> expired - part.call().deadline() >= 0)
-        .forEach(part -> part.settleAll(late));
+        .forEach(part -> part.settleAll(timeoutOutcome));
     sent.values().removeIf(Part::isEmpty);
     if (isBusy() && now - activeAt > PROBE_INTERVAL && now - probedAt > PROBE_INTERVAL) {
       probedAt = now;
-      remind(now);
+      probeOrReopen(now);
     }
   }
 
-  private void remind(long now) {
+  private void probeOrReopen(long now) {
     if (state == State.OPENING) {
       open();
       listener.onUnresponsive(proc);

@@ -22,7 +22,7 @@ final class RankSearch {
   static final Duration TIMEOUT = Duration.ofSeconds(6);
 
   private static final Duration LONG_POLL_WAIT = Duration.ofSeconds(1);
-  private static final Outcome NOT_BACK =
+  private static final Outcome RESTART_TIMED_OUT =
       Outcome.failed(FailureKind.RANK_DOWN, "it is restarting, and did not run again in time");
 
   /** Sends the messages for ranks that were found. */
@@ -45,7 +45,7 @@ final class RankSearch {
   private boolean paused;
 
   /** The outcome of messages that expire while they wait. */
-  private Outcome expired = NOT_BACK;
+  private Outcome expired = RESTART_TIMED_OUT;
 
   /** The queries in flight: {@code check} is answered at once, and {@code poll} when ranks run. */
   private Future<?> check = Future.succeededFuture();
@@ -56,7 +56,8 @@ final class RankSearch {
   private boolean checkDue;
 
   /**
-   * A search for the ranks of {@code reason}, which is their outcome if there is no controller.
+   * Creates a search for the ranks of {@code reason}. Their messages fail with {@code reason} if
+   * there is no controller.
    *
    * @param gone a proc that has no address, or ""
    */
@@ -133,15 +134,15 @@ final class RankSearch {
 
   private Future<?> ask(Duration maxWait) {
     long now = System.nanoTime();
-    long calls = latestCall;
+    long lastSequence = latestCall;
     // A proc may know of a termination before the controller does.
     long after = reason.returned() ? reason.end().map(MeshEvent::incarnation).orElse(0L) : 0;
     askedAt = now;
     return mesh.find(new FindRanks(mesh.name(), ranks, after, gone, maxWait), TIMEOUT)
         .onComplete(
             found -> {
-              boolean progress = onAnswer(found, calls);
-              if (progress || maxWait.isZero() || latestCall > calls) {
+              boolean progress = onAnswer(found, lastSequence);
+              if (progress || maxWait.isZero() || latestCall > lastSequence) {
                 ask();
               }
             },
@@ -153,7 +154,8 @@ final class RankSearch {
   }
 
   /**
-   * A slow failure is a lost query or a failover; a prompt one means that no controller is left.
+   * Whether to abandon the search. A slow failure indicates a lost query or a failover; a fast one
+   * means that no controller is left.
    */
   private static boolean isFinal(Throwable failure, long afterNanos) {
     boolean busy = ErrorCode.UNAVAILABLE.matches(failure.getCause());
@@ -161,28 +163,28 @@ final class RankSearch {
   }
 
   /** Applies an answer, which can only fail calls that were made before the query. */
-  private boolean onAnswer(FoundRanks found, long calls) {
+  private boolean onAnswer(FoundRanks found, long lastSequence) {
     expired =
         found
             .noQuorum()
             .map(why -> Outcome.failed(FailureKind.NO_QUORUM, "it cannot restart: " + why))
-            .orElse(NOT_BACK);
+            .orElse(RESTART_TIMED_OUT);
     Ranks before = ranks;
     Ranks unmentioned = ranks.minus(found.coming());
     for (FoundRanks.Running one : found.running()) {
-      Ranks ours = ranks.intersect(one.ranks());
-      unmentioned = unmentioned.minus(ours);
-      if (!ours.isEmpty()
-          && listener.onFound(new FoundRanks.Running(one.agent(), ours, one.incarnation()))) {
-        ranks = ranks.minus(ours);
+      Ranks searched = ranks.intersect(one.ranks());
+      unmentioned = unmentioned.minus(searched);
+      if (!searched.isEmpty()
+          && listener.onFound(new FoundRanks.Running(one.agent(), searched, one.incarnation()))) {
+        ranks = ranks.minus(searched);
       }
     }
     for (MeshEvent end : found.ended()) {
       unmentioned = unmentioned.minus(end.ranks());
-      onEnded(end, found.coming(), calls);
+      onEnded(end, found.coming(), lastSequence);
     }
     if (isRefusal()) {
-      settle(reason.at(unmentioned), call -> call.sequence() <= calls);
+      settle(reason.at(unmentioned), call -> call.sequence() <= lastSequence);
     }
     if (!ranks.equals(before)) {
       listener.resume(backlog.takeAll());
@@ -190,12 +192,19 @@ final class RankSearch {
     return !ranks.equals(before);
   }
 
-  /** Asks wait for any restart, casts only for a planned one. */
-  private void onEnded(MeshEvent end, Ranks coming, long calls) {
+  /**
+   * Fails the messages for terminated ranks, unless they can wait: asks wait for any restart, and
+   * casts only for a planned one.
+   */
+  private void onEnded(MeshEvent end, Ranks coming, long lastSequence) {
     if (end.next().orElse(Next.FINAL) == Next.FINAL) {
-      settle(Outcome.ended(end).at(end.ranks().minus(coming)), call -> call.sequence() <= calls);
+      settle(
+          Outcome.ended(end).at(end.ranks().minus(coming)),
+          call -> call.sequence() <= lastSequence);
     } else if (end.isFailure()) {
-      settle(Outcome.ended("restarting: ", end), call -> call.isCast() && call.sequence() <= calls);
+      settle(
+          Outcome.ended("restarting: ", end),
+          call -> call.isCast() && call.sequence() <= lastSequence);
     }
   }
 
@@ -205,12 +214,12 @@ final class RankSearch {
     }
     backlog.update(
         part -> {
-          Ranks its = part.ranks().intersect(outcome.ranks());
-          if (concerned.test(part.call()) && !its.isEmpty()) {
+          Ranks affected = part.ranks().intersect(outcome.ranks());
+          if (concerned.test(part.call()) && !affected.isEmpty()) {
             part.settle(
                 outcome
                     .end()
-                    .map(end -> Outcome.ended(outcome.problem(), end.withRanks(its)))
+                    .map(end -> Outcome.ended(outcome.problem(), end.withRanks(affected)))
                     .orElse(outcome));
           }
         });

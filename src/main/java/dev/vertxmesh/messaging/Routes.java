@@ -93,18 +93,19 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
   // Losing and finding ranks
 
   @Override
-  public void onReturned(Part part, Outcome reason, String gone) {
-    suspend(reason.at(part.ranks()), gone, part.returnedAgain());
+  public void onReturned(Part part, Outcome reason, String absentProc) {
+    suspend(reason.at(part.ranks()), absentProc, part.returnedAgain());
     route(part);
   }
 
   /** Holds the messages for the ranks of {@code reason} until the controller has located them. */
-  private void suspend(Outcome reason, String gone, boolean pause) {
+  private void suspend(Outcome reason, String absentProc, boolean pause) {
     Ranks ranks = notSearched(reason.ranks()).intersect(Ranks.range(0, mesh.size()));
     if (ranks.isEmpty()) {
       return;
     }
-    RankSearch search = new RankSearch(mesh, this, outbox.newBacklog(), reason.at(ranks), gone);
+    RankSearch search =
+        new RankSearch(mesh, this, outbox.newBacklog(), reason.at(ranks), absentProc);
     if (pause) {
       search.pause();
     }
@@ -118,7 +119,10 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
     return searches.stream().map(RankSearch::ranks).reduce(ranks, Ranks::minus);
   }
 
-  /** The event that says where its ranks went may have been lost with a controller. */
+  /**
+   * Locates the ranks of an unresponsive proc again, because the event about their move may have
+   * been lost with a controller.
+   */
   @Override
   public void onUnresponsive(String proc) {
     locate(procs.getOrDefault(proc, Ranks.none()))
@@ -160,14 +164,14 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
   }
 
   private static <K> void remove(Map<K, Ranks> table, Ranks ranks) {
-    table.replaceAll((key, its) -> its.minus(ranks));
+    table.replaceAll((key, assigned) -> assigned.minus(ranks));
     table.values().removeIf(Ranks::isEmpty);
   }
 
   // Events
 
   void onEvent(MeshEvent event) {
-    // A live proc answers for an actor that has terminated, or its successor does.
+    // If only an actor has terminated, its proc or its successor still answers the messages.
     boolean procLost =
         event.isEnd() && !event.isMeshWide() && event.subject().kind() != Subject.Kind.ACTOR;
     if (procLost) {

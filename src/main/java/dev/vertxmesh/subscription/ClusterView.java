@@ -14,17 +14,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** What subscriptions need to know of the cluster. Tests replace it. */
+/** The cluster state that subscriptions depend on. Tests replace it. */
 interface ClusterView {
 
   String node();
 
   boolean isPresent(String node);
 
-  /** Whether this node holds no data, so that it loses its cluster with the last host. */
+  /**
+   * Whether this is a lite node: it holds no data, and loses the cluster when the last host leaves.
+   */
   boolean isLite();
 
-  /** Whether this node holds no data, and sees no node that does; false once it has left. */
+  /** Whether this is a lite node that sees no data member; false once it has left the cluster. */
   boolean isLost();
 
   /**

@@ -21,10 +21,12 @@ import java.util.TreeMap;
 final class EventSequencer {
 
   /** The kinds of event that a replay repeats. */
-  private static final Set<Kind> REMEMBERED =
+  private static final Set<Kind> REPLAYED_KINDS =
       EnumSet.of(Kind.FAILED, Kind.STOPPED, Kind.RESTARTING, Kind.MOVING, Kind.GAVE_UP, Kind.ENDED);
 
   private final String mesh;
+
+  /** The notices that await their predecessors, by sequence number. */
   private final TreeMap<Long, Notice> early = new TreeMap<>();
 
   /** The events that were delivered. {@link #present} holds those of the current epoch. */
@@ -117,7 +119,7 @@ final class EventSequencer {
         forget(event.ranks());
       }
       ended |= event.kind() == Kind.ENDED;
-      if (REMEMBERED.contains(event.kind())) {
+      if (REPLAYED_KINDS.contains(event.kind())) {
         present.add(event);
         delivered.add(event).ifPresent(events::add);
       } else {
@@ -136,19 +138,19 @@ final class EventSequencer {
    * Infers a restart that this node has missed, if a replay lacks the termination of some ranks.
    */
   private Optional<MeshEvent> missedRestart(Notice replay) {
-    Ranks back = present.ranks();
+    Ranks runningAgain = present.ranks();
     for (MeshEvent event : replay.failures()) {
-      back = back.minus(event.ranks());
+      runningAgain = runningAgain.minus(event.ranks());
     }
-    if (back.isEmpty()) {
+    if (runningAgain.isEmpty()) {
       return Optional.empty();
     }
     Instant time =
         present.events().stream().map(MeshEvent::time).max(Instant::compareTo).orElseThrow();
-    forget(back);
+    forget(runningAgain);
     Subject subject = new Subject(Subject.Kind.CONTROLLER, "controller of " + mesh);
     Cause cause = Cause.of(DetectedBy.POLL, "this node was unreachable meanwhile");
     return Optional.of(
-        new MeshEvent(mesh, back, Kind.RESTARTED, subject, Status.RUNNING, cause, time));
+        new MeshEvent(mesh, runningAgain, Kind.RESTARTED, subject, Status.RUNNING, cause, time));
   }
 }

@@ -107,7 +107,7 @@ final class MeshSubscription {
     Optional<MeshEvent> lost =
         notice.failures().stream().filter(event -> event.kind() == Kind.CONTROLLER_LOST).findAny();
     if (lost.isEmpty()) {
-      take(List.of(notice));
+      applyNotices(List.of(notice));
       catchUp();
     } else if (notice.epoch() == sequencer.epoch()) {
       controllerLost(lost.get());
@@ -158,7 +158,7 @@ final class MeshSubscription {
     if (closed) {
       return;
     }
-    take(present);
+    applyNotices(present);
     confirmSubscribing();
     if (sequencer.isUnknownEpoch()) {
       later(this::catchUp);
@@ -191,7 +191,7 @@ final class MeshSubscription {
     later(this::subscribe);
   }
 
-  private void take(List<Notice> notices) {
+  private void applyNotices(List<Notice> notices) {
     silence.reset();
     notices.forEach(notice -> sequencer.take(notice).forEach(subscribed::send));
     if (sequencer.hasEnded() && !closed) {
@@ -248,7 +248,7 @@ final class MeshSubscription {
                 return;
               }
               if (done.succeeded()) {
-                take(done.result());
+                applyNotices(done.result());
               } else {
                 LOG.warn(
                     "mesh {}: cannot fetch the missing notices: {}",
@@ -353,7 +353,7 @@ final class MeshSubscription {
 
     void start(Duration limit) {
       timeout = limit;
-      health = new LocalHealth(new Limits(LATE, quarter()).lateAtMost(quarter()));
+      health = new LocalHealth(new Limits(LATE, checkInterval()).lateAtMost(checkInterval()));
       reset();
       checks.stop();
       checks.start();
@@ -369,23 +369,23 @@ final class MeshSubscription {
 
     private Duration untilNext() {
       Duration left = timeout.minus(scheduler.now().minus(lastMessage));
-      return !left.isNegative() && left.compareTo(quarter()) < 0 ? left : quarter();
+      return !left.isNegative() && left.compareTo(checkInterval()) < 0 ? left : checkInterval();
     }
 
     private void check(Duration due, Duration now) {
-      Duration silent = now.minus(lastMessage);
+      Duration sinceLastMessage = now.minus(lastMessage);
       LocalHealthMonitor.log(
           LOG, "subscriber of " + mesh, health, health.timer(now.minus(due), now));
-      if (silent.compareTo(timeout) >= 0 && health.mayJudge(now)) {
+      if (sinceLastMessage.compareTo(timeout) >= 0 && health.mayJudge(now)) {
         controllerLost(
             DetectedBy.PING,
-            "unreachable for " + silent.toMillis() + " ms: its JVM has probably exited");
-      } else if (silent.compareTo(quarter()) >= 0) {
+            "unreachable for " + sinceLastMessage.toMillis() + " ms: its JVM has probably exited");
+      } else if (sinceLastMessage.compareTo(checkInterval()) >= 0) {
         onSilence();
       }
     }
 
-    private Duration quarter() {
+    private Duration checkInterval() {
       return timeout.dividedBy(CHECKS_PER_TIMEOUT);
     }
   }

@@ -46,9 +46,9 @@ public final class SubscriptionHub implements Shareable {
   private static final Duration PROBE_INTERVAL = Duration.ofMillis(20);
 
   private static final int MAX_PROBES = 250;
-  private static final Duration ANSWER = Duration.ofSeconds(1);
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
-  private static final LocalHealth.Limits OBSERVER =
+  private static final LocalHealth.Limits HEALTH_LIMITS =
       new LocalHealth.Limits(Duration.ofSeconds(1), Duration.ofSeconds(5));
 
   private final Vertx vertx;
@@ -58,7 +58,7 @@ public final class SubscriptionHub implements Shareable {
   private final LocalHealthMonitor health;
   private final Map<String, MeshSubscription> meshes = new HashMap<>();
   private Optional<Future<Void>> opening = Optional.empty();
-  private int losses;
+  private int clusterLosses;
   private volatile Promise<Void> usable = Promise.promise();
 
   SubscriptionHub(Vertx vertx, ClusterView cluster) {
@@ -72,7 +72,7 @@ public final class SubscriptionHub implements Shareable {
         new LocalHealthMonitor(
             Scheduler.of(vertx, Ticker.system()),
             "subscriptions",
-            OBSERVER,
+            HEALTH_LIMITS,
             (change, reason) -> {});
     usable.complete();
     LocalHub.install(vertx, notice -> Contexts.dispatch(context, () -> onNotice(notice)));
@@ -214,7 +214,7 @@ public final class SubscriptionHub implements Shareable {
       all().forEach(mesh -> mesh.onNodeLeft(node));
     } else {
       vertx.setTimer(
-          OBSERVER.hold().toMillis(),
+          HEALTH_LIMITS.hold().toMillis(),
           later -> {
             if (!cluster.isPresent(node)) {
               onNodeLeft(node);
@@ -228,7 +228,7 @@ public final class SubscriptionHub implements Shareable {
         "node {}: no host is left in the cluster; subscribed meshes: {}",
         cluster.node(),
         meshes.keySet());
-    losses++;
+    clusterLosses++;
     if (usable.future().isComplete()) {
       usable = Promise.promise();
     }
@@ -240,7 +240,7 @@ public final class SubscriptionHub implements Shareable {
    */
   private void onReturn() {
     Promise<Void> awaited = usable;
-    int before = losses;
+    int before = clusterLosses;
     Future<Void> found =
         awaited.future().isComplete()
             ? Future.succeededFuture()
@@ -254,7 +254,7 @@ public final class SubscriptionHub implements Shareable {
             opening = Optional.of(consumer.reopen());
             opening.get().onComplete(reopened -> all().forEach(MeshSubscription::subscribe));
           }
-          if (losses == before) {
+          if (clusterLosses == before) {
             awaited.tryComplete();
           }
         });
@@ -281,7 +281,9 @@ public final class SubscriptionHub implements Shareable {
     EventBusClient client = new EventBusClient(vertx);
     return Future.any(
             hosts.stream()
-                .map(host -> client.send(host, Action.DESCRIBE_HOST, new JsonObject(), ANSWER))
+                .map(
+                    host ->
+                        client.send(host, Action.DESCRIBE_HOST, new JsonObject(), PROBE_TIMEOUT))
                 .toList())
         .<Void>mapEmpty()
         .recover(
@@ -297,8 +299,8 @@ public final class SubscriptionHub implements Shareable {
     String why = "the hosts have just come back; send it again";
     Handler<Message<Object>> refuse =
         message -> InternalMessages.fail(message, ErrorCode.UNAVAILABLE.code(), why);
-    MessageConsumer<Object> passing = vertx.eventBus().localConsumer(address, refuse);
-    return passing.completion().transform(known -> passing.unregister());
+    MessageConsumer<Object> temporaryConsumer = vertx.eventBus().localConsumer(address, refuse);
+    return temporaryConsumer.completion().transform(known -> temporaryConsumer.unregister());
   }
 
   /** A copy, because a subscription that closes removes itself. */
